@@ -1,6 +1,6 @@
 /**
- * Builds the pages, the sandboxed preload scripts, the icons and the main process. build-services.ts bundles the services.
- * With `--package`, the build adds the bundle of the command line.
+ * The build script of the desktop app. It builds the pages, the sandboxed preload scripts, the icons and Electron's main process into
+ * `build/`. With `--package`, it also bundles the command line. The app's background services are bundled separately, by build-services.ts.
  */
 import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -33,7 +33,8 @@ export async function runHeadless(argv: readonly string[]): Promise<void> {
   // keeps Chromium from starting. That saves two thirds of the process's memory.
   if (process.platform === 'linux' && args[0] === programArguments.source) await run(args).catch(() => process.exit(1));
   let done = false;
-  // Electron normally quits when it receives a signal. Prevent that, because the command must clean up first.
+  // Electron normally quits when it receives a signal such as SIGTERM.
+  // Pass the signal to the command instead, because the command must clean up first.
   app.on('before-quit', (event) => {
     if (done) return;
     event.preventDefault();

@@ -1,6 +1,9 @@
 /**
  * Defines all IPC channels of the app's windows. The preload script, the router, the services and the renderer all use these definitions.
  * In both directions, a message that does not match its schema is refused.
+ * A profile is one member's keys and data.
+ * Its delegate has a separate home (a folder of keys and data) and does unattended work, here or on another computer, a gateway.
+ * A share gives data to one invited partner, and a fleet collects the readings of a machine maker's customers.
  * Invariant: only `secretContract` may carry a key, a recovery phrase, a passphrase, a machine's password or a bucket's secret key.
  * Only the secret window may use the channels of `secretContract`. That separate window shows such secrets, and asks the user for them.
  */
@@ -110,14 +113,17 @@ export type PendingInvitationView = z.infer<typeof pendingInvitationView>;
 
 /**
  * What the window may show of a machine maker's invitation to its fleet. The invitation's key stays in the main process.
- * The maker's code is in no view, because the user must get it from the maker.
+ * The window never receives the maker's code, which verifies the invitation, because the user must get that code from the maker by phone.
  */
 const fleetInvitationView = supplyView
   .pick({ maker: true, template: true, terms: true, machinesMax: true })
   .extend({ ...networkInvitationView.shape, isCompared: z.boolean() });
 export type FleetInvitationView = z.infer<typeof fleetInvitationView>;
 
-/** Whether a share is sealed, and who can read it, according to the invitation file. That file is unsigned, so these are only claims. */
+/**
+ * Whether a share is sealed (readable only by its two sides), and who can read it, according to the invitation file.
+ * That file is unsigned, so these are only claims.
+ */
 const claimedSeal = pendingInvitationView.pick({ sealed: true, readers: true });
 export type ClaimedSeal = z.infer<typeof claimedSeal>;
 
@@ -212,7 +218,7 @@ export const contract = {
   'lock.lock': mainEvenLocked.action(nothing, done),
   /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': mainEvenLocked.action(nothing, appView),
-  /** Says what can replace a forgotten passphrase or a lost keychain. */
+  /** Returns the ways in which the user can recover from a forgotten passphrase or a lost keychain. */
   'lock.ways': mainEvenLocked.query(nothing, z.strictObject({ phrase: z.boolean(), backup: z.boolean(), startOver: z.boolean() })),
   /** Asks for a recovery phrase, or for a backup and its passphrase. Then asks for a new passphrase, and unlocks. */
   'lock.recover': mainEvenLocked.action(z.strictObject({ from: z.enum(['phrase', 'backup']) }), appView),
@@ -294,14 +300,18 @@ export const contract = {
   'file.dropped': mainAtFirstStart.action(z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
   'file.saveStatement': main.action(z.strictObject({ format: z.enum(['csv', 'html', 'pdf']), statement: statementView }), savedFile),
-  /** Shows a save dialog and writes a picture of the viewer. The prefix is the signature of PNG files. */
+  /**
+   * Shows a save dialog and writes a picture of the data viewer. `png` is in base64, and the required prefix is the signature of PNG files.
+   */
   'file.savePicture': main.action(
     z.strictObject({ name: z.string().max(60), png: z.string().max(50_000_000).startsWith('iVBORw0KGg') }),
     savedFile,
   ),
   /** Opens the system's file manager at a file that the user has saved. */
   'file.show': main.action(z.strictObject({ path: z.string().max(4096) }), done),
-  /** Checks a buyer's sample file against the conditions of a request. */
+  /**
+   * Checks a buyer's sample file against the conditions of a request. `words` is the request's description, which states those conditions.
+   */
   'file.try': data.query(z.strictObject({ file: fileToken, words: requirementDescriptionView }), dryRunView),
   'file.sample': main.action(nothing, fileView),
   /** Selects a file that the watched folder lists, for an import by hand. */
@@ -322,7 +332,10 @@ export const contract = {
   'evidence.export': mainAtFirstStart.task(evidenceFiles.extend({ format: z.enum(exportFormats) }), savedFile),
 
   // Operating a network
-  /** Creates and starts a network of one company, whose node has one port. Without `host`, it serves only this computer. */
+  /**
+   * Creates and starts a network of one company. Its services run together as a node, behind one port.
+   * Without `host`, the network serves only this computer.
+   */
   'ownNetwork.host': main.task(
     z.strictObject({
       name,
@@ -341,7 +354,10 @@ export const contract = {
       host: host.exactOptional(),
       /** A TLS certificate for `host`. Without `tls`, the network creates its own certificate authority. */
       tls: z.strictObject({ certificate: fileToken, privateKey: fileToken }).exactOptional(),
-      /** This company's name, and the addresses of the other founders' nodes. The call then returns once they are invited. */
+      /**
+       * Set if several companies found the network together: this company's name, and the addresses of the other founders' nodes.
+       * The call then returns once the others are invited.
+       */
       founding: z.strictObject({ company: name, founders: authorityAddresses.min(1) }).exactOptional(),
     }),
     networkRef,
@@ -380,7 +396,10 @@ export const contract = {
     { cancellable: false },
   ),
 
-  /** Creates and starts only an authority, for a network without nodes. */
+  /**
+   * Creates and starts only an authority (a company's key service), for a network whose companies do not run their services together as
+   * nodes.
+   */
   'ownNetwork.createAuthority': main.task(z.strictObject({ name, host, port }), networkRef, { cancellable: false }),
   /** Sets the URL of the node from which the authority reads the chain, and restarts the authority. */
   'ownNetwork.setNode': main.action(networkRef.extend({ url: line(300).nullable() }), done),

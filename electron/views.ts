@@ -64,15 +64,24 @@ export const profileView = z.strictObject({
   phraseUnseen: z.boolean(),
   /** Whether the profile automatically imports new files from a folder. */
   watchesFolder: z.boolean(),
-  /** The address of the profile's delegate, which runs its sources, feeds and subscriptions. Null until the profile has one of those. */
+  /**
+   * The account address of the profile's delegate, the background process that runs its sources, feeds and subscriptions.
+   * Null until the profile has a delegate.
+   */
   delegate: address.nullable(),
 });
 export type ProfileView = z.infer<typeof profileView>;
 /** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';
-/** The column of the sample dataset, and the dataset's price. The catalogue and the guide's request agree on both. */
+/**
+ * The column of the sample dataset, and the dataset's price.
+ * The sample's catalogue listing and the request in the app's guide both use these values.
+ */
 export const sampleData = { column: 'Temperature', coins: 2n } as const;
-/** A network whose services run on this machine. For a company's node or authority, `groups` is empty and `proxies` is 0. */
+/**
+ * A network whose services run on this machine. `proxies` counts its storage nodes. The machine may instead run only one company's key
+ * service (authority), or that company's bundle of services (node). Then `groups` is empty and `proxies` is 0.
+ */
 export const ownNetworkView = z.strictObject({
   id: localId,
   name: line(80),
@@ -103,7 +112,10 @@ export const settingsView = z.strictObject({
   startNetworks: z.boolean(),
   /** Whether the app keeps proving the readings of published datasets while it is locked. These proofs do not need the profile's keys. */
   proveWhileLocked: z.boolean(),
-  /** Whether sources, feeds and subscriptions keep running while the app is locked. The key of their delegate then stays in memory. */
+  /**
+   * Whether sources, feeds and subscriptions keep running while the app is locked.
+   * The key of their background process, the delegate, then stays in memory.
+   */
   keepRunning: z.boolean(),
   startAtLogin: z.boolean(),
   /** Whether networks and delegates start without an unlock. It has no effect while a passphrase is set. */
@@ -189,7 +201,6 @@ export type InspectionView = z.infer<typeof inspectionView>;
 /** An account statement. Each of its cells holds text, a signed amount, or a time that is shown as a date. */
 export { type StatementView, statementView } from '../core/operations/statement-file.ts';
 
-// The catalogue, terms of use, and where data comes from
 
 /** The maximum number of sample files that a buyer can check against a draft request at the same time. */
 export const SAMPLES_MAX = 8;

@@ -118,7 +118,7 @@ export class Committee {
     return this.#memberOf.get(key);
   }
 
-  /** Returns the group that proposes in a view. */
+  /** Returns the primary of a PBFT view, which is the group that proposes the blocks in that view. The groups take turns. */
   primaryOf(view: number): GroupId {
     return view % this.groups;
   }

@@ -52,6 +52,7 @@ const receiptsBytesMax = 4_194_304;
 /** Maximum size of a state key, which consists of a kind byte, an address and a storage slot. */
 const stateKeyBytesMax = 53;
 
+/** The fields of one variant of a union, without its `kind`. */
 type Rest<Union extends { readonly kind: string }, Kind extends Union['kind']> = Omit<Extract<Union, { readonly kind: Kind }>, 'kind'>;
 type RaftRest<Kind extends RaftMessage<LogEntry>['kind']> = Rest<RaftMessage<LogEntry>, Kind>;
 type MessageRest<Kind extends Message['kind']> = Rest<Message, Kind>;
@@ -87,6 +88,7 @@ const raftMessage: Format<RaftMessage<LogEntry>> = alternatives<RaftMessage<LogE
   appended: [6, fields<RaftRest<'appended'>>({ term: counter, matched: flag, index: counter })],
 });
 
+/** The wire format of each kind of message, with the number that identifies the kind. rbft/message.ts explains the messages. */
 const message: Format<Message> = alternatives<Message>({
   raft: [1, fields<MessageRest<'raft'>>({ message: raftMessage })],
   vote: [2, fields<MessageRest<'vote'>>({ vote: memberVote })],

@@ -13,7 +13,10 @@ export const publicKeyBytes = 32;
 
 /** Interval between two ticks of the state machine. */
 export const tickMs = 25;
-/** The initial view timeout. The timeout doubles with each view change, and returns to this value when a block becomes final. */
+/**
+ * The initial view timeout: how long a member waits for a block before it asks for another group to propose (a view change).
+ * The timeout doubles with each view change, and returns to this value when a block becomes final.
+ */
 export const viewTimeoutMs = 1_500;
 export const viewTimeoutMaxMs = 30_000;
 /** When a member votes, it extends its view timer so that at least this much time remains. */
@@ -85,7 +88,10 @@ export const termLeapMax = 1_000;
  * The tally evicts the slots with the lowest views first.
  */
 export const voteSlotsMax = 16;
-/** Maximum number of votes, and of proposals, in one reply to a member that is recovering its lost votes. */
+/**
+ * A member that has lost the record of its own votes asks its peers to send them back.
+ * This is the maximum number of votes, and of proposals, in one such reply.
+ */
 export const knownVotesMax = 32;
 /** Maximum number of conflicting votes that are kept for one member in one slot. Two such votes are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;

@@ -1,13 +1,17 @@
 /**
  * Compacts a vote log, the file from which a validator (member) restores its signatures and consensus state after a restart.
- * Once a block is durable in the ledger, the block's votes, locks and body are dropped from the log.
+ * Once a block is durable in the ledger, the log drops the block's votes, its content (body) and its locks (the PREPARE certificates behind
+ * COMMIT votes). An epoch is a run of blocks with the same validators.
  * Replaying the compacted log must give the same state as replaying the full log.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { ProposedBlock } from './proposal.ts';
 import type { DurableRecord } from './record.ts';
 
-/** Returns the records that are still needed, in their original order. The blocks up to `settledHeight` must be durable in the ledger. */
+/**
+ * Returns the records that are still needed, in their original order. The blocks up to `settledHeight` must be durable in the ledger.
+ * A `lost` record, which says that the validator has lost its votes and must not sign, is always kept, and comes first.
+ */
 export function neededRecords(written: readonly DurableRecord[], settledHeight: number): readonly DurableRecord[] {
   const lost = written.filter(({ kind }) => kind === 'lost').slice(0, 1);
   return [...lost, ...neededInEpoch(withEpochs(written.filter(({ kind }) => kind !== 'lost')), settledHeight)];

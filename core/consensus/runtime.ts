@@ -379,7 +379,8 @@ export class Runtime {
 
   #pump(): void {
     for (const line of this.#machine?.takeTransitions() ?? []) this.#options.onTransition?.(line);
-    // A ledger may call back synchronously, which re-enters this method.
+    // The loop below carries out the state machine's effects.
+    // A ledger may call back synchronously, which re-enters this method, so guard against a nested loop.
     if (this.#isPumping) return;
     this.#isPumping = true;
     for (let ready = this.#machine?.ready() ?? null; ready !== null; ready = this.#machine?.ready() ?? null) {
@@ -437,9 +438,9 @@ export class Runtime {
   }
 
   #beginEpoch(members: Members, start: EpochStart): void {
-    // A validator that was restored from a backup waits if its peers hold signatures that it does not know, because the original validator
-    // may still be running. In the new epoch, the peers drop those signatures even if the original does run.
-    // So this member only observes from here on.
+    // A validator that was restored from a backup must not sign while the original still runs with the same key. It therefore waits as long
+    // as its peers hold signatures that it does not know. A new epoch clears those signatures, even if the original is still running. So a
+    // member that is still waiting only observes from here on.
     if (this.#machine?.isWaiting) this.#observesBecause = 'restore-waiting';
     const epoch = this.committee.epoch + 1;
     this.#options.log.append([{ kind: 'epoch', epoch, start, members }], () => undefined);

@@ -26,7 +26,7 @@ export interface ViewChange extends MemberSignature {
   readonly lock: LockedBlock | null;
 }
 
-/** A VIEW-CHANGE with the certificates that prove its fields. */
+/** A VIEW-CHANGE with the certificates that prove its fields. A certificate holds the votes of a quorum of groups. */
 export interface ProvenViewChange {
   readonly viewChange: ViewChange;
   /** The certificate of the block at `finalHeight`. Null if this epoch has no final block yet. */
@@ -49,7 +49,10 @@ export interface NewView {
   readonly lockCertificate: Certificate | null;
 }
 
-/** The last block before an epoch. The epoch's members accept it as final without a certificate. */
+/**
+ * The last block before an epoch, which is a run of blocks with the same validators.
+ * The epoch's members accept this block as final without a certificate.
+ */
 export interface EpochStart {
   readonly height: number;
   readonly blockHash: Hex;

@@ -37,7 +37,7 @@ export class VoteBook {
   /** The lowest height at which this member may sign. */
   #height = 0;
   #view = 0;
-  /** True while signing is disabled, during the recovery of lost votes. */
+  /** True while signing is disabled, because the vote log may be incomplete and the member is asking its peers what it has signed. */
   #isMute: boolean;
 
   constructor(committee: Committee, self: MemberId, sign: Sign, isMute = false) {

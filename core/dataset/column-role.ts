@@ -1,7 +1,7 @@
 /**
  * Guesses whether a column holds a measurement, a counter, a code or a state, from its name, unit and values
- * (docs/spec/feeds.md#a-rule-for-each-column). This matters when a feed combines several readings into one row.
- * Only measurements should be averaged: the mean of two error codes, for example, is a value that never occurred.
+ * (docs/spec/feeds.md#a-rule-for-each-column). This matters when a machine's readings are resampled, so that several readings become one
+ * row. Only measurements should be averaged: the mean of two error codes, for example, is a value that never occurred.
  */
 
 export type ColumnRole = 'counter' | 'code' | 'state' | 'measurement';
@@ -12,7 +12,10 @@ export interface NamedColumn {
   readonly series?: string | null;
 }
 
-/** Each pattern tests one word in lower case. A German compound, or a name without separators, has its meaning at its end. */
+/**
+ * Each pattern tests one word in lower case. Its first half matches only the word's ending, because the last part of a German compound, or
+ * of a name without separators, carries the meaning.
+ */
 const rolePatterns: readonly (readonly [ColumnRole, RegExp])[] = [
   [
     'counter',
@@ -33,14 +36,17 @@ const rolePatterns: readonly (readonly [ColumnRole, RegExp])[] = [
 ];
 /** These words suggest a counter only if the values also rise. For example, `flow total` is a counter, and `total power` is not. */
 const sumWords = /^(total|tot|sum|summe|gesamt|cum|cumulative|accumulated|run|operating|meter)$/;
-/** Beside a measurement, these words only say which one it is, as in `power active` and `temp tool 2`. */
+/**
+ * Next to the name of a measurement, these words only specify that measurement, as in `power active` and `temp tool 2`.
+ * So they decide the role only if no other word does.
+ */
 const qualifiers = /^(id|no|nr|number|tool|werkzeug|batch|order|stage|step|gear|active|aktiv|running|on|open|closed|produced)$/;
 const energyUnit = /^[kMG]?(W|V\.?A|var)[.·]?h$/i;
 /** The units in which a meter can count, apart from energy. */
 const amountUnit = /^(|1|\{.*\}|pcs|stk|counts?|[kMG]?J|N?m[3³]|l|.*gal.*|kg|t|k?m|m?s|min|h|d)$/i;
 
 const CHANGES_MIN = 8;
-/** A counter that falls to less than this share of its value was reset. */
+/** If a counter falls below this fraction of its value, we assume that it was reset. */
 const RESET_SHARE = 0.5;
 const LEVELS_MAX = 12;
 /** A code or a state stays the same for this many readings, on average. */
@@ -80,7 +86,10 @@ export function roleByName({ title, unit, series }: NamedColumn): ColumnRole | n
   return lastRole(all.filter((word) => !qualifiers.test(word))) ?? lastRole(all) ?? null;
 }
 
-/** Guesses the role from values in time order. Returns null if they are too few or too alike to decide. */
+/**
+ * Guesses the role from values in time order. Returns null if they are too few or too alike to decide.
+ * `reportsChanges` means that the machine sends a value only when it changes.
+ */
 export function roleByValues(values: readonly number[], reportsChanges = false): ColumnRole | null {
   let rises = 0;
   let resets = 0;
@@ -92,7 +101,7 @@ export function roleByValues(values: readonly number[], reportsChanges = false):
     else if (value < before) dips++;
   }
   const changes = rises + resets + dips;
-  // A meter's last digit can step back once in a while.
+  // Allow one dip for every 100 rises, because a meter's last digit can step back once in a while.
   if (rises >= CHANGES_MIN * Math.max(1, resets) && rises >= 100 * dips) return 'counter';
   const levels = [...new Set(values)].sort((left, right) => left - right);
   if (levels.length > LEVELS_MAX || !levels.every(Number.isInteger)) return changes >= CHANGES_MIN ? 'measurement' : null;

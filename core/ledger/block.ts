@@ -1,6 +1,7 @@
 /**
- * Blocks and their encoding (docs/spec/formats-ledger.md, "Blocks"). The hash of the header identifies a block.
- * The certificate is not an input to that hash, because two valid certificates for one block may have different signers.
+ * Defines the blocks of Vouchsafe's blockchain, and their binary encoding (docs/spec/formats-ledger.md, "Blocks").
+ * The hash of the header identifies a block. A block's certificate holds the validators' votes that made it final.
+ * The certificate is not an input to the hash, because two valid certificates for one block may have different signers.
  */
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
@@ -20,7 +21,7 @@ export interface BlockHeader {
   readonly parentHash: Hex;
   /** The epoch in which the block was first proposed. An epoch is a run of blocks with the same validators. */
   readonly epoch: number;
-  /** View in which the block was first proposed. */
+  /** The consensus view in which the block was first proposed. The view determines which group of validators proposes. */
   readonly view: number;
   /** Unix time in seconds. The timestamp is never earlier than that of the parent block. */
   readonly timestampSeconds: number;

@@ -79,7 +79,10 @@ export interface HashedBlock {
   readonly block: Block;
 }
 
-/** A block whose transactions and receipts match its header. `contractAddress` is null, because it depends on the sender. */
+/**
+ * A block whose transactions and receipts match its header.
+ * Each receipt's `contractAddress` is null, because it depends on the transaction's sender, which the verifier does not recover.
+ */
 export interface LinkedBlock extends HashedBlock {
   readonly receipts: readonly Receipt[];
 }
@@ -199,8 +202,9 @@ export class ChainVerifier {
   }
 
   /**
-   * Decodes a block's receipts, and checks them against the header's receipts root, which also covers their number and types.
-   * Validators of older releases send no types, so the types are taken from `transactions` if it is given.
+   * Decodes a block's receipts, and checks them against the header's receipts root.
+   * The root also covers the number of receipts, and the transaction type (EIP-2718) of each.
+   * Validators that run an older release send receipts without that type, so it is taken from `transactions` if they are given.
    */
   #receiptsOf(header: BlockHeader, bytes: Uint8Array, transactions?: Block['transactions']): Receipt[] {
     const mismatch = () => new VerificationError(say`the receipts of block ${header.height} do not match its header`);

@@ -22,7 +22,11 @@ export async function callContract(ledger: Ledger, fields: CallFields, client: R
   return outcome.data;
 }
 
-/** Returns a gas limit at which the call succeeds. The limit may be higher than necessary, which does no harm because gas is free. */
+/**
+ * Returns a gas limit at which the call succeeds.
+ * A call can need a higher limit than the gas that it finally uses, so this tries the used gas and two larger margins, and then falls back
+ * to the maximum. The limit may be higher than necessary, which does no harm because gas is free.
+ */
 export async function estimateGas(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<bigint> {
   const request = callRequest(fields, gasMaxOf(client, transactionGasMax));
   const first = await run(ledger, request, client);

@@ -42,7 +42,7 @@ export function headerJson({ hash, block: { header } }: Pick<FinalBlock, 'hash' 
   };
 }
 
-/** Formats a block. Includes full transactions if `whole` is true, and only their hashes otherwise. */
+/** Formats a block. Includes full transactions if `withFullTransactions` is true, and only their hashes otherwise. */
 export function blockJson(final: FinalBlock, withFullTransactions: boolean): Record<string, unknown> {
   return {
     ...headerJson(final),

@@ -34,6 +34,7 @@ export class LogQueries {
     this.#random = random;
   }
 
+  /** Returns all logs that match a query, for eth_getLogs. */
   async all(query: LogQuery, client: RpcClient): Promise<unknown[]> {
     if (query.blockHash !== undefined) {
       if (query.fromBlock !== undefined || query.toBlock !== undefined)

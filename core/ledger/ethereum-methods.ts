@@ -1,8 +1,8 @@
 /**
- * The Ethereum JSON-RPC methods. Every block is final, so `latest`, `safe`, `finalized` and `pending` are the same block.
- * The node keeps only the latest state, and refuses requests for older state.
- * `eth_call` and `eth_estimateGas` run with the next block's height and the current time.
- * The last block's time would be unsuitable, because on an idle chain that block may be very old.
+ * Implements the Ethereum JSON-RPC methods through which clients use a validator's blockchain. Every block is final, so `latest`, `safe`,
+ * `finalized` and `pending` are the same block. The validator keeps only the latest state, and refuses requests for older state. `eth_call`
+ * and `eth_estimateGas` run with the next block's height and the current time. The last block's time would be unsuitable, because on an
+ * idle chain that block may be very old.
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';

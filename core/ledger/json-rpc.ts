@@ -1,4 +1,7 @@
-/** Dispatches JSON-RPC 2.0 requests and batches. Every failure is returned as an error object, so no client input causes an exception. */
+/**
+ * Dispatches the JSON-RPC 2.0 requests and batches that clients send to a validator. A remote client, called a *guest*, has a limited
+ * budget of processor time. Every failure is returned as an error object, so no client input causes an exception.
+ */
 import { z } from 'zod';
 import { batchCallsAtOnceMax, batchCallsMax, responseLengthMax } from './limits.ts';
 

@@ -1,7 +1,8 @@
 /**
- * Lets a validator that is far behind copy a peer's ledger (a *snapshot* of blocks and state) without executing the blocks.
- * The peer is not trusted. Each block's certificate is verified against the validators that earlier blocks have established.
- * Receipts and state are verified against the roots in the headers.
+ * Lets a validator that is far behind copy a peer's ledger (a *snapshot* of blocks and state) without executing the blocks. The peer is not
+ * trusted. Each block has a certificate with the votes of its epoch's validators, where an epoch is a run of blocks with the same
+ * validators. The certificate is verified against the validators that earlier blocks have established. Receipts and state are verified
+ * against the roots in the headers.
  * The copy cannot be opened as a ledger until `finish` has run. If it is interrupted after any write, it can be resumed.
  */
 import { decodeAs, encodeAs, fields, uint } from '../base/binary-format.ts';
@@ -66,7 +67,7 @@ export async function statePart(store: StoreView, after: Uint8Array): Promise<St
   return [];
 }
 
-/** Returns whether `store` holds an unfinished copy of the same chain as `own`, the validator's current ledger. */
+/** Returns whether `store` holds an unfinished copy of the same chain as `localStore`, the validator's current ledger. */
 export function isResumable(store: StoreView, own: StoreView): boolean {
   const progress = store.get(progressKey);
   if (progress === undefined) return false;
@@ -90,8 +91,8 @@ export class LedgerCopy {
   readonly #options: LedgerCopyOptions;
   readonly #genesisHash: Hex;
   /**
-   * This verifier does not check signatures, but only collects them in `#signatures`.
-   * Always verify certificates with `#isCertified`, which then checks the collected signatures.
+   * The verifier is synchronous, but signatures should be checked on other threads. So this verifier accepts every signature, and only
+   * collects it in `#signatures`. Always verify certificates with `#isCertified`, which then checks the collected signatures.
    */
   readonly #verifier: ChainVerifier;
   #signatures: Parameters<Verify>[] = [];
@@ -209,7 +210,8 @@ export class LedgerCopy {
     this.#epoch = anchorAfter(this.#epoch, linked).epoch;
     this.#head = { header, hash: linked.hash };
     this.#stateBytesMax += Number(header.gasUsed / stateByteGasMin);
-    // The keys can be marked as new, because the copy's progress is saved in the same batch, so no block is ever written twice.
+    // Marking a key as new saves the store a read. That is safe, because the copy's progress is saved in the same batch, so no block is
+    // ever written twice. The exception is `topicMarkKey`, which every block overwrites.
     return writes.map(({ key, value }) => ({ key, value, isNew: !equalBytes(key, topicMarkKey) }));
   }
 

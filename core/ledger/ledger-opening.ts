@@ -1,4 +1,7 @@
-/** Opens the chain in a store, and checks that the chain is consistent. If the store is empty, writes the genesis block to it. */
+/**
+ * Opens the blockchain in a validator's key-value store at start-up, and checks that it is consistent and belongs to the expected network.
+ * If the store is empty, this module writes the genesis block to it.
+ */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { encodeAs } from '../base/binary-format.ts';

@@ -100,7 +100,7 @@ export const logKey = (address: Hex, height: number): Uint8Array => key('log', f
 /** This key exists if a log in the block at `height` has `topic` at `position`. */
 export const topicKey = (position: number, topic: Hex, height: number): Uint8Array =>
   key('topic', Uint8Array.of(position), fromHex(topic), toBigEndian(BigInt(height), 8));
-/** The key under which the height (8 bytes) of the last block with topic keys is stored. */
+/** The key that records how far the index of log topics is complete. Its value is the height (8 bytes) of the last indexed block. */
 export const topicMarkKey = key('topicMark');
 export const epochKey = (number: number): Uint8Array => key('epoch', toBigEndian(BigInt(number), 8));
 /** The key under which a pending transaction is stored, as its signed bytes. */
@@ -119,7 +119,8 @@ export const accountRange = range('account');
 /** The key ranges that hold the state, in key order. */
 export const stateRanges = [accountRange, range('code'), range('slot')];
 /**
- * The key ranges of the lookup indexes. Their entries never change, and neither a hash nor the head record shows which entries must exist.
+ * The key ranges of the lookup indexes. An entry never changes once it is written.
+ * A lost entry would not show in any block hash or in the head record, because these do not cover the indexes.
  */
 export const indexRanges = (['epoch', 'height', 'log', 'topic', 'transaction'] as const).map(range);
 /**

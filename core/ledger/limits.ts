@@ -1,5 +1,6 @@
 /**
- * The ledger's limits. The limits on size, gas and timestamp decide whether a block is valid, so all validators must use the same values.
+ * The limits of the ledger, which is a validator's copy of the blockchain, and of its JSON-RPC server.
+ * The limits on size, gas and timestamp decide whether a block is valid, so all validators must use the same values.
  */
 
 /** Maximum number of transactions in one block. */
@@ -17,8 +18,8 @@ export const blockBytesMax = 4_194_304;
 /** How far a proposal's timestamp may be ahead of the local clock. A proposal may always reuse the parent block's timestamp. */
 export const clockDriftSecondsMax = 5;
 /**
- * How far a proposal's timestamp may be behind the local clock.
- * Without this limit, a sale in a backdated block could reach its deadline before a judge has had time to check it.
+ * How far a proposal's timestamp may be behind the local clock. A sale's deadline counts from its block's timestamp.
+ * Without this limit, a backdated sale could expire before the network's judges, who settle unconfirmed sales, have checked it.
  */
 export const clockLagSecondsMax = 600;
 
@@ -92,7 +93,9 @@ export const subscriptionsMax = 64;
 export const webSocketsMax = 256;
 /** A slow WebSocket client is disconnected when its send buffer exceeds this size. */
 export const webSocketBufferedBytesMax = 8_388_608;
-/** Maximum count and total size of the blocks and receipts in one batch. A batch always has room for one block. */
+/**
+ * Maximum count and total size of the blocks and receipts that a client can fetch in one call. A response always has room for one block.
+ */
 export const batchBlocksMax = 1_000;
 export const batchBytesMax = 4_000_000;
 /** Maximum number of blocks in one eth_feeHistory response. */

@@ -1,8 +1,8 @@
 /**
  * An index that speeds up eth_getLogs. It finds the blocks that may have a log (a contract event) with given addresses and topics.
  * Each validator keeps the index for itself, and no hash depends on it.
- * Every ledger has the entries for addresses (block-writes.ts). The entries for topics are missing for blocks that an older release wrote.
- * `topicMarkKey` stores the height up to which they exist, and opening a ledger adds the rest.
+ * Older releases indexed only the addresses (block-writes.ts), so the blocks that they wrote have no entries for topics.
+ * `topicMarkKey` stores the height up to which topics are indexed, and opening a ledger indexes the remaining blocks.
  */
 import { toBigEndian } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
@@ -50,6 +50,7 @@ export async function completeTopics(store: LedgerStore, headHeight: number): Pr
 export async function candidateHeights(store: StoreView, filter: LogFilter, from: number, to: number): Promise<number[] | null> {
   // The addresses and each topic position are separate conditions, and a matching block meets all of them.
   // So it is enough to look up one condition, preferably the one with the fewest blocks.
+  // To find it cheaply, the loop below tries all conditions with a small limit first, and then with larger ones.
   const conditions = filter.topics
     .flatMap((topics, position) =>
       topics === null

@@ -1,8 +1,8 @@
 /**
- * The pool of pending transactions.
- * The chain has no fees, so it uses quotas to prevent spam (docs/spec/consensus.md, "Quotas instead of fees").
- * Accounts with less than 0.01 coin are *unfunded*. They get small quotas and a low priority.
- * A full pool evicts only two kinds of transaction: those of unfunded accounts, and those that wait for a missing nonce (a *nonce gap*).
+ * A validator's pool of pending transactions. A transaction is *executable* if no earlier nonce of its account is missing, and otherwise
+ * waits behind a *nonce gap*. The chain has no fees, so it uses quotas to prevent spam (docs/spec/consensus.md, "Quotas instead of fees").
+ * Accounts with less than 0.01 coin are *unfunded*, and get small quotas and a low priority. A full pool evicts only the transactions of
+ * unfunded accounts, and those behind a nonce gap.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { AccountState } from './evm.ts';
@@ -54,7 +54,7 @@ export class Mempool {
   readonly #steadyMs: () => number;
   #bytes = 0;
 
-  /** `accountOf` reads the committed state. */
+  /** `accountOf` reads an account's state after the last final block. `steadyMs` is the clock that measures waiting times. */
   constructor(accountOf: (address: Hex) => AccountState, steadyMs: () => number) {
     this.#steadyMs = steadyMs;
     this.#accountOf = accountOf;

@@ -15,8 +15,12 @@ export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 /** Root of the empty trie. */
 export const emptyTrieRoot = fromHex('0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421');
 
-/** A parent refers to a node by the node's hash. If the node's encoding is shorter than a hash, the parent contains the node itself. */
+/**
+ * A parent refers to a node by the node's hash. If the node's encoding is shorter than a hash, the parent contains the node itself.
+ * A node's field `reference` caches this value, and is null if the node has changed since the last `commit`.
+ */
 type Reference = Uint8Array | Raw[];
+/** A node, or a part of one, as the nested lists that RLP encodes. */
 type Raw = Uint8Array | Raw[];
 
 interface Leaf {

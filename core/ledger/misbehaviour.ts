@@ -1,6 +1,7 @@
 /**
  * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/spec/formats-ledger.md, "Proofs of misbehaviour").
- * A call carries a proof that a validator misbehaved. The other arguments, such as that validator's key, are derived from the proof.
+ * A call carries a proof that a validator misbehaved, for example by signing two conflicting votes.
+ * The other arguments, such as that validator's key, are derived from the proof.
  * The contract cannot verify Ed25519 signatures, so validators check the proof and the arguments before they execute the call.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
@@ -17,7 +18,10 @@ export const misbehaviourAddress: Hex = '0x0000000000000000000000000000766f75636
 /** The minimum gas limit of a transaction that records a proof. This much gas is always enough for recording. */
 export const recordGasMin = 500_000n;
 
-/** A proof of misbehaviour, and the epoch in which its signatures were made. */
+/**
+ * A proof of misbehaviour, and the epoch in which its signatures were made.
+ * An epoch is a run of blocks with the same set of validators, the committee.
+ */
 export interface Misbehaviour {
   readonly epoch: number;
   readonly evidence: Evidence;

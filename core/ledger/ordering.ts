@@ -50,7 +50,7 @@ export interface OrderedLedger {
   /** The clock that gives blocks their time. */
   readonly clock: Clock;
   head(): { readonly header: BlockHeader; readonly hash: Hex };
-  /** The epoch of the next block. */
+  /** The epoch of the next block. An epoch is a run of blocks with the same validators. */
   readonly epoch: LedgerEpoch;
   /** Returns the epoch with this number, or undefined if it has not begun. */
   epochAt(number: number): LedgerEpoch | undefined;
@@ -71,8 +71,8 @@ export interface OrderedLedger {
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
   /**
-   * Commits an executed block with its certificate. Clients see the block only after it is durable.
-   * Committing the same block again has no effect.
+   * Commits an executed block with its certificate, the validators' votes that made it final.
+   * Clients see the block only after it is durable. Committing the same block again has no effect.
    */
   commit(executed: ExecutedBlock, certificate: BlockCertificate): Promise<void>;
   /** Returns whether the ledger's block at `height` has this hash. */

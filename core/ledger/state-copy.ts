@@ -35,7 +35,9 @@ const queueRange: KeyRange = { from: utf8('x'), to: utf8('y') };
 type Entries = Awaited<ReturnType<StoreView['scan']>>;
 type NodeKey = (path: Uint8Array) => Uint8Array;
 
+/** Returns a key's first byte as a letter: `a` for an account, `c` for code and `s` for a storage slot. */
 const kindOf = (key: Uint8Array): string => String.fromCharCode(key[0] ?? 0);
+/** Returns the 20-byte address that follows the first byte of an account's or slot's key. */
 const addressIn = (key: Uint8Array): Uint8Array => key.subarray(1, 21);
 
 /** Returns the parts of the state's key ranges that lie between two keys. */

@@ -1,8 +1,8 @@
 /**
- * A *system transaction* is a transaction to one of two reserved addresses. A call from a contract is never a system transaction.
- * One address receives proofs of misbehaviour. The other receives *membership changes*, which change the list of validators.
- * The ledger checks system transactions when it builds or verifies a block.
- * A membership change carries the complete new validator list and ends the epoch (docs/spec/formats-ledger.md, "Changes of the members").
+ * Defines and checks *system transactions*, which are sent to one of two reserved addresses. One address receives proofs that a validator
+ * has misbehaved. The other receives *membership changes*, which carry the complete new list of validators. Such a change ends the *epoch*,
+ * a run of blocks with the same validators (docs/spec/formats-ledger.md, "Changes of the members"). The ledger checks system transactions
+ * when it builds or verifies a block. A call from a contract is never a system transaction.
  */
 
 import { RLP } from '@ethereumjs/rlp';
@@ -203,8 +203,9 @@ export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: Ledg
 }
 
 /**
- * Checks that an order has version 3 if, and only if, it adds or removes a group. Older programs sign validator lists that they have not
- * verified, but never in version 3. So a forged list cannot trick them into changing the groups.
+ * Checks that a membership change uses format version 3 if, and only if, it adds or removes a group of validators.
+ * Older releases sign a change without verifying its validator list, but they never write version 3.
+ * This rule therefore keeps a forged list from tricking them into changing the groups.
  */
 function versionFault({ changesGroups, validators }: MembershipOrder, epoch: LedgerEpoch): Sentence | null {
   const keepsGroups = validators.length === epoch.validators.length;

@@ -1,7 +1,9 @@
 /**
- * Declares the calls with which the app and the command line import, list and publish an owner's datasets, and manage saved import settings
- * (presets) and the folder that is watched for new files. Each entry gives a call's request and response schemas, and operation.ts explains
- * the notation. A "part" is a dataset that holds chosen columns and a time range of another one, its source.
+ * Declares the calls with which the app and the command line import, list and publish an owner's datasets. Further calls manage saved
+ * import settings (presets), and the folder that is watched for new files. A "part" is a dataset that holds chosen columns and a time range
+ * of another one, its source. The fields named `answers` hold import options.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -125,7 +127,7 @@ export function resumesAutomatically({ publishing, obstacle }: Pick<DatasetView,
   return publishing && (obstacle === null || transientErrors.includes(obstacle.code));
 }
 
-/** A dataset as its home stores it. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
+/** A dataset as it is stored on this computer. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
 const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
   archived: z.literal(true).exactOptional(),
   sealed: z.literal(true).exactOptional(),
@@ -152,7 +154,10 @@ const importRequest = z.strictObject({
   units: z.record(z.string(), z.string()).optional(),
   /** A buyer's request whose units serve as defaults, like `units`. */
   requestId: id32.optional(),
-  /** Saves the settings for later files. `accepted` lists the doubts that the owner has seen. The default is the doubts of this import. */
+  /**
+   * Saves the settings for later files. `accepted` lists the import's questions and warnings that the owner has seen.
+   * The default is those of this import.
+   */
   savePreset: savePreset.optional(),
   /** Whether the dataset keeps the file, which its buyers then get too. The default is true. */
   original: z.boolean().optional(),
@@ -207,14 +212,17 @@ export const datasetOperations = {
     }),
   ),
   'dataset.get': vault.query(datasetRef, datasetView),
-  /** Returns the dataset that stands for this one in new trades. A dataset of version 1 is first imported again, with a new id. */
+  /**
+   * Returns the dataset to use in new trades. That is the given dataset, unless it has the old data format (version 1).
+   * In that case its file is first imported again, as a dataset with a new id.
+   */
   'dataset.current': noWindow.action(datasetRef, storedDataset),
   'dataset.import': vault.task(importRequest, datasetView.extend({ report: importReport }), {
     windowRequest: (request) =>
       request
         .pick({ columns: true, answers: true, original: true, pseudonymIndex: true })
         .extend({ file: fileToken, more: moreFiles, name: typedName, savePreset: savePreset.extend({ name: typedName }).optional() }),
-    // The window has inspected the files before, so the report is dropped.
+    // The app has already shown how the files are read, so its response omits the report.
     windowResponse: () => z.object(datasetView.shape),
   }),
   /**
@@ -231,8 +239,9 @@ export const datasetOperations = {
   'watch.change': vault.action(z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax) }), watchedFolderView),
   'watch.end': vault.action(nothing, watchedFolderView),
   /**
-   * Encrypts, uploads and records the dataset, and fetches its key. While the app is offline, the remaining steps wait.
-   * With `prove`, it also proves the readings of all columns and names the prover. Otherwise an offer proves what it needs.
+   * Encrypts the dataset, uploads it, records it on the chain, and fetches its key. While the app is offline, the remaining steps wait.
+   * With `prove`, it also proves the readings of all columns, and `engine` names the prover that was used.
+   * Otherwise each later offer proves the columns that it needs.
    */
   'dataset.publish': vault.task(
     datasetRef.extend({ prove: z.boolean().exactOptional(), acceptUnsealed }),

@@ -49,7 +49,10 @@ export const destinationFields = {
    */
   compact: z.union([z.boolean(), z.literal('if-new')]).optional(),
   bucket: askedAccess.optional(),
-  /** Once a period is in the table, the home deletes its own copy this many days after the period's end. Null keeps all copies. */
+  /**
+   * The program keeps its own copy of each period.
+   * Once a period is in the table, that copy is deleted this many days after the period's end. Null keeps all copies.
+   */
   keepDays: keepDays.nullish(),
 };
 

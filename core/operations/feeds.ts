@@ -1,8 +1,9 @@
 /**
- * Declares the calls with which an owner creates and manages feeds (docs/spec/feeds.md).
- * A feed takes series (one sensor's readings each) from a source, which is a connection to a machine, and sells them period by period, for
- * example each hour. It can follow a template, in which a buyer has prescribed the columns and periods.
- * In the app, these calls run in a background process, the delegate (see operation.ts).
+ * Declares the calls with which an owner creates and manages feeds (docs/spec/feeds.md). A feed takes series (one sensor's readings each)
+ * from a source, which is a connection to a machine, and sells them period by period, for example each hour. Its listing publishes the
+ * price and the conditions that each period meets. A feed can follow a template, in which a buyer has prescribed the columns and periods.
+ * Each call has a request schema and a response schema. The app runs these calls in a background process, the `delegate`.
+ * See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -31,6 +32,7 @@ export function feedDeposits(price: bigint): bigint {
   return 24n * depositOf({ price });
 }
 
+/** Returns the notice that says who can read a machine's working hours. */
 export function readersOfHours(admits: Admitted): LocalizedText {
   return admits === 'link'
     ? say`Those who have the link can read the working hours, their time zone and the days off, also after a change.`
@@ -159,7 +161,7 @@ const feedChange = feedRef.extend({
   gapWaitSeconds,
   acceptUnsealed,
   newName: shortName.optional(),
-  /** The owner agrees that a sealed feed gets public conditions on further columns. */
+  /** The owner agrees that conditions on further columns become public, although the feed is sealed (end-to-end encrypted). */
   publicConditions: z.boolean().optional(),
   ...chosenSettings,
 });
@@ -168,8 +170,9 @@ export const feedPeriodView = z.strictObject({
   startMs: z.int(),
   endMs: z.int(),
   /**
-   * `open`: not closed yet. `waiting`: closed, and not paid by anybody. `outside`: it misses the newest conditions.
-   * `overdue`: it was not recorded by its deadline. `off-hours`: it has no readings, and no working hours.
+   * `open`: the period still collects readings. `waiting`: it is for sale, and nobody has paid for it.
+   * `outside`: it fails the feed's newest conditions. `overdue`: it was not recorded on the chain by its deadline.
+   * `off-hours`: it has no readings, and lies outside the working hours.
    */
   state: z.enum(['open', 'no-data', 'outside', 'waiting', 'sold', 'overdue', 'off-hours']),
   rows: z.int(),
@@ -212,7 +215,7 @@ export const feedView = z.strictObject({
   recordWithinSeconds: z.int().nullable(),
   columns: z.array(
     z.strictObject({
-      /** Null for an absent column. */
+      /** Null for an optional column of the template that stays empty. */
       series: line(300).nullable(),
       title: line(300),
       unit: line(100),
@@ -231,7 +234,7 @@ export const feedView = z.strictObject({
   late: z.int(),
   /** The latest 48 periods, oldest first. */
   recent: z.array(feedPeriodView),
-  /** False if no running program does this home's background work. */
+  /** False if no program is running that does the feed's background work. */
   isKeptGoing: z.boolean(),
   warnings: z.array(localizedText),
   obstacle: errorView.nullable(),
@@ -295,7 +298,7 @@ export const feedOperations = {
   'feed.approve': delegate.action(feedRef.extend({ buyer: address, approved: z.boolean() }), feedView),
   /**
    * Makes an ordinary dataset from a time range of a source's stored readings. By default it takes all series.
-   * The app stores the dataset in the profile's main home.
+   * The app stores the result with the user's other datasets, and not in the delegate.
    */
   'source.import': delegate.task(
     sourceRef.extend({

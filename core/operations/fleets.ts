@@ -1,7 +1,9 @@
 /**
  * Declares the calls with which a buyer manages fleets (docs/spec/fleets.md). A fleet collects the readings of many similar machines in one
- * table. Each machine is a subscribed feed, which delivers period by period, and the fleet's template says which columns and ranges all
- * feeds should have. In the app, these calls run in a background process, the delegate (see operation.ts).
+ * table. Each machine's owner sends its readings as a feed, one period (such as an hour) at a time, and a received period is a delivery.
+ * The fleet's template says which columns and ranges all feeds should have.
+ * Each call has a request schema and a response schema. The app runs these calls in a background process, the `delegate`.
+ * See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -36,7 +38,10 @@ export const fleetMachineView = z.strictObject({
   /** The newest subscription of the feed. Null, like `state`, if there is none yet. */
   subscriptionId: line(66).nullable(),
   state: subscriptionView.shape.state.nullable(),
-  /** For a shared feed, until its first delivery: the code by which the owner confirms the buyer. */
+  /**
+   * The code that the buyer tells the feed's owner, who then confirms the buyer with it.
+   * Set only for a feed that was shared by invitation, and only until its first delivery.
+   */
   code: line(40).nullable(),
   /** The same code for a sealed (end-to-end encrypted) feed. It stays available after the confirmation. */
   sealedCode: line(40).nullable(),
@@ -153,7 +158,7 @@ export const fleetOperations = {
     windowResponse: (response) => response.nullable(),
   }),
   /**
-   * A dry run of `fleet.add`. `subscriptionId` is set if the home already buys that feed.
+   * A dry run of `fleet.add`. `subscriptionId` is set if the buyer already subscribes to that feed here.
    * If a paid feed replaces another, it is bought only from `fromMs` on, because the table already has the machine's earlier readings.
    */
   'fleet.check': delegate.query(

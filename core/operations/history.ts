@@ -1,6 +1,9 @@
 /**
  * Declares the calls with which the app and the command line show a member's history of chain events, its pending transactions, and the
- * other members that it has dealt with. Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ * other members that it has dealt with. Members appear under pseudonyms, which are their accounts on the chain.
+ * A home is the folder with a member's keys and data.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -36,7 +39,7 @@ export const activityView = eventView.extend({
   order: z.enum(['purchase', 'subscription']).exactOptional(),
   /** Set if the event belongs to a free trade. */
   isFree: z.literal(true).exactOptional(),
-  /** The request that the event concerns. */
+  /** The published description of the request that the event concerns. */
   words: requirementDescriptionView.nullable(),
   datasetName: line(200).nullable(),
   /** The other party of the trade, or the owner of another member's dataset. */
@@ -46,7 +49,7 @@ export const activityView = eventView.extend({
 export type ActivityView = z.infer<typeof activityView>;
 export const personView = z.strictObject({
   address,
-  /** The private name that the user has given, also in a share. */
+  /** The private name that the user has given this member, directly or when sharing data with it. */
   name: line(80).nullable(),
   /** What this member calls itself in an invitation. Nobody has checked it. */
   unconfirmedName: line(80).exactOptional(),
@@ -88,13 +91,16 @@ export const historyOperations = {
   'person.list': vault.query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView)),
   /** The own pseudonyms, and the addresses with a private or an unconfirmed name. This query needs no network. */
   'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, unconfirmedName: true, mine: true }))),
-  /** The confirmed names of `addresses`, or all. The storage nodes are asked every ten minutes, or with `refresh`. Works offline. */
+  /**
+   * Returns the names that the network's operator has confirmed for `addresses`, or for all members.
+   * The program fetches them from the storage nodes every ten minutes, or at once with `refresh`. Works offline.
+   */
   'person.confirmed': vault.query(
     z.strictObject({ addresses: z.array(address).optional(), refresh: z.boolean().optional() }),
     z.array(confirmedNameView),
   ),
   /**
-   * Gives an address a private name. `ofShare` means that the name was copied from a share in another home.
+   * Gives an address a private name. `ofShare` means that the name was copied from another home, which shares data with that address.
    * A name that the user typed takes precedence over such a name.
    */
   'person.name': vault.action(z.strictObject({ address, name: line(80).trim(), ofShare: z.boolean().optional() }), done, {

@@ -1,7 +1,9 @@
 /**
  * Declares the calls with which a user applies for membership, enrols and renews pseudonyms, and withdraws coins. A pseudonym is one of the
- * member's accounts on the chain. It can trade while it is enrolled, that is, while the network's authorities certify that it belongs to a
- * known member. operation.ts explains the notation.
+ * member's accounts on the chain. It can trade while it is enrolled, that is, while the authorities (one service for each company that runs
+ * the network) certify that it belongs to a known member. A home is the folder with a member's keys and data.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -21,7 +23,10 @@ const accountView = pseudonymView.extend({
   expires: seconds.nullable(),
   isRevoked: z.boolean(),
 });
-/** The member's request for a further role. `added` means that all its pseudonyms and delegates have the role on the chain. */
+/**
+ * The member's request for a further role, as owner or buyer.
+ * `added` means that the chain lists the role for all its pseudonyms, including those of its unattended installations (delegates).
+ */
 export const roleRequestView = z.strictObject({
   role: roleName,
   state: z.enum(['pending', 'refused', 'added']),
@@ -108,8 +113,8 @@ export const identityOperations = {
   /** Enrols new pseudonyms, and returns all of the member's pseudonyms. */
   'identity.enrol': vault.task(z.strictObject({ count: z.int() }), z.strictObject({ pseudonyms: z.array(pseudonymView).readonly() })),
   /**
-   * Returns the starting coins that the largest number of authorities grant, and whether those authorities are a majority.
-   * Null if none reports a grant.
+   * Each authority can grant a new member starting coins.
+   * Returns the amount on which the most authorities agree, and whether they are a majority. Null if none reports a grant.
    */
   'identity.startingCoins': noWindow.query(nothing, z.strictObject({ wei, isAgreed: z.boolean() }).nullable()),
   /** Renews one pseudonym or all. An enrolment with more than half of its time left stays as it is. */

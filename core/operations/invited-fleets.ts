@@ -1,8 +1,10 @@
 /**
  * A machine maker invites its customers to send their machines' readings into one table, a fleet, whose columns a template prescribes
  * (docs/spec/invited-fleets.md). This file declares the calls of both sides: `customer.*` for the maker, and `supply.*` for a customer.
- * An invitation is a file, which is bound to the first account that uses it.
- * A delegate is a member's second home, which runs unattended. operation.ts explains the notation.
+ * An invitation is a file, which is bound to the first account (pseudonym) that uses it.
+ * A home is the folder with a member's keys and data. A delegate is a member's second home, which runs unattended.
+ * Each call has a request schema and a response schema. Its prefix (`vault`, `delegate` or `noWindow`) says which of the app's processes
+ * runs it, or that no window may make it (see operation.ts).
  */
 import { z } from 'zod';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -65,7 +67,7 @@ export const customerOperations = {
     }),
     customerView,
   ),
-  /** Writes the invitation. The home keeps only the id of the admission. */
+  /** Writes the invitation file. If the file includes an admission, the maker stores only that admission's id. */
   'customer.save': noWindow.action(
     customerRef.extend({ path, ...invitationExtrasSchema.omit({ invitee: true }).shape }),
     customerView.extend({ path }),
@@ -88,14 +90,14 @@ export const matchedColumn = z.strictObject({
   title: z.string().max(300),
   series: z.string().max(300).nullable(),
   unit: z.string().max(100).optional(),
-  /** Whether a converted temperature is a difference. */
+  /** Whether a temperature whose unit must be converted is a temperature difference. */
   isDifference: z.boolean().optional(),
 });
 export type MatchedColumn = z.infer<typeof matchedColumn>;
 
 export const suppliedMachineView = z.strictObject({
   name: line(80),
-  /** The name of its feed, and the id of that feed's listing. */
+  /** The name of the feed that sends the machine's readings, and the id under which that feed is listed. */
   feed: line(120),
   listingId: id32,
   source: line(80),
@@ -121,8 +123,9 @@ export const supplyView = z.strictObject({
   from: line(200).nullable(),
   invitee: line(200).nullable(),
   /**
-   * `joining`: the membership is not ready. `needs-role`: it lacks the owner's role. `delegated`: see `supply.handOver`.
-   * `waiting`: the maker has not answered. `taken`: another pseudonym has used the file too.
+   * `joining`: the customer's membership is not ready. `needs-role`: the customer lacks the owner's role.
+   * `delegated`: the customer's delegates send the data (see `supply.handOver`). `waiting`: the maker has not answered.
+   * `taken`: another pseudonym has used the invitation too.
    */
   state: z.enum(['joining', 'needs-role', 'delegated', 'waiting', 'bound', 'taken', 'withdrawn']),
   /** Whether somebody else has tried the file after it was bound to this customer. */

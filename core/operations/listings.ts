@@ -1,7 +1,8 @@
 /**
  * A listing offers a dataset, or a feed (a machine's readings, period by period), at a fixed price, where 0 means free
  * (docs/spec/listings.md). This file declares the calls with which owners publish listings, and buyers search and order them.
- * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -97,7 +98,7 @@ export const pricedView = z.strictObject({
   everyReading: z.boolean(),
   conditions: requirementDescriptionView,
   description: line(2000),
-  /** What the owner's import counted as missing. */
+  /** Notes on outliers that the owner's import treated as missing values. */
   outliers: z.array(localizedText),
   /** Which columns of a feed are converted or absent. */
   columnNotes: z.array(localizedText),
@@ -146,7 +147,7 @@ export const orderView = z.strictObject({
   state: z.enum(['waiting', 'buying', 'paid', 'refunded', 'lapsed', 'cancelled']),
   deadline: seconds,
   offerId: offerIdText.nullable(),
-  /** Why the purchase waits, why an offer was not bought, or why the home lacks the paid data. */
+  /** Why the purchase waits, why an offer was not bought, or why the paid data is missing on this computer. */
   reason: localizedText.nullable(),
   obstacle: errorView.nullable(),
 });
@@ -190,7 +191,7 @@ export const listingOperations = {
     }),
     pageView(entryView).extend({ quantities: z.array(line(100)) }),
   ),
-  /** The newest version of a listing. An unlisted one needs its link. */
+  /** Returns the newest version of a listing. If the listing is not in the catalogue, the caller must give its link. */
   'listing.get': vault.query(z.strictObject({ listing: listingName }), entryView.extend({ priced: pricedView })),
   'listing.preview': vault.query(z.strictObject({ listing: listingName }), previewView.nullable()),
   /** The small chart for a list. The program remembers it for each version. */
@@ -198,8 +199,9 @@ export const listingOperations = {
   /** Returns a feed's recent deliveries, or null if the listing is for a dataset. */
   'listing.trackRecord': vault.query(z.strictObject({ listing: listingName }), trackRecordView.nullable()),
   /**
-   * Suggests conditions that the dataset meets, in round numbers. `proofs` is the number of proofs that all their readings need.
-   * `original.isIncluded` says that a running listing sells the file. `entry` and `outliers` are what buyers would read.
+   * Suggests conditions that the dataset meets, in round numbers.
+   * `proofs` is the number of proofs needed for all readings of the columns in those conditions.
+   * `original.isIncluded` says whether the current listing also sells the imported file. `entry` and `outliers` are what buyers would read.
    */
   'listing.suggest': vault.query(
     datasetRef,

@@ -1,7 +1,8 @@
 /**
  * Declares the calls with which an owner sets up a source, that is, a connection to an MQTT broker or an OPC UA server
  * (docs/spec/machines.md). They test the connection, browse the machine's values, and preview how its messages become readings.
- * In the app, they run in a background process, the delegate (see operation.ts).
+ * Each call has a request schema and a response schema. The app runs these calls in a background process, the `delegate`.
+ * See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -66,7 +67,7 @@ export const machineChoice = z.strictObject({
   historyFromMs: z.int().min(0).optional(),
   /** Replaces all earlier rules. */
   rules: rules.optional(),
-  /** Allows the source to ask a Sparkplug node for a rebirth. */
+  /** Allows the source to ask a Sparkplug device for a rebirth, in which the device announces all its metrics again. */
   rebirth: z.boolean().optional(),
 });
 
@@ -94,7 +95,7 @@ export const connectionView = z.strictObject({
   /** The server's certificate, if the user must confirm it. */
   toConfirm: certificateView.nullable(),
   isEncrypted: z.boolean(),
-  /** This home's certificate, which an OPC UA server's administrator must trust. */
+  /** This program's client certificate, which an OPC UA server's administrator must trust. */
   own: ownCertificateView.nullable(),
 });
 export type ConnectionView = z.infer<typeof connectionView>;
@@ -210,7 +211,10 @@ export const machineOperations = {
   'source.preview': delegate.query(connectionRef.extend({ id: itemId, rules }), previewView),
   /** Closes one connection, or all connections if no id is given. */
   'source.disconnect': delegate.action(connectionRef.partial(), done),
-  /** Returns this home's certificate for OPC UA servers. With `path`, it also saves it, in DER unless the name ends in `.pem`. */
+  /**
+   * Returns this program's client certificate for OPC UA servers.
+   * With `path`, the call also saves the certificate, in DER unless the name ends in `.pem`.
+   */
   'source.certificate': delegate.action(z.strictObject({ path: path.optional() }), ownCertificateView.extend({ path: path.nullable() }), {
     withoutDelegate: 'create',
     saveAs: 'vouchsafe.der',

@@ -1,7 +1,9 @@
 /**
  * Declares the calls with which a member sees the network's status, checks how far the chain's answers are verified, and takes part in a
- * ceremony, in which members together make the keys for the zero-knowledge proofs.
- * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ * ceremony, in which members together make the keys for the zero-knowledge proofs. Each company that runs the network has an authority, and
+ * together these form the key service (`pkg`). A home is the folder with a member's keys and data.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -44,8 +46,9 @@ export type FreshnessView = z.infer<typeof freshnessView>;
 /** How far the chain's answers are checked. */
 export const verificationView = z.strictObject({
   /**
-   * `partly`: the network has no checkpoint. `agreed` and `unverified`: the chain is external.
-   * `forked` and `ahead`: the home has stopped reading, because blocks conflict, or because the nodes lack blocks that it has verified.
+   * `partly`: the network file names no checkpoint, the block from which to verify the chain. `agreed` and `unverified`: the network uses a
+   * chain that Vouchsafe does not run. `forked`: the program has stopped reading, because blocks conflict. `ahead`: it has stopped, because
+   * the chain's nodes lack blocks that it has already verified.
    */
   state: z.enum(['verified', 'partly', 'agreed', 'unverified', 'forked', 'ahead']),
   /** The nodes that gave a false answer in the last 24 hours, the latest first. */
@@ -77,7 +80,8 @@ export const networkStatusView = z.strictObject({
   /** Whether the chain can make new blocks, or null if that is unknown. It can if enough groups of validators are able to vote. */
   makesBlocks: z.boolean().nullable(),
   /**
-   * Whether the newest market uses the witness calculators of an official release. Otherwise this member makes no proofs for that market.
+   * Whether the newest market contract uses the witness calculators (the compiled proof circuits) of an official release.
+   * Otherwise this member makes no proofs for that market.
    */
   hasKnownCircuits: z.boolean(),
   pkg: z.enum(['reachable', 'unreachable']),
@@ -125,7 +129,10 @@ export const networkOperations = {
   'network.verification': vault.query(whichHome, verificationView, inChosenHome),
   /** Forgets the verified blocks. With `dropCheckpoint`, the home also ignores the present checkpoint. */
   'network.resetAnchor': vault.action(whichHome.extend({ dropCheckpoint: z.boolean() }), done, inChosenHome),
-  /** Verifies and uses a newer network file, or the one in an invitation. It needs no answer from the old address. Safe to repeat. */
+  /**
+   * Verifies and uses a newer network file, which may also be inside an invitation.
+   * This works even if the network has moved and its old address does not answer. Safe to repeat.
+   */
   'network.useFile': vault.action(whichHome.extend({ path }), usedFileView, {
     ...inChosenHome,
     windowRequest: () => whichHome.extend({ file: fileToken }),

@@ -1,7 +1,9 @@
 /**
  * Declares the calls with which an owner makes offers, and with which both sides list and end their trades. `offerView` is the description
  * of a trade that the app and the command line show. In these schemas, `consumer` is the buyer, `words` holds a request's conditions, and a
- * profile is one member's keys and data. operation.ts explains the notation.
+ * profile is one member's keys and data. Versions 1 and 2 are the old and the current trade protocol.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -91,11 +93,16 @@ export const offerView = z.strictObject({
       hasTimedOut: z.boolean(),
       /** Set if the offer is `unsold` because its owner took it back. */
       isTakenBack: z.literal(true).exactOptional(),
-      /** Whether the market dates from before the key service (PKG) was split among several companies. Such a market has another judge. */
+      /**
+       * A network can start with one key service, which also judges disputed sales, and later split it among several companies.
+       * Market contracts from before that split have another judge. This field is true if the offer is on such a market.
+       */
       isEarlierMarket: z.boolean(),
     })
     .exactOptional(),
-  /** What the home has stored besides `workState`. `reason` says why the buyer refused the data. Missing in version 1. */
+  /**
+   * What this profile has stored about the trade besides `workState`. `reason` says why the buyer refused the data. Missing in version 1.
+   */
   record: z
     .strictObject({ outcome: z.enum(saleStates).nullable(), reason: z.string().overwrite(visibleText).nullable(), received: z.boolean() })
     .exactOptional(),
@@ -132,12 +139,12 @@ export type StatedView = z.infer<typeof statedView>;
 const tradeTrustView = z.strictObject({
   /** `needed` of these companies check the data if the buyer has not confirmed it after `days` days. */
   judges: z.strictObject({ names: z.array(z.string()), needed: z.int(), days: z.int() }),
-  /** Whether the PKG was split. Only then do markets have different judges. */
+  /** Whether the network's single key service was later split among several companies. Only then do its markets have different judges. */
   isSplit: z.boolean(),
   /** The company that judges sales on markets from before the split. Null if there is none. */
   earlierJudge: z.string().nullable(),
   contributors: z.array(contributorView),
-  /** Whether the home has an offer or a purchase. */
+  /** Whether this profile has an offer or a purchase. */
   hasTraded: z.boolean(),
 });
 export type TradeTrustView = z.infer<typeof tradeTrustView>;
@@ -190,7 +197,10 @@ export const offerOperations = {
       datasetId: id32.optional(),
       requestId: id32.optional(),
       person: address.optional(),
-      /** Lists only the home's records of version 2, by id and without names and conditions. `side` is then the only filter. */
+      /**
+       * Lists only the trades of version 2 that this profile has stored, by id and without names and conditions.
+       * `side` is then the only filter.
+       */
       records: z.enum(['alone', 'with-chain']).optional(),
     }),
     pageView(offerView).extend({ wei }),

@@ -15,7 +15,7 @@ export interface WindowRules {
   readonly whileLocked?: boolean;
   /** Whether a window may call before the installation has its key. A locked app still refuses the call. */
   readonly atFirstStart?: boolean;
-  /** Makes the call a task, which the app lists with its progress. The value says whether the user can cancel it. */
+  /** Makes the call a task, which the app lists with its progress. The value says whether the user can cancel the task. */
   readonly cancellable?: boolean;
   /** The app shows a save dialog that suggests this name, and adds the chosen `path` to the request. */
   readonly saveAs?: string;
@@ -30,7 +30,10 @@ export interface WindowRules {
 }
 
 interface Options<Request, Response, WindowRequest, WindowResponse> extends WindowRules {
-  /** The operation may need a pseudonym that has not expired, so the program first renews the membership if that is due. */
+  /**
+   * The operation may need a valid account on the chain (a pseudonym).
+   * Such accounts expire, so the program first renews the membership if that is due.
+   */
   readonly renewsMembership?: boolean;
   /** Narrows what a window may send. A window never names a path or a password; the main process adds them. */
   windowRequest?(request: Request): WindowRequest;
@@ -69,7 +72,7 @@ export function operationsIn<Process extends AppProcess | null>(runsIn: Process,
 /** Declares operations for the vault, the app's process that holds the keys of the active profile. */
 export const vault = operationsIn('vault');
 /**
- * Declares operations for the delegate, the process that runs the profile's machine connections, feeds and subscriptions.
+ * Declares operations for the delegate, the background process that collects, sells and buys machine readings for the profile.
  * It has its own keys and only one pseudonym, so a window never chooses a pseudonym.
  */
 export const delegate = operationsIn('delegate');

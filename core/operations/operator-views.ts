@@ -233,17 +233,20 @@ export const proxyStorageView = z.strictObject({
 });
 export type ProxyStorageView = z.infer<typeof proxyStorageView>;
 
-// Authorities and the ceremony
+// The state of the network's authorities. Each is one company's part of the key service.
 
 export const authoritiesView = z.strictObject({
   threshold: z.int(),
   /** How many more authorities can fail while a majority still works. The number is negative if fewer than a majority are working. */
   mayFail: z.int(),
-  /** Whether the first operator still controls the treasury or the list of validators. Null if the chain does not answer. */
+  /**
+   * Whether the network's creator still controls the coins (the treasury) or the list of validators, instead of the authorities.
+   * Null if the chain does not answer.
+   */
   handOverPending: z.boolean().nullable(),
   /**
-   * Whether the PKG of a version 1 network is still the network's only authority.
-   * If so, the next change to the list of authorities splits the PKG's master secret.
+   * A network of version 1 began with a single key service, which holds the whole master secret. This field is true while that service is
+   * still the only authority. The next change to the list of authorities then splits the secret among them.
    */
   needsSplit: z.boolean(),
   /** The blockchain node from which this company's authority reads the chain. Null if the authority uses the network file's nodes. */
@@ -270,7 +273,7 @@ export const changedAuthoritiesView = z.strictObject({
   backups: z.array(z.strictObject({ path: z.string(), savedAtMs: z.int() })).optional(),
 });
 /**
- * The result of a judge's check of a sale.
+ * The result of checking a sale's data, which the authorities do if the buyer does not confirm it.
  * `step` is the part that failed (1 = header, 2 = file, 3 = table, 4 = root), or null if all passed.
  */
 export const judgementView = z.strictObject({ step: z.literal([1, 2, 3, 4]).nullable(), reason: z.string().nullable() });
@@ -280,7 +283,10 @@ export const comparisonView = z.strictObject({
   common: z.int(),
   columns: z.array(z.strictObject({ titles: z.array(z.string()), compared: z.int(), equal: z.int() })),
 });
-/** A proposed change that the authorities must approve, and this operator's decision on it (core/sharing/authorities/approvals.ts). */
+/**
+ * A proposed change that the authorities must approve, and this operator's decision on it (core/sharing/authorities/approvals.ts).
+ * `words` describes the change.
+ */
 export const proposalView = z.object({
   id: id32,
   words: localizedTextShape(line(20_000), sentenceDepth),

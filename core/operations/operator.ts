@@ -1,7 +1,9 @@
 /**
  * Declares all calls with which the app and the command line manage a network: its members, coins, validators, storage nodes and
- * authorities. operation.ts explains the notation, and core/services/operator/program.ts has the handlers. If several companies run the
- * network, an action that still needs their approval fails with `AUTHORITIES_WAITING`, and its proposal stays open.
+ * authorities. An authority is one company's part of the key service, which admits members and issues their keys. If several companies run
+ * the network, an action that still needs their approval fails with `AUTHORITIES_WAITING`, and its proposal stays open.
+ * Each call has a request schema and a response schema. The app runs `operator` calls in the process that manages its networks.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details. The handlers are in core/services/operator/program.ts.
  */
 
 import { z } from 'zod';
@@ -56,7 +58,10 @@ const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('remove'), key: id32 }),
   z.strictObject({ kind: z.literal('replace'), key: id32, by: views.listedValidatorView }),
 ]);
-/** `checkpointError` says why the network file did not get the next checkpoint. The change is final in any case. */
+/**
+ * After the validators have changed, the network file should name a new checkpoint, the block from which members verify the chain.
+ * `checkpointError` says why that update failed. The change of the validators is final in any case.
+ */
 const changedValidators = final.extend({ epoch: z.int(), checkpointError: errorView.nullable() });
 /**
  * `name` gives this company's authority a new name.
@@ -98,7 +103,7 @@ export const operatorOperations = {
     applicationRef.extend({ amount: wei }),
     z.strictObject({ amount: wei, needsRepeat: z.boolean() }),
   ),
-  /** Waits for the first of these members to enrol, and sends its coins. Other commands can use the operator's home meanwhile. */
+  /** Waits for the first of these members to enrol, and sends its coins. Other commands can use the operator's data folder meanwhile. */
   'ownNetwork.awaitStartingCoins': noWindow.task(
     z.strictObject({ applicationIds: z.array(applicationIdText).min(1) }),
     applicationRef.extend({ isSent: z.boolean() }),
@@ -133,7 +138,10 @@ export const operatorOperations = {
   'ownNetwork.checkBlock': operator.query(blockRef, views.blockProofView),
   'ownNetwork.validators': operator.query(nothing, views.validatorsView),
   'ownNetwork.epoch': noWindow.query(nothing, views.epochView),
-  /** Waits until the change is final. Returns the new epoch, and the last block of the old one. */
+  /**
+   * Changes the validators, and waits until the change is final. Each change begins a new epoch.
+   * Returns that epoch, and the last block of the previous epoch.
+   */
   'ownNetwork.changeValidators': operator.task(z.strictObject({ change: validatorChange }), changedValidators, { cancellable: false }),
   'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView),
   'ownNetwork.publishCheckpoint': operator.action(nothing, z.strictObject({ isNew: z.boolean() })),
@@ -162,7 +170,10 @@ export const operatorOperations = {
     z.strictObject({ addresses: authorityAddresses }),
     z.array(z.strictObject({ name: line(80), isNode: z.boolean() })),
   ),
-  /** `split` divides the master secret of a version 1 PKG among the authorities. By default, that happens if the PKG still holds it. */
+  /**
+   * Adds or removes authorities. A network of version 1 began with a single key service, which holds the whole master secret.
+   * `split` divides that secret among the authorities, and is the default if the secret is still undivided.
+   */
   'ownNetwork.changeAuthorities': operator.task(
     z.strictObject({ change: authoritiesChange, split: z.boolean().optional() }),
     views.changedAuthoritiesView,

@@ -1,6 +1,8 @@
 /**
  * Declares the calls with which a buyer accepts and confirms offers, and lists, checks and exports the received data.
- * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ * The buyer's request for data is called a `requirement` here, and the fields named `words` hold its published conditions.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -40,7 +42,7 @@ export const checksView = z.strictObject({
 export const originView = z
   .strictObject({
     owner: address,
-    /** The name that the owner had at payment, or otherwise has now. */
+    /** The owner's confirmed name at the time of payment. If it had none then, this is its current confirmed name. */
     confirmed: confirmedNameView.nullable(),
     words: requirementDescriptionView,
     price: wei,
@@ -75,7 +77,10 @@ const exported = saved.extend({ notes: z.array(localizedText).exactOptional(), d
 export const leftOutReasons = ['refunded', 'disputed', 'not-received', 'deleted', 'columns-unknown'] as const;
 
 export const purchaseOperations = {
-  /** Remembers the descriptions that the user has seen. Buying one of these offers fails if its owner has replaced it since. */
+  /**
+   * Remembers which offers the user has seen. `described` is the hash of an offer's description.
+   * Buying one of these offers fails if its owner has replaced it since.
+   */
   'purchase.read': noWindow.action(z.strictObject({ offers: z.array(offerRef.extend({ described: id32 })) }), done, {
     renewsMembership: true,
   }),

@@ -1,7 +1,9 @@
 /**
  * Declares the calls with which a buyer publishes and closes requests for data, and an owner finds the requests that its datasets can meet.
  * The code calls a request a "requirement", and its field `words` holds the conditions.
- * Each entry gives a call's request and response schemas. operation.ts explains the notation.
+ * A slot is a requested column, and a claim is a condition on it. Version 1 is the old trade protocol.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -45,8 +47,8 @@ export const requirementView = z.strictObject({
   /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
   /**
-   * True if the request can get no more offers, because its market contract was closed when the network's key service was split among
-   * several companies.
+   * True if the request can get no more offers, because its market contract is closed.
+   * That happens when a network that began with one key service divides that service among several companies.
    */
   marketClosed: z.boolean().optional(),
   publisher: address,
@@ -164,7 +166,7 @@ export const requestOperations = {
     searchRequest.extend({
       /** Lists only drafts, and open requests that have no offer. */
       filter: z.literal('waiting').optional(),
-      /** Returns only what the home has stored, without reading the chain. */
+      /** Returns only what is stored on this computer, without reading the chain. */
       stored: z.boolean().optional(),
     }),
     pageView(requirementView).extend({ all: z.int(), open: z.int() }),

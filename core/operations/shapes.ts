@@ -105,13 +105,16 @@ export const taskView = z.strictObject({
 });
 export type TaskView = z.infer<typeof taskView>;
 
+/** The request of a call without arguments. */
 export const nothing = z.strictObject({});
+/** The response of a call without a result. */
 export const done = z.strictObject({});
 export const shortName = line(80).trim().min(1);
+/** The response of a call that sends a transaction: the block in which that transaction became final. */
 export const final = z.strictObject({ blockNumber: z.int() });
 /**
- * The owner's consent to send readings without end-to-end encryption, although the same readings are also in a sealed (end-to-end
- * encrypted) share. Without it, such an operation fails with `READINGS_SEALED`.
+ * Readings that an owner shares with end-to-end encryption are called sealed. Sending the same readings elsewhere without that encryption
+ * would expose them, so such an operation fails with `READINGS_SEALED` unless the owner consents with this field.
  */
 export const acceptUnsealed = z.boolean().optional();
 export const datasetRef = z.strictObject({ datasetId: id32 });

@@ -1,8 +1,9 @@
 /**
  * A share gives a dataset or a feed (a machine's readings, period by period) to one partner, who gets an invitation file and is confirmed
  * with a code (docs/spec/shares.md). A price of 0 means free, and a free share is normally sealed, so that only the owner and its partners
- * can read it. This file declares the calls of both sides: `share.*` for the owner, and `invitation.*` for the partner. operation.ts
- * explains the notation.
+ * can read it. This file declares the calls of both sides: `share.*` for the owner, and `invitation.*` for the partner.
+ * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
+ * Its windows cannot make `noWindow` calls. See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -19,8 +20,8 @@ import { noWindow, vault } from './operation.ts';
 import { acceptUnsealed, address, done, errorView, id32, line, localizedText, offerIdText, path, shortName, wei } from './shapes.ts';
 
 /**
- * A profile of the app has a main home, and a second one that runs in the background (the delegate).
- * The app uses this field to route the call, and the handler ignores it.
+ * A home is the folder with a member's keys and data. A profile of the app has a main home, and a second one that runs in the background
+ * (the delegate). The app uses this field to route the call, and the handler ignores it.
  */
 const home = z.strictObject({ inDelegate: z.boolean().optional() });
 const routed = { inDelegate: (request: Record<string, unknown>) => request.inDelegate === true };
@@ -90,7 +91,7 @@ const sharedData = z.strictObject({
   readers: shareReadersView,
   kind: z.enum(['dataset', 'feed']),
   title: line(120),
-  /** For the dataset, or for one period. */
+  /** The price of the dataset, or of one period of a feed. */
   price: wei,
   periodSeconds: z.int().nullable(),
   fromMs: z.int().nullable(),
@@ -158,7 +159,10 @@ export const shareView = sharedData.extend({
   partner: partyView.nullable(),
   /** Whether the partner of a sealed share was confirmed only by name. The owner can still add the partner's code with `share.confirm`. */
   isVouched: z.boolean(),
-  /** The others who have asked with this invitation, or with only its link. Only those who `canBeConfirmed` have the invitation. */
+  /**
+   * The other members who have requested the data, with this invitation or only with the link in it.
+   * Only those who `canBeConfirmed` have the invitation.
+   */
   attempts: z.array(partyView.extend({ atMs: z.int(), canBeConfirmed: z.boolean() })),
   /** The number of deliveries, and for a feed their unbroken stretches of time. */
   delivered: z.int(),
@@ -231,9 +235,10 @@ export const invitationView = sharedData.extend({
   ownerLabel: localizedText.nullable(),
   terms: termsOfUseView,
   /**
-   * `joining`: the membership is not ready. `needs-role`: it lacks the buyer's role. `needs-delegate`: see `invitation.handOver`.
-   * `needs-consent`: price, terms or budget need `invitation.consent`. `waiting`: nothing has arrived, and `delivery` says why.
-   * `receiving`: data arrives. `delivered`: all has arrived. `ended`: by the owner. `stopped`: by the partner.
+   * `joining`: the partner's membership is not ready. `needs-role`: the partner lacks the buyer's role. `needs-delegate`: a delegate must
+   * be authorised with `invitation.handOver`. `needs-consent`: the partner must accept the price, terms or budget with
+   * `invitation.consent`. `waiting`: nothing has arrived, and `delivery` says why. `receiving`: data arrives. `delivered`: all data has
+   * arrived. `ended`: the owner has ended the share. `stopped`: the partner has stopped it.
    */
   state: z.enum(['joining', 'needs-role', 'needs-delegate', 'needs-consent', 'waiting', 'receiving', 'delivered', 'ended', 'stopped']),
   /** The partner tells the owner this code. Null until the request is on the chain. */

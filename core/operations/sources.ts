@@ -1,7 +1,9 @@
 /**
- * Declares the calls with which an owner manages sources (docs/spec/sources.md). A source collects readings from a machine, from a folder,
- * or from a listener to which machines write. It stores them in its journal, as one series for each sensor. In the app, these calls run in
- * a background process, the delegate (see operation.ts).
+ * Declares the calls with which an owner manages sources (docs/spec/sources.md).
+ * A source collects readings from a machine, from a folder, or from a listener to which machines write.
+ * It stores them in its journal, as one series for each sensor. A feed can then sell these series.
+ * Each call has a request schema and a response schema. The app runs these calls in a background process, the `delegate`.
+ * See operation.ts for the details.
  */
 
 import { z } from 'zod';
@@ -14,7 +16,7 @@ import { done, errorView, line, localId, localizedText, nothing, path, shortName
 export const sourceRef = z.strictObject({ name: shortName });
 export const seriesName = z.string().min(1).max(300);
 
-/** Readings of one series that were set aside for one reason, or that are stored but in doubt. */
+/** Readings of one series that were rejected for the same reason, or that are stored with a warning. */
 export const problemView = z.strictObject({
   code: line(40),
   /** The affected series. If none is known, this is the topic, node or file instead. */
@@ -49,7 +51,7 @@ export const sourceView = z.strictObject({
   address: line(4096),
   /** Whether machines write with https. */
   hasTls: z.boolean(),
-  /** `stopped`: no program is running in this home. `full`: the journal accepts no more readings. */
+  /** `stopped`: the program that collects the readings is not running. `full`: the journal accepts no more readings. */
   state: z.enum(['stopped', 'waiting', 'receiving', 'silent', 'full', 'failed']),
   series: z.int(),
   /** The readings in the journal, and the times of the first and the last of them. */
@@ -131,9 +133,9 @@ export const sourceOperations = {
     },
   ),
   /**
-   * Answers all open questions that match `series` and `code`. `keep` continues without a warning.
-   * `split` reads a doubtful series as a new source would.
-   * For files that cover the same time, `split` means that they come from different sensors, and `replace` that one corrects the other.
+   * A source asks its owner about ambiguous readings. This call answers all open questions that match `series` and `code`. `keep` continues
+   * as before, without a warning. `split` reads the series in question as a newly added source would. For files that cover the same time,
+   * `split` means that they come from different sensors, and `replace` that one file corrects the other.
    */
   'source.answer': delegate.action(
     sourceRef.extend({ series: seriesName.optional(), code: line(40).optional(), answer: z.enum(['keep', 'split', 'replace']) }),

@@ -37,7 +37,7 @@ const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
 
 /**
  * Builds the operator's statement of a month.
- * With `isOfOne`, `statement` covers a single member, and the sheet is addressed to that member.
+ * With `isForOneMember`, `statement` covers a single member, and the sheet is addressed to that member.
  */
 export function settlementSheet(statement: SettlementView, isOfOne: boolean, translate: Translate, nowMs: number): Sheet {
   const one = isOfOne ? statement.lines[0] : undefined;
@@ -77,8 +77,8 @@ function networkSheet(statement: SettlementView, translate: Translate, nowMs: nu
   const sections = lines.flatMap(({ name, entries: own }) =>
     sectionsOf(own, currency, translate, nameOf).map((section) => ({ ...section, heading: `${name.slice(0, 100)}: ${section.heading}` })),
   );
-  // Show paid and open amounts only in real money if possible, because members pay in that.
-  // After a rate has changed, an open amount in coins would contradict it.
+  // Members pay in real money, so show the paid and open amounts only in that currency if possible.
+  // After an exchange rate has changed, the open amount in coins would contradict the one in real money.
   const isInMoney = currency !== null && lines.every(({ money }) => money.open !== null);
   return {
     title: translate(say`Settlement ${month}: ${network}`),
@@ -102,7 +102,7 @@ export function totalsSheet(statement: SettlementView, translate: Translate): Sh
 }
 
 interface KnownNames {
-  /** Used if the home has not stored the name with which the member joined. */
+  /** The member's own name. It is used if the name with which the member joined is not stored. */
   readonly own?: string | undefined;
   readonly of?: (address: string, side: RoleName) => string | undefined;
 }
@@ -217,7 +217,8 @@ function sumTable<Name extends SumName>(
 }
 
 /**
- * Returns one row for each member. The columns up to the note are a released CSV format, so the amounts in real money come after the note.
+ * Returns one row for each member. Earlier releases already wrote the columns up to the note to CSV files, and their order must not change.
+ * So the amounts in real money come after the note.
  */
 function memberTable({ lines, currency }: SettlementView, translate: Translate, labels: typeof sums, inCoins: readonly SumName[]): Table {
   const inMoney = currency === null ? [] : (['owed', 'paid', 'open'] as const);

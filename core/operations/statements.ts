@@ -1,7 +1,8 @@
 /**
  * Members trade in the network's coins, and settle in real money at exchange rates that the operator sets.
- * This file has the schemas of the monthly statements, and declares the calls with which a member reads its own statements and the rates
- * (see operation.ts for the notation). Days and months are in UTC.
+ * This file has the schemas of the monthly statements, and declares the calls with which a member reads its own statements and the rates.
+ * Amounts of coins are in wei, and the fields named `money` hold real money. Days and months are in UTC.
+ * The app runs `vault` calls in the process that holds the member's keys. See operation.ts for the details.
  */
 import { z } from 'zod';
 import { currencyCode, moneyText, ratesSchema, rateText } from '../sharing/accounting/rates.ts';
@@ -38,7 +39,7 @@ const entryView = z.strictObject({
   atSeconds: seconds,
   kind: z.enum(['bought', 'sold', 'deposit-lost', 'deposit-received']),
   offerId: offerIdText,
-  /** The title of the request, or its columns if it has none. A trade of version 1 has an empty text. */
+  /** The title of the request, or its columns if it has none. The text is empty for a trade of the old protocol version 1. */
   subject: line(200),
   /** The listing that the request names. */
   listingId: id32.nullable(),
@@ -84,7 +85,7 @@ export const settlementView = ofMonth.extend({
   letterhead: letterheadView,
   /** `confirmedName` is the name under which the others have traded with this member. */
   lines: z.array(settlementLineView.extend({ entries: z.array(entryView), confirmedName: line(1000).nullable() })),
-  /** The names that the operator's authority has signed for the other parties. */
+  /** The names of the other parties, as this operator has confirmed and signed them. */
   confirmed: z.array(confirmedNameView.pick({ address: true, name: true })),
 });
 export type SettlementView = z.infer<typeof settlementView>;
@@ -125,7 +126,7 @@ export const statementOperations = {
     z.strictObject({ wei, side: roleName, period: periodText.optional(), of: line(66).optional() }),
     z.strictObject({ money: moneyText.nullable() }),
   ),
-  /** Lists the months in which the member or its delegates traded, newest first. */
+  /** Lists the months in which the member traded, newest first. Trades of its unattended installations (delegates) count too. */
   'statement.list': vault.query(nothing, z.array(ownMonth)),
   'statement.get': vault.query(z.strictObject({ month: monthText }), ownStatement),
 } as const;

@@ -1,7 +1,10 @@
 /**
- * A feed sells a machine's readings period by period, for example each hour. A subscription buys each period automatically within a budget,
- * and can write these deliveries into a table (docs/spec/feeds.md). This file declares the calls with which a buyer manages subscriptions.
- * In the app, most of them run in a background process, the delegate (see operation.ts).
+ * A feed sells a machine's readings period by period, for example each hour.
+ * A subscription buys each period automatically within a budget, and can write these deliveries into a table (docs/spec/feeds.md).
+ * This file declares the calls with which a buyer manages subscriptions. A home is the folder with a member's keys and data.
+ * A delegate is a second home with its own chain account (pseudonym), which runs in the background.
+ * Each call has a request schema and a response schema. Its prefix (`vault`, `delegate` or `noWindow`) says which of the app's processes
+ * runs it, or that no window may make it (see operation.ts).
  */
 
 import { z } from 'zod';
@@ -180,7 +183,10 @@ export const subscriptionOperations = {
     z.array(subscriptionView),
     { withoutDelegate: 'empty' },
   ),
-  /** `refresh` first asks the storage nodes for a new version. */
+  /**
+   * With `refresh`, the call first asks the storage nodes whether the owner has published a new version of the feed's listing (its price
+   * and conditions).
+   */
   'subscription.get': delegate.query(subscriptionRef.extend({ refresh: z.boolean().optional() }), subscriptionView),
   /**
    * Lists the periods that have ended, newest first, or only the one that contains `atMs`.

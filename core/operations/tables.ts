@@ -14,7 +14,10 @@ const previewRow = z.strictObject({
   line: z.int(),
   cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
 });
-/** Describes a file before it is imported. docs/spec/proofs.md explains the fields `decisions` and `questions`. */
+/**
+ * Describes a file before it is imported.
+ * `decisions` says how the program has read the file, and `questions` lists what is ambiguous (docs/spec/proofs.md).
+ */
 export const contentView = z.strictObject({
   /** The names of all columns. The app uses these names to find matching saved import settings (a preset). */
   header: z.array(line(titleLengthMax)),
@@ -70,7 +73,10 @@ export const contentView = z.strictObject({
   decisions: z.array(localizedText),
   /** Identifiers for the `questions` and `losses`. A preset stores them to remember what the user has accepted. */
   topics: z.array(z.string()),
-  /** What the import would round. `column` is the name of the column. Fine rounding needs no warning. */
+  /**
+   * What the import would round. `column` is the name of the column, and `words` is the message for the user.
+   * `isFine` means that the rounding is too small for a warning.
+   */
   losses: z.array(z.strictObject({ column: line(titleLengthMax), words: localizedText, isFine: z.boolean() })),
   /** Questions about ambiguities in the file, which the user can answer. This inspection assumed the suggested answer to each question. */
   questions: z.array(

@@ -27,7 +27,7 @@ export type ScheduleView = z.infer<typeof scheduleView>;
 
 export const quotaBytes = { least: 10 ** 6, most: 10 ** 15 } as const;
 const quota = z.int().min(quotaBytes.least).max(quotaBytes.most).exactOptional();
-/** The quotas that a node's operator has set: for all files, and for those of one pseudonym. */
+/** The quotas that a storage node's operator has set: for all files, and for the files of one member account. */
 export const quotaSettings = z.strictObject({ totalBytesMax: quota, ownerBytesMax: quota });
 export type QuotaSettings = z.infer<typeof quotaSettings>;
 export const defaultQuotas: Required<QuotaSettings> = { totalBytesMax: 512 * 2 ** 30, ownerBytesMax: 64 * 2 ** 30 };

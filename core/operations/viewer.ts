@@ -1,7 +1,7 @@
 /**
- * Declares the calls with which the app's viewer and `vouchsafe view` chart, list and export stored readings (docs/spec/viewer.md).
- * The data to show, such as a dataset or a subscription, is called the subject.
- * None of these calls needs the network. operation.ts explains the notation.
+ * Declares the calls with which the app's viewer and `vouchsafe view` chart, list and export stored readings (docs/spec/viewer.md). The
+ * data to show is called the subject. It can be a dataset, a purchase, a source (a connection to a machine), a feed (a source's readings,
+ * sold period by period), a subscription to a feed, or a fleet. None of these calls needs the network. operation.ts explains the notation.
  * A position on the axis is a time in Unix milliseconds, which may have a fraction.
  * For a table without times, it is the row number, starting at 1.
  */
@@ -114,6 +114,10 @@ export const viewerPeriod = viewerPeriods.omit({ count: true }).extend({
 });
 export type ViewerPeriod = z.infer<typeof viewerPeriod>;
 
+/**
+ * Declares calls that run in the app's process that stores the subject.
+ * Datasets and purchases are in the vault, which holds the member's keys. All other subjects are in the background process, the delegate.
+ */
 const holder = operationsIn('vault', {
   inDelegate: ({ subject }) => !['dataset', 'purchase'].includes((subject as ViewerSubject).kind),
 });

@@ -1,7 +1,8 @@
 /**
- * Assembles the desktop app's main process at start-up. It creates the window, the menu, the tray icon, the lock and the objects that
- * manage profiles, networks and service processes, and connects them to each other. Two kinds of service appear often here: a vault is the
- * process that holds a profile's keys, and a delegate runs the profile's sources, feeds and subscriptions in the background.
+ * Assembles the desktop app's main process at start-up. It creates the window, the menu, the tray icon, the lock (which blocks access to
+ * the keys until the user unlocks the app) and the managers of profiles, networks and service processes, and connects them. A profile is
+ * one member's keys and data. Its vault is the process that holds those keys, and its delegate is the process that collects, sells and buys
+ * machine readings in the background.
  */
 import { isAbsolute } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -133,6 +134,10 @@ async function followLinkOrFile({ window, links, invitations }: Parts, link: str
   else await links.add('link', link);
 }
 
+/**
+ * Creates the long-lived objects of the main process.
+ * They depend on each other, so some callbacks refer to objects that are created further down.
+ */
 function openParts(frame: WindowFrame) {
   const userData = app.getPath('userData');
   const appFolders = userFolders(userData);

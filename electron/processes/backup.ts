@@ -1,6 +1,7 @@
 /**
- * A short-lived process that saves a backup, restores a backup, or rebuilds a profile's history from the profile's recovery phrase.
- * The user can keep using a profile or network while its backup is being saved.
+ * A short-lived process that saves, schedules or restores a backup, or rebuilds a profile's history from its recovery phrase. The desktop
+ * app starts it for one job. In each request, `home` is the data folder of a profile or network, and `key` decrypts that folder. The user
+ * can keep using a profile or network while its backup is being saved.
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';

@@ -20,8 +20,8 @@ const RETRY_MS = 10_000;
 const countedTopics: readonly Topic[] = ['health', 'listings', 'shares', 'orders'];
 
 /**
- * Creates the reporter. Open the member's program with the returned `host`, through which the reporter learns of changes.
- * Then call `begin` to send the first report.
+ * Creates the reporter. Pass the returned `host` to the code that runs the profile (the member's program), so that the reporter sees its
+ * change events. Then call `begin` to send the first report.
  */
 export function collectingReporter(host: MemberHost, { main, log }: Surroundings) {
   let program: { readonly call: Call; readonly stopping: AbortSignal } | undefined;
@@ -78,6 +78,7 @@ async function countTrades(call: Call): Promise<TradeCounts> {
   };
 }
 
+/** Counts the sources, feeds and subscriptions in the health list. Any source except the sample keeps the computer awake. */
 export function reportOf(entries: readonly HealthEntryView[]): Omit<CollectingReport, keyof TradeCounts> {
   // Do not count the items that the user has paused.
   const wanted = entries.filter(({ health }) => health.state !== 'stopped' || health.needsAttention);

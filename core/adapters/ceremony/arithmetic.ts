@@ -21,7 +21,7 @@ const POINTS_PER_BATCH = 65_536;
  * Ten rounds reduce that probability to less than 2^-128.
  */
 const SUBGROUP_ROUNDS = 10;
-/** The time of one such round, relative to an ordinary sum. Its scalars are short. */
+/** The time of one round of the subgroup test, relative to an ordinary sum. The round is faster because its scalars are short. */
 const SUBGROUP_ROUND_COST = 0.25;
 
 /** The relative time to compute one term (scalar * point) in the groups G1 and G2. */

@@ -22,6 +22,7 @@ const GROTH16 = 1;
 const MATRIX_ENTRY_BYTES = 12 + SCALAR_BYTES;
 const SNARKJS_CHUNK = 2 ** 14;
 
+/** The hash and size of a first key's file, and the hash of its unchanging part. */
 export interface FirstKey extends FileFacts {
   /** The hash of the points alpha, beta, gamma and IC, which stay the same throughout phase 2. `checkTranscript` needs this hash. */
   readonly fixedPart: Hex;

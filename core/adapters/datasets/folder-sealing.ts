@@ -1,7 +1,8 @@
 /**
- * Encrypts ("seals") the dataset folders that earlier releases have written into a home. Each file is replaced atomically, after its
- * encrypted copy was read back. The folder's JSON description comes last, because it holds the old keys. After a crash or a full disk,
- * every folder is therefore still readable, and the next call continues with the next file.
+ * Earlier releases stored datasets in the member's data folder (the *home*) as plaintext, or with their keys beside them.
+ * This module encrypts ("seals") those dataset folders. Each file is replaced atomically, after its encrypted copy was read back.
+ * The folder's JSON description comes last, because it holds the old keys.
+ * After a crash or a full disk, every folder is therefore still readable, and the next call continues with the next file.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, statSync } from 'node:fs';
@@ -27,8 +28,8 @@ export interface SealingWatch {
 }
 
 /**
- * Encrypts all folders that need it. The caller must hold the home's lock, and nothing may read the folders during this call.
- * If `datasetIds` is given, only these of the home's own datasets are checked.
+ * Encrypts all folders that need it. The caller must have exclusive access to the home, and nothing may read the folders during this call.
+ * `datasetIds` limits which of the member's own datasets are checked. Received datasets are always checked.
  */
 export async function sealFolders(
   home: string,
@@ -102,7 +103,9 @@ async function sealFile(folder: KeyedFolder, name: string, onBytes: (count: numb
   });
 }
 
-/** The files of version 1 are read-only, and Windows does not replace such a file. */
+/**
+ * Datasets of format version 1 were stored as read-only files. Windows refuses to replace such a file, so this function makes it writable.
+ */
 async function makeReplaceable(path: string): Promise<void> {
   if (process.platform === 'win32') await chmod(path, 0o600);
 }

@@ -24,7 +24,7 @@ import { readTableDocument, withTable, writeTableFolder } from './table-folder.t
 
 const resultName = 'removed-readings.json';
 
-/** What the home knows about the owner's choices in the earlier import. */
+/** What is stored about the owner's choices in the earlier import. `answers` are the import options that the owner chose. */
 export interface EarlierImport {
   readonly answers: ImportOptions;
   /** Saved import options. Those for files with the same header may hold further choices of the owner. */
@@ -57,8 +57,8 @@ export function confirmGapsIn(folder: KeyedFolder): Promise<void> {
 }
 
 async function compareWithFile(stored: Table, file: InputFile, scratch: KeyedFolder, earlier: EarlierImport): Promise<RemovedReadings[]> {
-  // Check the header for marks even if the table has no gaps.
-  // A machine whose values were all removed has no column, and causes no gap if other machines have the same times.
+  // A table without gaps can still lack readings, so check the header for marks too.
+  // If all values of one machine were removed, that machine has no column, and it causes no gap if other machines have the same times.
   if (!hasMark(await readHeader(file, earlier.answers)) && !(await hasGaps(stored))) return [];
   const read = (options: ImportOptions) => inspectTable(file, {}, { defaultsToUtc: true, ...options });
   const first = await read(earlier.answers);

@@ -1,4 +1,8 @@
-/** Locates, moves and deletes the dataset folders of a home. */
+/**
+ * Locates, moves and deletes the dataset folders in a *home*, the folder with one member's keys and data.
+ * The member's own datasets are in `datasets`, purchased data is in `received` under the id of its offer, and the encrypted files that are
+ * uploaded or downloaded are in `ciphertexts`. Each dataset folder is encrypted with its own key.
+ */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -67,7 +71,10 @@ export class HomeFolders {
     return this.filesAt({ kind: 'received', offerId });
   }
 
-  /** The viewer's summaries of a feed's periods, which this home sells or has bought. */
+  /**
+   * Returns the folder in which the data viewer caches its statistics for a feed, a machine's readings that are sold period by period.
+   * `side` says whether this member sells the feed or receives it.
+   */
   periodSummaries(side: StoredTableRef['kind'], listingId: string): KeyedFolder {
     const name = `summaries-${side}-${listingId.slice(2)}`;
     return { path: join(this.home, name), key: this.keyOf(name) };

@@ -1,7 +1,8 @@
 /**
  * Reads and writes the encrypted files in a dataset's folder. Each file's key is derived from the folder's key and the file's name
- * (docs/spec/formats-files.md). The folder's "description" is its JSON metadata file. Folders of earlier releases stay readable before and
- * while they are encrypted (folder-sealing.ts), so a full disk blocks nothing.
+ * (docs/spec/formats-files.md). The folder's "description" is its JSON metadata file.
+ * Earlier releases did not encrypt folders in this way, and folder-sealing.ts converts their folders.
+ * Such a folder stays readable before and during the conversion, so it can be used even if a full disk stops the conversion.
  * Invariant: the description is encrypted last. Once it is encrypted, only authenticated files are read.
  */
 
@@ -95,7 +96,7 @@ export function openDescription(folder: KeyedFolder, name: DescriptionName, text
   return tryParseJson(Buffer.from(plain).toString());
 }
 
-/** Stores a note: a result that can be computed again, such as a commitment. Backups leave notes out. */
+/** Stores a note: a small cached result that can be computed again, such as the hash of the table. Backups omit notes. */
 export function writeNote(folder: KeyedFolder, name: string, text: string): Promise<void> {
   const { path, key } = fileIn(folder, name);
   return writeFileAtomically(path, sealBytes(key, utf8(text)));

@@ -27,11 +27,14 @@ export interface ExpectedTable {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
   /**
-   * The requirement, and the positions of the columns that it applies to. This field is null if there is no request yet.
-   * The check uses both values when it compares text cells with the texts that the buyer requested.
+   * The buyer's conditions (the requirement), and the positions of the columns that they apply to. This field is null if there is no
+   * request yet. The check uses both values when it compares text cells with the texts that the buyer requested.
    */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
-  /** Who must have signed a sealed payload. With `sealedFor`, the payload must be sealed for that listing and period. */
+  /**
+   * A *sealed* payload has an inner layer of encryption for chosen partners, and is signed.
+   * `owner` is the account that must have signed it. With `sealedFor`, the payload must be sealed for that listing and period.
+   */
   readonly origin?: { readonly owner: Hex; readonly sealedFor: SealedFor | null } | undefined;
 }
 

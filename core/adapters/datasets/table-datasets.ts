@@ -1,7 +1,8 @@
 /**
- * All file operations on a home's own and received datasets (format version 2): importing, hashing, encrypting, checking and exporting
- * them. A dataset's commitment is the hash of its table to which proofs refer. Its payload is the content that is encrypted for buyers.
- * A part, or "cut", is a new dataset with chosen columns and a time range of another one.
+ * All file operations on a member's own and received datasets (format version 2): importing, hashing, encrypting, checking and exporting
+ * them. The files are in the member's data folder, the *home*. A dataset's *commitment* is the hash of its table to which proofs refer, and
+ * its *payload* is the content that is encrypted for buyers. A part, or *cut*, is a new dataset with chosen columns and a time range of
+ * another dataset. A *delivery* is one bought period, such as an hour, of a machine's ongoing readings.
  */
 
 import { existsSync } from 'node:fs';
@@ -92,7 +93,8 @@ export interface TableFacts {
 }
 
 /**
- * A dataset to encrypt. With `seal`, its payload first gets an inner layer of encryption, which only the partners of a share can remove.
+ * A dataset to encrypt.
+ * With `seal`, its payload first gets an inner layer of encryption, which only the owner's chosen partners can remove.
  */
 interface EncryptedFacts extends TableFacts {
   readonly seal?: Sealing | undefined;
@@ -134,7 +136,10 @@ export interface ImportChoices {
   readonly original?: boolean;
 }
 
-/** The facts about a dataset's origin (its lineage) that are known only during the import, such as the hashes of the files. */
+/**
+ * The details of a dataset's origin (its lineage) that are known only during the import, such as the hashes of the files.
+ * `beyond` says what the original file contains in addition to the imported table.
+ */
 type ImportSource = Pick<Lineage, 'file' | 'files' | 'reading' | 'period' | 'outliers'> & { readonly beyond: BeyondTable };
 
 /** How an import has read its files. It is plain data, because the import may run in another process. */
@@ -321,6 +326,10 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.ownFiles(datasetId), extentOf);
   }
 
+  /**
+   * Returns whether a cell differs from a text that the buyer requested, but has the same hash.
+   * Proofs compare only the hashes, so they cannot tell such texts apart.
+   */
   hasTextOfSameNumber(datasetId: Hex, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
     return withTable(this.ownFiles(datasetId), (table) => hasCollidingText(table, requirement, positions));
   }

@@ -1,6 +1,7 @@
 /**
  * Stores a table in a file as a sequence of compressed frames. A frame contains one column's cells for one block of rows.
- * A payload uses the same format (docs/spec/proofs.md, "The payload"). To limit memory use, we write and read one block at a time.
+ * A payload, the content that a buyer receives and decrypts, uses the same format (docs/spec/proofs.md, "The payload").
+ * To limit memory use, we write and read one block at a time.
  */
 import type { ByteSource } from '../../base/byte-source.ts';
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';

@@ -1,6 +1,7 @@
 /**
- * Stores a table in an encrypted folder (keyed-folder.ts): the cells, the original file and a description (`table.json`).
- * The folder gets its final name only when all its files are complete.
+ * Stores a table in an encrypted folder (keyed-folder.ts): the cells, the original file and a description (`table.json`). The folder gets
+ * its final name only when all its files are complete. A table is either imported by its owner, or unpacked from a *payload*, the content
+ * that is encrypted for buyers. Its *commitment* is the salted hash to which proofs refer.
  */
 
 import { createHash } from 'node:crypto';
@@ -36,10 +37,10 @@ const documentShape = z.object({
   original: z.object({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex) }).nullable(),
   /** The seed of the commitment, if the table was unpacked from a payload. Null for an imported table. */
   seed: z.custom<Hex>(isHex).nullable(),
-  /** Set if the table was unpacked from a sealed payload. */
+  /** Set if the payload was sealed, which means that its owner signed it and encrypted it for chosen partners only. */
   seal: checkedSealSchema.exactOptional(),
   /**
-   * Missing if Vouchsafe 0.3.0 or earlier made the table, which must then be checked for removed readings (gap-check.ts).
+   * The import of Vouchsafe 0.3.0 and earlier could drop readings. Its tables lack this flag, so gap-check.ts checks them.
    * The flag is stored here, because backups omit the check's result file.
    */
   areGapsChecked: z.literal(true).exactOptional(),
@@ -143,7 +144,7 @@ export async function openCells(folder: KeyedFolder, shape: TableShape): Promise
   return TableFile.open(await cellsFile(folder), shape);
 }
 
-/** Returns the file with a table's compressed frames, which may be in the home's archive. */
+/** Returns the file with a table's compressed frames. If the folder has been archived, the file is read from the archive. */
 export async function cellsFile(folder: KeyedFolder): Promise<KeyedPath> {
   return { ...(await storedFile(folder, tableName)), fallback: () => archivedFile(folder.path, tableName) };
 }

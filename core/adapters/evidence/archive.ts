@@ -15,7 +15,7 @@ import type { RandomBytes } from '../import/input-bytes.ts';
 import { isZipBomb, Zip } from '../import/zip.ts';
 import { isUnambiguousZip } from './zip-layout.ts';
 
-/** Each proof has two files. */
+/** The most entries that an archive may have: two files for each proof, and a few other files. */
 const ENTRIES_MAX = 2 * READINGS_PROOFS_MAX + 10;
 const NAME_BYTES_MAX = 200;
 /** A larger archive would need the extra fields of ZIP64, which the reader refuses. */

@@ -1,7 +1,8 @@
 /**
  * Fetches from the chain what an auditor needs to verify one finished trade offline: the transaction of each step, the validators'
- * signatures, and the proofs of the readings.
- * Instead of whole blocks, the evidence holds Merkle inclusion proofs, which do not reveal other members' trades.
+ * signatures, and the zero-knowledge proofs about the sensor readings. Instead of whole blocks, the evidence holds Merkle inclusion proofs,
+ * which do not reveal other members' trades. Blocks come from the `follower`, the provider's light client. A third-party chain has no
+ * follower, so its evidence holds only the signed transactions.
  */
 import { type Log, Transaction, toBeHex } from 'ethers';
 import type { AppError } from '../../base/app-error.ts';
@@ -46,8 +47,9 @@ interface EndedTrade {
 export const collectEvidence = withChainErrors(
   async (provider: ChainProvider, trade: EndedTrade, signal: AbortSignal): Promise<Pick<Evidence, 'chain' | 'readings'>> => {
     const events = mapSteps(eventNames, (name, step) => {
-      // Use the last event, because an offer that was made several times was bought in its last version.
-      // The exception is the dataset's record: after the key service was split among authorities, there can be two, and the first counts.
+      // Use the last event of each step, because an offer can be made several times, and the last version was bought.
+      // The exception is the dataset's record.
+      // A network can replace the contract that holds the records, so a dataset may be recorded twice, and the first record counts.
       const matching = trade.timeline.filter(({ event }) => event === name);
       return required(matching.at(step === 'record' ? 0 : -1));
     });
@@ -71,8 +73,8 @@ async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>):
   });
   if (Object.values(located).some(({ index }) => index < 0)) throw missingHistory();
 
-  // Fetch the blocks' certificates (the validators' signed votes), which a home does not store.
-  // If a node lacks one or sends a false one, the search asks the other nodes.
+  // Fetch the blocks' certificates (the validators' signed votes), which are not stored locally.
+  // If a node lacks a certificate or sends a false one, the search asks the other nodes.
   const found = await follower.search(async ({ client }) => {
     const certified = await awaitSteps(located, ({ linked }) => client.certifiedBlock(linked.block.header.height));
     const validatorChanges = await fetchChanges(client, verifier, located.ending.linked.block.header.epoch);
@@ -118,8 +120,9 @@ function receiptProof({ receipts }: LinkedBlock, index: number, { keccak256 }: C
 }
 
 /**
- * Returns the proofs of all offered columns' readings. They need no certificates, because the verifier checks each proof itself.
- * Returns none if there are too many, or if some were not sent directly to the market after the record. The verifier then says so.
+ * Returns the proofs of all offered columns' readings. Each column is identified by a hash, its `summary`. The proofs need no certificates,
+ * because the auditor's program checks each proof itself. Returns an empty list if there are too many proofs, or if some were not sent
+ * directly to the market contract after the dataset was recorded. The auditor's report then says so.
  */
 async function fetchReadings(
   provider: ChainProvider,

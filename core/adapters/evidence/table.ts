@@ -89,7 +89,8 @@ async function requireTraded(table: Table, seed: Hex, { trade, originalSha256 }:
   const commitment = await commitTable(table, facts, await loadPoseidon(), { signal, onProgress, pause: () => setImmediate() });
   if (commitment.root !== trade.datasetRoot) throw new VerificationError(say`the table is not the one that the owner recorded`);
 
-  // Check the conditions directly on the data. The proof shows the same, but this check also catches somebody who can forge proofs.
+  // Check the buyer's conditions directly against the columns' statistics (`facts`).
+  // The zero-knowledge proof shows the same, but this check also catches somebody who can forge proofs.
   const columns = table.columns.map((column, position) => ({ ...column, facts: commitment.columns[position]?.facts ?? [] }));
   const meetsConditions =
     isMet(tryColumns(requirement, columns, positions), true) && !(await hasCollidingText(table, requirement, positions));

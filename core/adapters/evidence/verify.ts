@@ -1,6 +1,7 @@
 /**
  * Verifies an evidence file, which an owner or buyer has saved to prove a trade to an auditor.
- * The check trusts only the network file that the auditor supplies. It needs no home and no connection (docs/spec/evidence.md).
+ * The check trusts only the network file that the auditor supplies, the signed list of the network's contracts and verifying keys.
+ * It needs no account and no connection (docs/spec/evidence.md).
  */
 import { setImmediate } from 'node:timers/promises';
 import { bn254 } from '@noble/curves/bn254.js';
@@ -78,7 +79,10 @@ async function verifyProofs({ proofs, market }: RecordedTrade, { signal, onProgr
   }
 }
 
-/** The contract refuses a coordinate beyond the field, whereas snarkjs would reduce it. */
+/**
+ * Returns whether all coordinates are below the field's modulus.
+ * The verifier contract refuses a larger coordinate, whereas snarkjs would reduce it and accept the proof.
+ */
 function isInField({ pi_a, pi_b, pi_c }: Groth16Proof): boolean {
   return [...pi_a, ...pi_b.flat(), ...pi_c].every((coordinate) => BigInt(coordinate) < bn254.fields.Fp.ORDER);
 }

@@ -49,7 +49,7 @@ export interface ExportFile {
 export interface ExportTarget extends ExportFile {
   /** Whether the names of the columns have units as people write them. By default, the names have the units' codes. */
   readonly forPeople?: boolean;
-  /** If set, the requested columns get the names and units of the request. */
+  /** The buyer's request, and the columns that were offered for it. If set, those columns get the names and units of the request. */
   readonly asked?: Offered;
 }
 

@@ -1,4 +1,7 @@
-/** Writes a table as a Parquet file, one row group at a time. */
+/**
+ * Writes a table as a Parquet file, one row group at a time. The table holds numbers and times as integers with a fixed number of decimals
+ * per column. Columns that are marked `long` are written as DECIMAL, which keeps all their digits.
+ */
 import type { SchemaElement } from 'hyparquet';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import { say } from '../../base/sentence.ts';

@@ -43,7 +43,7 @@ export function requireSheetRows(rows: number): void {
   if (rows > ROWS_MAX) throw notPossible(say`The table has ${rows} rows, but Excel allows at most ${ROWS_MAX}.`);
 }
 
-/** Call {@link requireSheetRows} first. @throws AppError `EXPORT_NOT_POSSIBLE` */
+/** Yields the bytes of the .xlsx file. Call {@link requireSheetRows} first. @throws AppError `EXPORT_NOT_POSSIBLE` */
 export function workbookOf(table: ExportedTable): AsyncIterable<Uint8Array> {
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;

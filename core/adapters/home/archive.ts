@@ -1,8 +1,10 @@
 /**
- * The archive stores the many small files of a buyer's finished deliveries (the bought periods of feeds) in one SQLite file
- * (docs/spec/formats-files.md, "The archive"). Each file keeps its path and stays encrypted.
- * The other columns hold only what the chain already shows about an offer.
- * Invariant: a file is deleted from the home's folder only after it is committed here. If it exists in both, the one in the folder counts.
+ * A buyer who subscribes to a machine's readings gets a "delivery" for each period, such as an hour.
+ * Every delivery adds small files to the buyer's home, the folder with its keys and data.
+ * The archive moves the files of finished deliveries into one SQLite file (docs/spec/formats-files.md, "The archive").
+ * Each file keeps its path and stays encrypted. The other columns hold only what the blockchain already shows about the purchase.
+ * Invariant: a file is deleted from the home's folder only after it is committed here.
+ * If it exists in both places, the copy in the folder counts.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -48,7 +50,10 @@ export function archiveOf(home: string): Archive {
   return archive;
 }
 
-/** Any process of a home may read. Only the one that holds the home's lock writes. Paths are relative to the home, with slashes. */
+/**
+ * The archive of one home. Any process may read it, but only the process that holds the home's lock file writes.
+ * Paths are relative to the home, with slashes.
+ */
 export class Archive {
   readonly path: string;
   /** Grows with each change by this process. */
@@ -98,12 +103,14 @@ export class Archive {
     return this.#rows('SELECT 1 FROM delivery WHERE offerId = ? AND current = 1', offerId).length > 0;
   }
 
-  /** Returns the deliveries that were reopened, and not archived again. */
+  /**
+   * Returns the offer IDs of the deliveries that {@link reopen} has marked as outdated (`current = 0`), and that were not archived again.
+   */
   reopenedOffers(): string[] {
     return this.#rows<{ offerId: string }>('SELECT offerId FROM delivery WHERE current = 0').map(({ offerId }) => offerId);
   }
 
-  /** Returns the owner of a request's deliveries, and their periods in ascending order. */
+  /** Returns the seller and the archived periods, in ascending order, of a request (the buyer's published call for data). */
   periodsOf(requestId: Hex): { readonly owner: Hex; readonly periods: number[] } | undefined {
     const periods = 'SELECT json_group_array(period) FROM delivery INDEXED BY delivery_request WHERE request = key AND current = 1';
     const sql = `SELECT owner, (${periods}) AS periods FROM request WHERE requestId = ?`;
@@ -113,7 +120,7 @@ export class Archive {
 
   /** Returns the offer that delivered a period. {@link periodsOf} must have listed that period at some time. */
   offerOf(requestId: Hex, period: number): string {
-    // After a restore of the network, another offer can deliver the same period.
+    // If the blockchain was restored from a backup, a second offer can deliver the same period. We prefer the row that is not outdated.
     const sql = `SELECT offerId FROM ${joined} WHERE requestId = ? AND period = ? ORDER BY current DESC`;
     const [row] = this.#rows<{ offerId: string }>(sql, requestId, period);
     if (row === undefined) throw archiveUnreadable(this.path, 'a delivery is missing');
@@ -185,7 +192,7 @@ export class Archive {
     });
   }
 
-  /** The next call opens the file again. */
+  /** Closes the database. The next query opens it again. */
   close(): void {
     this.#statements.clear();
     this.#database?.close();

@@ -1,8 +1,7 @@
 /**
- * Writes and reads backup files (docs/spec/formats-files.md, "Backups").
- * A backup is a tar archive, encrypted by core/crypto/file-stream.ts.
- * The file starts with its random encryption key, which is sealed with a passphrase.
- * Only the manifest (the list of files) and one chunk of data are in memory at a time.
+ * Writes and reads the backup of a home, the folder with the keys and data of a member or service (docs/spec/formats-files.md, "Backups").
+ * A backup is a tar archive, encrypted by core/crypto/file-stream.ts. The file starts with its random encryption key, which is sealed
+ * (encrypted and authenticated) with a passphrase. Only the manifest (the list of files) and one chunk of data are in memory at a time.
  * Invariant: the reader validates the manifest first. Each tar entry must then have the name, position, size and SHA-256 listed there.
  */
 import { createHash } from 'node:crypto';

@@ -1,6 +1,8 @@
 /**
- * The manifest is the first entry of a backup (docs/spec/formats-files.md, "Backups"). It states which kind of home the backup contains.
- * It also lists every file with its size and SHA-256.
+ * Defines and validates the manifest, the first entry of a backup (docs/spec/formats-files.md, "Backups").
+ * A backup contains one or more homes.
+ * A home is the folder with the keys and data of a person, the network's operator, a key service (`pkg`) or a storage node (`proxy`), and
+ * its small encrypted files are called documents. The manifest states the kind of home, and lists every file with its size and SHA-256.
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../../base/bytes.ts';
@@ -9,11 +11,14 @@ import { documentBytesMax } from '../../crypto/sealed-document.ts';
 import { archiveFile } from './archive.ts';
 
 /**
- * The newest manifest version. Version 1 is for a person's home without tables. Version 2 is for any other single home.
- * Version 3 is for all homes of a network together.
+ * The newest manifest version. Version 1 is for a person's home without tables, which are the newer of the two dataset formats.
+ * Version 2 is for any other single home. Version 3 is for all homes of a network together.
  */
 export const manifestVersionMax = 3;
-/** Sealing adds a header, a digest, a check value and a tag to a document. Together these need far less than the extra 1024 bytes. */
+/**
+ * Encrypting ("sealing") a document adds a header, a digest, a check value and a tag.
+ * Together these need far less than the extra 1024 bytes.
+ */
 const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
 
@@ -89,7 +94,7 @@ const facts = {
   homeKey: hash32,
   files: z.array(fileShape),
 };
-/** Counts what a person's archive holds. */
+/** The numbers of documents and received datasets in a person's archive, the SQLite file for finished purchases (archive.ts). */
 const archivedShape = z.strictObject({ documents: z.int().min(0), received: z.int().min(0) });
 export type ArchivedCounts = z.infer<typeof archivedShape>;
 export const manifestShape = z
@@ -124,7 +129,7 @@ export const manifestShape = z
 
 /** The manifest's entry for one file. */
 export type BackupEntry = z.infer<typeof fileShape>;
-/** The manifest lists the files in the same order as the archive. */
+/** The manifest lists the files in the order in which the backup's tar archive stores them. */
 export type BackupManifest = z.infer<typeof manifestShape>;
 
 export function kindOfBackup(manifest: { readonly version: number; readonly kind?: HomeKind }): HomeKind {

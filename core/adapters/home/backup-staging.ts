@@ -1,7 +1,7 @@
 /**
- * Freezes the files for a backup in a temporary staging folder, so the home can stay in use meanwhile (docs/spec/formats-files.md,
- * "Backups"). Ordinary files are only ever replaced or deleted, so a hard link preserves their content without using space.
- * Databases change in place, and need a copy.
+ * Freezes the files of a home (the folder with a member's or service's keys and data) in a temporary staging folder, so the home can stay
+ * in use during a backup (docs/spec/formats-files.md, "Backups"). Ordinary files are only ever replaced or deleted, so a hard link
+ * preserves their content without using space. Databases change in place, and need a copy.
  */
 import { existsSync, linkSync, lstatSync, mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { readdir, rm, rmdir } from 'node:fs/promises';
@@ -34,7 +34,7 @@ export class Staging {
   async placeFor(bytes: number): Promise<string> {
     const { bavail, bsize } = statfsSync(this.#home);
     const atDestination = () => this.#placeIn(this.#destination);
-    // Require twice the size, because a node's validators first make a copy of their own.
+    // Require twice the size, because running validators (the blockchain's servers) first make their own copy of their database.
     return bavail * bsize < 2 * bytes + spareBytes ? atDestination() : this.#placeIn(this.#home).catch(atDestination);
   }
 
@@ -58,7 +58,8 @@ export class Staging {
         if ((error as NodeJS.ErrnoException).code !== 'EXDEV') break;
       }
     }
-    // The disk is full or read-only, or has no hard links. None of these may prevent a backup.
+    // Linking has failed, because the disk is full or read-only, or has no hard links.
+    // That must not prevent a backup, so we use the original file.
     this.hasLooseFiles = true;
     return file;
   }

@@ -1,6 +1,7 @@
 /**
- * While `vouchsafe run` runs, it holds its home's lock, so other commands cannot open that home. They send their requests to it over a
- * local socket instead. This file listens on that socket and connects to it. On Windows, the socket is a named pipe.
+ * `vouchsafe run` is a member's long-running background process. It locks the member's home, the folder with its keys and data, so other
+ * commands cannot open that folder. They send their requests to the process over a local socket instead. This file listens on that socket
+ * and connects to it. On Windows, the socket is a named pipe.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';

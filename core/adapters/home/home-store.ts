@@ -1,7 +1,10 @@
 /**
- * Stores the documents in the home folder of a person or a service.
+ * Stores the documents of a home, the folder with the keys and data of a person or a service.
  * A document is a named value in its own "sealed" (encrypted and authenticated) file. A random home key seals the documents.
  * The passphrase or keychain encrypts only the home key, so saving a document does not run the slow passphrase hash Argon2id.
+ * Documents of finished purchases may move into the home's archive, one SQLite file (archive.ts).
+ * "Lock" has two meanings here: a `DocumentLock` is the passphrase or key that decrypts the home key, and a `HomeLock` is the file lock
+ * that keeps other processes out.
  * Invariants: documents are replaced atomically. Only one process at a time uses a home (home-lock.ts).
  * The folder has mode 0700, and its files have mode 0600.
  */
@@ -217,7 +220,10 @@ export class HomeStore {
     return parse(await unseal(archiveOf(this.folder).read(documentFile(name))));
   }
 
-  /** From now on, reads each document and the list of names only once. No other process may write to the home afterwards. */
+  /**
+   * Turns on caching, so each document and the list of names are read from disk only once.
+   * No other process may write to the home afterwards.
+   */
   keepInMemory(): void {
     this.#memory ??= new DocumentMemory(() => documentNames(this.folder));
   }
@@ -278,7 +284,7 @@ export class HomeStore {
     });
   }
 
-  /** Returns the key of a folder of data. `name` is the folder's path inside the home. */
+  /** Derives the encryption key of a data folder from the home key. `name` is the folder's path inside the home. */
   readonly folderKey = (name: string): Hex => {
     assert(!this.#closed, 'the home must be open');
     return toHex(subkey(this.#key, `folder:${name}`));
@@ -319,7 +325,7 @@ export class HomeStore {
   #change(name: string, step: () => Promise<void>): Promise<void> {
     return this.#mutex(async () => {
       if (decisionsFor(name)?.inArchive === 'record') archiveOf(this.folder).reopen([name.slice(kindOf(name)?.length)]);
-      // A failed step may have changed the file, so the disk says whether the document exists.
+      // Even a failed step may have changed the file, so we check on disk whether the document exists before we update the cache.
       await step().finally(() => this.#memory?.changed(name, existsSync(pathOf(this.folder, name))));
     });
   }
@@ -458,7 +464,10 @@ async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Ar
   );
 }
 
-/** Documents are small, and a synchronous read takes a tenth of the time of an asynchronous one. */
+/**
+ * Reads a document's file, or returns null if it is missing.
+ * The read is synchronous, because for such small files that takes a tenth of the time.
+ */
 function readOrNull(folder: string, name: string): Uint8Array | null {
   try {
     return readFileSync(pathOf(folder, name));

@@ -22,7 +22,7 @@ export interface PassphraseRequest {
   /** If set, a passphrase is the first line of this file. `fd` takes precedence. */
   readonly file?: string;
   readonly prompt?: string;
-  /** For a secret that can be longer than a passphrase. */
+  /** The maximum length in characters. Set it for a secret that can be longer than a passphrase. */
   readonly lengthMax?: number | undefined;
   readonly terminal?: Terminal;
 }
@@ -56,7 +56,10 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
   }
 }
 
-/** Reads a recovery phrase, which may span several lines. Throws the same errors as {@link readPassphrase}. */
+/**
+ * Reads a recovery phrase, the 24 words that restore a member's identity. It may span several lines.
+ * Throws the same errors as {@link readPassphrase}.
+ */
 export async function readPhrase(request: Omit<PassphraseRequest, 'file'> = {}): Promise<string> {
   let text = '';
   for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax(passphraseLengthMax); count = splitPhraseWords(text).length) {
@@ -71,8 +74,8 @@ export async function readPhrase(request: Omit<PassphraseRequest, 'file'> = {}):
 }
 
 /**
- * What a tab does at the prompt. It separates the words of a recovery phrase.
- * It is left out of a passphrase, because existing homes are encrypted with passphrases that were entered in that way.
+ * What a tab does at the prompt. In a recovery phrase, a tab separates words. In a passphrase, a tab is ignored.
+ * That must not change, because users have already encrypted their data with passphrases from which the prompt dropped the tabs.
  */
 type Tabs = 'separate' | 'leave out';
 

@@ -1,6 +1,7 @@
 /**
- * An encrypted channel between two processes that both know a home's key (docs/spec/formats-files.md, "The socket of a running home").
- * Each side adds a fresh nonce to the keys of a connection, so a recorded connection is useless later.
+ * An encrypted channel between a command and the background process `vouchsafe run` (docs/spec/formats-files.md, "The socket of a running
+ * home"). Both know the home key, which encrypts the folder with the member's data, and derive the channel's keys from it.
+ * Each side adds a fresh nonce, so a recorded connection is useless later.
  * Invariant: until the other side has proved that it knows the key, this side reads only a fixed number of bytes and decodes none.
  */
 import { hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';

@@ -14,7 +14,10 @@ import { writeFailure } from '../system/atomic-file.ts';
 /** An SQL statement waits at most this long for another process to unlock the file. */
 const busyTimeoutMs = 2000;
 
-/** Opens or creates `fileName` in `home`. `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`. */
+/**
+ * Opens or creates `fileName` in `home`, the service's data folder.
+ * `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`.
+ */
 export function openServiceDatabase(home: string, fileName: string, migrations: readonly string[]): DatabaseSync {
   mkdirSync(home, { recursive: true, mode: 0o700 });
   const path = join(home, fileName);
@@ -91,7 +94,7 @@ export async function copyServiceDatabase(path: string, target: string): Promise
 
 /** Copies an open database in another thread. It takes one step, because a write between two steps would make the copy start again. */
 export async function copyInOneStep(database: DatabaseSync, target: string): Promise<void> {
-  // SQLite would take -1 for all pages, but newer versions of Node refuse it.
+  // `rate` is the number of pages per step. SQLite accepts -1 for "all pages", but newer versions of Node refuse that value.
   await backup(database, target, { rate: 2 ** 31 - 1 });
 }
 

@@ -29,7 +29,10 @@ const coveredFields = ['content-digest', 'upload-offset', 'upload-length', 'uplo
 const parameterNames = ['created', 'nonce', 'keyid', 'tag'] as const;
 
 export interface RequestSigner {
-  /** For a pseudonym, this is its address (20 bytes). For an applicant, operator or authority, it is their public key (32 bytes). */
+  /**
+   * Identifies the signer. A member signs as a pseudonym, one of its blockchain accounts, and the id is that account's address (20 bytes).
+   * For an applicant for membership, an operator or an authority (key service), the id is the public key (32 bytes).
+   */
   readonly keyId: Hex;
   readonly key: RequestKey;
 }

@@ -58,7 +58,7 @@ async function directoryOf(bytes: RandomBytes): Promise<{ readonly zip: Zip; rea
   const zip = await Zip.open(bytes);
   const entries: NamedEntry[] = [];
   for await (const entry of zip.entries()) {
-    // macOS writes UTF-8 without saying so.
+    // macOS writes file names in UTF-8 without setting the ZIP flag for it.
     const flags = isUtf8(entry.fileNameRaw) ? UTF8_NAME : entry.generalPurposeBitFlag;
     const name = getFileNameLowLevel(flags, entry.fileNameRaw, entry.extraFields, false);
     if (!name.endsWith('/') && !name.startsWith('__MACOSX/')) entries.push({ name: posix.normalize(name), entry });
@@ -92,10 +92,13 @@ async function* entryPieces(zip: Zip, entry: Entry): AsyncGenerator<Uint8Array> 
   if (checksum !== entry.crc32) throw wrongChecksum(say`The checksum is wrong, so the archive is damaged.`);
 }
 
-/** @param outerBytes the size of the ZIP archive around the file, which bounds both layers together */
+/**
+ * Wraps a gzip file, so it is decompressed while it is read. @param outerBytes the size of the ZIP archive around the file, if any. The
+ * check for zip bombs then covers both layers of compression together.
+ */
 function gunzipped(file: InputFile, outerBytes = Number.POSITIVE_INFINITY): InputFile {
   const unpack = async function* (): AsyncGenerator<Uint8Array> {
-    // The loop below gets the errors of both streams.
+    // The callback can ignore errors, because the loop below receives the errors of both streams.
     const stream = pipeline(Readable.from(piecesOf(file), { objectMode: false }), createGunzip({ chunkSize: 1 << 16 }), () => undefined);
     let bytes = 0;
     try {

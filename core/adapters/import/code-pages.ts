@@ -87,7 +87,10 @@ export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding
   };
 }
 
-/** Returns the distinct cells that have bytes beyond ASCII, one on each line. The numbers of a table would dilute the statistics. */
+/**
+ * Returns the distinct cells that have bytes beyond ASCII, one on each line.
+ * The other cells are mostly numbers, which would dilute the statistics from which the encoding is guessed.
+ */
 function foreignCells(lines: Uint8Array): Buffer {
   const cells = Buffer.from(lines)
     .toString('latin1')

@@ -30,7 +30,7 @@ export const ENTRIES_MAX = 100_000;
 const DESCRIPTION = /(^|\/)((readme|liesmich|licen[cs]e)[^/]*|datapackage\.json)$|\.about\.txt$/i;
 const HIDDEN = /(^|\/)(\.[^.]|~\$|thumbs\.db$|desktop\.ini$)/i;
 
-/** `skipped` names the files of a folder or an archive that are no data. */
+/** The files to import. `skipped` names the files of a folder or an archive that do not look like data files. */
 export interface Listing<File = InputFile> {
   readonly files: readonly File[];
   readonly skipped: readonly string[];
@@ -57,7 +57,7 @@ export async function listInputs(inputs: Inputs): Promise<Listing> {
   return { files, skipped: listings.flatMap(({ skipped }) => skipped) };
 }
 
-/** Works like {@link listInputs}, and reads the small files among several into memory. */
+/** Works like {@link listInputs}. If there are several files, it also reads the small ones into memory. */
 export async function loadInputs(inputs: Inputs, signal: AbortSignal | undefined): Promise<Listing> {
   const listed = await listInputs(inputs);
   if (listed.files.length === 1) return listed;
@@ -121,7 +121,7 @@ export function originalOf(files: readonly InputFile[]): { readonly name: string
       const output = zip.outputStream as Readable;
       const taken = new Set<string>();
       for (const [index, file] of files.entries()) {
-        // yazl does not listen for the errors of its inputs.
+        // The ZIP library yazl ignores errors of its input streams, so we forward them to the output.
         const open = () => Readable.from(storedPieces(file)).on('error', (error) => output.destroy(unreadable(file.path, error) as Error));
         zip.addReadStreamLazy(taken.has(file.name) ? `${index + 1}/${file.name}` : file.name, (done) => done(null, open()));
         taken.add(file.name);

@@ -1,6 +1,7 @@
 /**
  * The first step of an import: detects the format of the input files (CSV, JSON, Excel or Parquet, possibly in archives), and inspects the
- * table in them. The result, a `Reading`, says how to import the columns, and lists open questions for the user.
+ * table in them. The result, a `Reading`, has a `recipe` for importing the columns, `decisions` that explain to the user what was assumed,
+ * and open questions.
  */
 
 import { isAppError } from '../../base/app-error.ts';
@@ -72,7 +73,7 @@ export async function statedUnits(inputs: Inputs): Promise<ReadonlyMap<string, r
     return readTable({ ...source, last: [], rows }, asWritten);
   });
   const byName = Map.groupBy([...recipe.columns, ...recipe.series.values()], ({ name }) => name);
-  // If two columns have one name, nobody can tell which of them was recorded.
+  // If two columns have the same name, we return no units for it, because we cannot know which column was imported.
   return new Map([...byName].map(([name, [first, ...others]]) => [name, others.length === 0 ? (first?.stated ?? []) : []]));
 }
 
@@ -120,7 +121,7 @@ function isGiven({ path, unpack }: InputFile, inputs: Inputs): boolean {
   return [inputs].flat().some((input) => (typeof input === 'string' ? input === path && !unpack : input.unpack === unpack));
 }
 
-/** Replaces archives with the files in them. */
+/** Replaces archives with the files in them. `packedBeside` names the files in those archives that are not data. */
 async function filesOf(listed: Listing): Promise<Listing & { readonly packedBeside: readonly string[] }> {
   const files: InputFile[] = [];
   const packedBeside: (readonly string[])[] = [];

@@ -19,7 +19,7 @@ const WHOLE_LINES = '\0';
 
 export interface Invitee {
   readonly invitee: string;
-  /** In wei. */
+  /** The company's starting balance in wei, the smallest unit of the network's coins. */
   readonly startingCoins?: string | undefined;
 }
 
@@ -55,7 +55,8 @@ export async function readInvitees(path: string): Promise<Invitee[]> {
 
 async function textIn(path: string): Promise<string> {
   const bytes = await fileBytes(path, say`the list of companies`);
-  // UTF-16 has zero bytes. Excel saves a plain CSV file in the system's code page.
+  // A file with zero bytes may be UTF-16.
+  // If the file is neither that nor UTF-8, we guess its encoding, because Excel saves plain CSV in the system's code page.
   const text = bytes.includes(0) || isUtf8(bytes) ? decodeText(bytes) : new TextDecoder((await codePageOf(bytes)).encoding).decode(bytes);
   if (text.includes('\0')) throw invalid(say`The file ${path} is not text; save the list as CSV.`);
   // Remove a first line such as `sep=;`, which only tells Excel the delimiter.
@@ -87,7 +88,7 @@ function plainRows(text: string, path: string): Row[] {
   return rows;
 }
 
-/** Leaves out the empty rows. */
+/** Splits the text into rows of trimmed cells, without the empty rows. */
 function rowsIn(text: string, delimiter: string): Row[] {
   const rows: Row[] = [];
   const splitter = new RecordSplitter(delimiter, (cells, line) => rows.push({ cells: cells.map((cell) => cell.trim()), line }));

@@ -1,4 +1,8 @@
-/** Reads rows from JSON and JSON Lines files. If the file contains a list of records, we read one record at a time. */
+/**
+ * Reads the rows of a JSON or JSON Lines file that a user imports. If the file contains a list of records, we read one record at a time.
+ * The result is a `RowSource` as for CSV: cells are text, `first` and `last` are sample rows, and `decisions` explain to the user how the
+ * file was read.
+ */
 import { say } from '../../base/sentence.ts';
 import {
   columnLists,
@@ -60,7 +64,7 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => {
     const texts = new Array<string>(columns.length).fill('');
     for (const [name, value] of cells) {
-      // A file that grows may have got another key since the first pass.
+      // Ignore unknown keys, which appear if another program has appended to the file since the first pass.
       const position = columnIndexes.get(name);
       if (position !== undefined) texts[position] = cellText(value, mark);
     }

@@ -1,7 +1,7 @@
 /**
- * Protects automatic imports against misread dates and numbers. A file's "notation" is its order of day and month, and its decimal mark.
- * If a new file would be read with another notation than the earlier files of its kind, the import stops until the owner decides
- * (docs/spec/sources.md).
+ * Protects automatic imports against misread dates and numbers. A file's "notation" is its order of day and month, and its decimal mark. It
+ * is taken from the file's `Recipe`, the detected instructions for importing it. If a new file would be read with another notation than the
+ * earlier files of its kind, the import stops until the data's owner decides (docs/spec/sources.md).
  */
 
 import { z } from 'zod';
@@ -18,7 +18,9 @@ import type { Recipe } from '../../dataset/import/recipe.ts';
 import { eachFileRow } from '../../dataset/import/rows/rows.ts';
 import { TimeScanner } from '../../dataset/import/time/times.ts';
 
-/** A field is missing if no cell of the file depends on it. */
+/**
+ * A file's notation. A field is missing if no cell of the file depends on it. `exceptIn` names the columns that use the other decimal mark.
+ */
 export const notationShape = z.object({
   order: z.enum(dateOrders).optional(),
   decimals: z.object({ mark: z.enum(['.', ',']), exceptIn: z.array(z.string()) }).optional(),

@@ -1,4 +1,7 @@
-/** Reads rows from a Parquet file, one row group at a time. */
+/**
+ * Reads the rows of a Parquet file that a user imports, one row group at a time.
+ * The result is a `RowSource` as for CSV, so all cells become text, and numbers are written with the import's decimal mark.
+ */
 import { type FileMetaData, parquetMetadataAsync, type RowGroup } from 'hyparquet';
 import { say } from '../../base/sentence.ts';
 import type { RowSink } from '../../dataset/import/formats/records.ts';
@@ -56,7 +59,7 @@ async function withFile<Result>(source: SourceFile, work: (file: InputBytes) => 
   }
 }
 
-/** Returns the columns, and the row groups that have rows. */
+/** Returns the readable columns, and the row groups that have rows. `causes` explains why other columns cannot be read. */
 async function readFooter(file: InputBytes): Promise<ParquetColumns & { readonly groups: FileMetaData['row_groups'] }> {
   if (Buffer.from(await file.read(0, 4)).toString() === 'PARE') throw unsupported(say`The Parquet file is encrypted.`);
   const slice = async (begin: number, end = file.size) => new Uint8Array(await file.read(begin, end - begin)).buffer;

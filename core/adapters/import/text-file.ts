@@ -55,7 +55,7 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
-  // The samples are cut in the middle of a line, and perhaps of a character.
+  // Use only whole lines to detect the encoding, because the samples may be cut in the middle of a character.
   const lines = isWhole
     ? [beginning]
     : [beginning.subarray(0, beginning.lastIndexOf(0x0a) + 1), end.subarray(end.indexOf(0x0a) + 1 || end.length)];
@@ -206,7 +206,10 @@ async function readEnds(source: SourceFile): Promise<Ends> {
   }
 }
 
-/** Returns the byte order of a text in UTF-16, or null for any other text. @throws AppError `DATASET_NOT_TEXT` */
+/**
+ * Returns the byte order of a text in UTF-16, or null for any other text.
+ * @throws AppError `DATASET_NOT_TEXT` if the file is binary, HTML or XML
+ */
 function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
   const head = String.fromCharCode(...bytes.subarray(0, 16));
   if (head.startsWith(OFFICE_DOCUMENT)) throw officeDocument(Buffer.concat([bytes, end]));

@@ -1,4 +1,8 @@
-/** Reads rows from an Excel workbook. We stream the sheets, and keep only the workbook's shared strings and styles in memory. */
+/**
+ * Reads the rows of an Excel workbook that a user imports. We stream the sheets, and keep only the workbook's shared strings and styles in
+ * memory. The result is a `RowSource` as for CSV: cells are text, `decisions` explain to the user how the file was read, and `questions`
+ * ask about what is uncertain.
+ */
 
 import { say } from '../../base/sentence.ts';
 import { decimalMarkOf } from '../../dataset/import/columns/decimal-marks.ts';

@@ -92,6 +92,7 @@ export class Batch implements HoldSink {
     this.#note(reason, about?.series, false, () => about?.example);
   }
 
+  /** Reports a problem with a reading that is stored anyway. */
   doubt(reason: SetAside, about: About): void {
     this.#note(reason, about.series, true, () => about.example);
   }
@@ -145,6 +146,7 @@ export class Batch implements HoldSink {
     });
   }
 
+  /** Adds a reading. Returns false if it was rejected, or if it conflicts with another value for the same time. */
   add(given: SeriesName, ms: number, ns: number, value: ReadingValue): boolean {
     let known = this.#admit(given, ms, value);
     if (known === 'other-kind' && this.#adapt(given, ms, value)) known = this.#admit(given, ms, value);
@@ -152,7 +154,8 @@ export class Batch implements HoldSink {
       this.#noteReading(known, false, given, ms, value);
       return false;
     }
-    // Only a machine's values can conflict. From files and the write API, a later value for the same time overwrites the earlier one.
+    // Two values for one time conflict only if the source is a direct connection to a machine.
+    // In files and the InfluxDB write API, a later value for the same time overwrites the earlier one.
     const seen = known.times.note(ms, ns, this.#register.isMachine ? digestOf(value) : 0);
     const isConflict = seen === 'conflict' && this.#register.isMachine;
     if (isConflict) {
@@ -166,6 +169,7 @@ export class Batch implements HoldSink {
     return !isConflict;
   }
 
+  /** Records that a series kept one value over a span of time, or withdraws such a record. */
   hold(given: SeriesName, { fromNs, toNs, value }: Held, isWithdrawn: boolean): void {
     const ms = Number(fromNs / NS_PER_MS);
     const known = this.#admit(given, isWithdrawn ? Math.min(ms, this.#latestMs) : ms, value);
@@ -274,7 +278,7 @@ export class Batch implements HoldSink {
   }
 }
 
-/** A decoded frame. It has passed authentication, so its content is what a {@link Batch} wrote. */
+/** A decoded frame. Its bytes were authenticated during decryption, so we trust that a {@link Batch} wrote them. */
 export class Frame {
   readonly head: FrameHead;
   readonly #bytes: Buffer;

@@ -1,7 +1,8 @@
 /**
  * Reads a journal, the store of the readings from one machine or folder, while another process appends to it (docs/spec/sources.md). A
- * journal consists of segment files, and a cursor is a position in them. The reader remembers which hours each segment has, and opens only
- * those that it needs. When a series (one sensor's readings) is reset, it begins a new "epoch", and its older readings are ignored.
+ * journal consists of segment files, and a cursor is a position in them. Each segment has a summary of its series and hours, so the reader
+ * opens only the segments that it needs. A series is one sensor's readings. When it is reset, it begins a new "epoch", and its older
+ * readings are ignored. A "held" record says that a series kept one value over a span of time, and a later record can withdraw it.
  */
 
 import { open, readdir, readFile } from 'node:fs/promises';
@@ -57,7 +58,7 @@ export interface JournalContents {
   readonly setAside: SetAsideCounts;
   readonly problems: readonly Problem[];
   readonly gaps: readonly CountedGap[];
-  /** The series that an earlier release of Vouchsafe began. */
+  /** The series that were created by a version of Vouchsafe that did not record epochs yet. */
   readonly legacy: ReadonlySet<string>;
   readonly origins: ReadonlyMap<string, string>;
   readonly paces: ReadonlyMap<string, Pace | undefined>;
@@ -99,7 +100,10 @@ export class Journal implements JournalReader {
   resets: ReadonlyMap<string, number> = new Map();
   readonly #location: JournalLocation;
   readonly #mutex = createQueue();
-  /** Lets only one caller at a time load a segment into memory, because all feeds of a source read at the end of an hour. */
+  /**
+   * Lets only one caller at a time load a segment into memory.
+   * Many callers read at the same moment, because each feed (a regular sale of these readings) sends its data at the end of an hour.
+   */
   readonly #reading = createQueue();
   readonly #segments = new Map<number, Segment>();
   /** The merged summaries of all finished segments. */

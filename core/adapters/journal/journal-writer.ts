@@ -1,7 +1,8 @@
 /**
- * Appends readings to a journal, which stores what arrives from one machine or folder (a "source") until feeds have sent it. The journal
- * consists of segment files, and the oldest are deleted when they exceed the limits for age or size. The caller must ensure that there is
- * only one writer. All file calls are synchronous, so a slow disk slows the source down instead of filling a queue.
+ * Appends readings to a journal, which stores what arrives from one machine or folder (a "source"). Feeds later read the journal, and send
+ * the readings to buyers or partners. The journal consists of encrypted segment files, each with a summary of its content. The oldest are
+ * deleted when they exceed the limits for age or size. The caller must ensure that there is only one writer. All file calls are
+ * synchronous, so a slow disk slows the source down instead of filling a queue.
  */
 import {
   closeSync,
@@ -52,7 +53,7 @@ export interface JournalClocks {
 }
 
 const systemClocks: JournalClocks = { wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 };
-/** The journal keeps this much of the disk free for the home's other files, or a twentieth of a small disk. */
+/** The journal keeps this much of the disk free for Vouchsafe's other files, or a twentieth of a small disk. */
 const RESERVE_BYTES = 256 * 2 ** 20;
 
 interface OpenSegment {
@@ -211,8 +212,8 @@ export class JournalWriter {
   #begin(): OpenSegment {
     const { bavail, blocks, bsize } = statfsSync(this.#location.folder);
     if (bavail * bsize < Math.min(RESERVE_BYTES, (blocks * bsize) / 20)) throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
-    // Derive the segment's number from the time.
-    // A restored backup has the feeds' cursors but no journal, and new segments must come after those cursors.
+    // Each feed saves its position in the journal, and a backup contains these positions but not the journal.
+    // We derive the segment's number from the time, so new segments come after the saved positions even after a restore.
     const byTime = Math.min(Math.floor(this.#clocks.wallMs() / 10_000), 2 ** 28 + 2 ** 27);
     this.#number = Math.max(this.#number + 1, byTime, segmentOf(this.retention.neededFrom ?? 0) + 1);
     const cipher = new SegmentCipher(this.#location.key, this.#number);

@@ -1,8 +1,9 @@
 /**
  * Decides to which series (the readings of one sensor) an incoming reading belongs, or why it must be rejected (docs/spec/sources.md).
- * The register knows all series in the journal that stores a source's readings.
+ * The register knows all series in a journal, the store for the readings of one machine or folder (a "source").
+ * A series is "sold" if a feed sends it to buyers or partners, and its "origin" identifies the sensor behind its name.
  * The owner can reset a series, which begins a new "epoch", or "continue" it with the readings that arrive under another name.
- * Invariant: a series that a feed sells accepts no reading of another type or unit, even if the journal no longer holds the series.
+ * Invariant: a sold series accepts no reading of another type or unit, even if the journal no longer holds the series.
  */
 
 import { visibleLine } from '../../base/visible-text.ts';
@@ -22,7 +23,10 @@ const EARLY_TEXTS_MAX = 100;
 export const NUMBERS_EPOCH = 1;
 
 export interface StoredSeries extends Series, SeriesName {
-  /** Only the readings of a series' highest epoch are read. A series from an earlier release has no epoch, which counts as 0. */
+  /**
+   * Only the readings of a series' highest epoch are read. Early versions of Vouchsafe stored no epoch.
+   * Their series are called "legacy", and count as epoch 0.
+   */
   readonly epoch?: number | undefined;
 }
 
@@ -64,7 +68,7 @@ export interface SeriesSettings {
 
 export interface KnownSeries {
   series: StoredSeries;
-  /** The newest segment that may hold the series. */
+  /** The number of the journal's newest segment file that may hold the series. */
   segment: number;
   /** The series' index in the last batch that contained it. Caching it saves a lookup for each reading. */
   batchIndex: number;
@@ -110,6 +114,10 @@ export class SeriesRegister {
     return this.#targets.size === 0 ? name : (this.#targets.get(name) ?? name);
   }
 
+  /**
+   * Whether doubtful readings of this series are stored anyway.
+   * That applies only to a legacy series that the owner has neither continued nor split.
+   */
   keeps(name: string): boolean {
     const series = this.get(name);
     if (!(series === undefined ? this.#isSoldLegacy(name) : series.epoch === undefined) || this.#continued.has(name)) return false;
@@ -135,6 +143,10 @@ export class SeriesRegister {
     return this.#sold.has(name);
   }
 
+  /**
+   * Whether the positions of this list in a message already have series: `sold` if a feed sells or a series continues one, and `stored` if
+   * an older source (see `isOlder`) has stored one.
+   */
   positionsOf(list: string): 'sold' | 'stored' | undefined {
     if (this.#soldLists.has(list)) return 'sold';
     this.#storedLists ??= new Set(this.isOlder ? [...this.#positional].flatMap(listsAbove) : []);
@@ -160,6 +172,7 @@ export class SeriesRegister {
     return (answerFor(series) ?? answerFor(null))?.answer === 'keep';
   }
 
+  /** Returns the series for a reading, which it creates if necessary, or the reason to reject the reading. */
   admit(given: SeriesName, kind: SeriesKind): KnownSeries | SetAside {
     if (this.#continued.size > 0 && this.#continued.has(given.name)) return 'replaced';
     const name = this.targetOf(given.name);
@@ -173,7 +186,7 @@ export class SeriesRegister {
     if (name === '' || name !== visibleLine(name)) return 'name';
     if (!this.#fitsFeeds(name, kind, given.unit)) return 'other-kind';
     // Another sensor must not take over a sold series' name.
-    // For a machine, this is decided earlier, by its decoder or its pinned variables.
+    // A direct connection to a machine has checked this already, before the reading gets here.
     if (!this.isMachine && name === given.name && (this.soldOrigin(name) ?? given.origin) !== given.origin) return 'other-series';
     const epoch = this.#epochs.get(name) ?? (this.#isSoldLegacy(name) ? undefined : 0);
     // Copy the strings, because the name is a slice that would keep the request's whole text in memory.

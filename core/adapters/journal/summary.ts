@@ -67,8 +67,8 @@ export class Summary {
       },
       (seriesIndex, held, isWithdrawn) => {
         const [firstMs, lastMs] = millisecondsOf(held);
-        // Count only the held value's whole milliseconds.
-        // Its record comes after the reading that ends it, and must not replace that reading as the newest.
+        // A held value's record is written after the reading that ends its span.
+        // We round the span's end down, so the held value does not replace that reading as the newest.
         if (!isWithdrawn) note(seriesIndex, firstMs, Number(held.toNs / NS_PER_MS) - 1, held);
         for (let hour = Math.floor(firstMs / HOUR_MS); hour * HOUR_MS <= lastMs && this.hours !== null; hour++) this.#noteHour(hour);
       },
@@ -98,7 +98,7 @@ export class Summary {
       const tally = this.#tallyOf(each);
       tally.readings += each.readings;
       tally.firstMs = Math.min(tally.firstMs, each.firstMs);
-      // The summaries of older releases have no `pace`.
+      // Summaries that older versions of Vouchsafe saved have no `pace`, so we restart the estimate from their last arrival.
       if (each.lastMs > tally.lastMs)
         tally.pace = each.pace ? joinPaces(tally.pace, each.pace) : withArrival(undefined, later.lastArrivalMs ?? 0, false);
       if (each.lastMs >= tally.lastMs) Object.assign(tally, { lastMs: each.lastMs, last: each.last });
@@ -116,6 +116,7 @@ export class Summary {
     return extent;
   }
 
+  /** Serialises and encrypts the summary for its file. */
   seal(key: Hex, segment: number): Uint8Array {
     const stored = {
       ...this,
@@ -127,7 +128,7 @@ export class Summary {
     return sealBytes(key, Buffer.from(JSON.stringify(stored)));
   }
 
-  /** Returns undefined if the bytes are incomplete, changed or of another segment. */
+  /** Decrypts a saved summary. Returns undefined if the bytes are incomplete, were changed, or belong to another segment. */
   static open(key: Hex, number: number, sealed: Uint8Array): Summary | undefined {
     const plain = openBytes(key, sealed);
     if (plain === undefined) return undefined;

@@ -50,11 +50,14 @@ const restMsMax = 250;
 /** The entries in one batch of a backup. Batches are small, so the consensus can run between them. */
 const copiedEntriesMax = 2_000;
 
-/** One of the store's files. */
+/** One of LevelDB's data files, which it calls tables. */
 export interface Table {
   /** A newer table has a higher number. */
   readonly number: number;
-  /** Whether it holds both ledger keys and the store's own keys. Only the newest tables and one in each of LevelDB's levels do. */
+  /**
+   * Whether the table holds both ledger entries and our bookkeeping records, such as mirrors and sums.
+   * Only the newest tables and one in each of LevelDB's levels do.
+   */
   readonly isMixed: boolean;
   isIntact(): boolean;
 }
@@ -64,7 +67,10 @@ export interface PlainStore extends LedgerStore {
   tables(): Table[];
 }
 
-/** Returns a wrapper that verifies every read, and throws `damaged()` if a check fails. Only an upgrade reads the whole store. */
+/**
+ * Returns a wrapper that verifies every read, and throws `damaged()` if a check fails.
+ * Opening reads the whole store only if an older version of Vouchsafe wrote it, and it must be upgraded.
+ */
 export async function checkedStore(raw: PlainStore, damaged: () => Error, onUpgrade?: UpgradeProgress): Promise<CheckedStore> {
   // Verify the mixed tables at once, because a single fault in such a file could hide both an index entry and its mirror.
   if (raw.tables().some((table) => table.isMixed && !table.isIntact())) throw damaged();
@@ -84,8 +90,8 @@ export async function checkedStore(raw: PlainStore, damaged: () => Error, onUpgr
 }
 
 /**
- * LevelDB silently skips a damaged part of its journal, and applies the later batches.
- * Each batch therefore adds a key with its number, and deletes the one before. A lost batch leaves two such keys.
+ * Detects lost batches of writes. LevelDB silently skips a damaged part of its write-ahead log, and applies the later batches.
+ * Each batch therefore adds a key with its number, and deletes the previous batch's key. If a batch was lost, two such keys exist.
  */
 async function withBatchNumbers(plain: PlainStore, damaged: () => Error): Promise<PlainStore> {
   const keyOf = (number: bigint) => concatBytes(batchNumberRange.from, toBigEndian(number, 8));
@@ -110,7 +116,10 @@ async function openingTotalOf(view: StoreView): Promise<number> {
   return found.openingTotal;
 }
 
-/** Keeps the sums current, and compares them with the entries. */
+/**
+ * Updates the stored sums of checksums (the `Summary`) with each write, and runs the full check, which compares them with the entries.
+ * A `Pass` is the progress of that check.
+ */
 class SummedStore {
   readonly #plain: PlainStore;
   readonly #view: StoreView;
@@ -161,7 +170,7 @@ class SummedStore {
       const tables = this.#plain.tables().filter(({ number }) => number > this.#pass.table);
       while (!isCancelled()) {
         const begunMs = performance.now();
-        // The files come first, because LevelDB can abort the process when it reads a damaged block.
+        // Check the table files before the entries, because LevelDB can abort the process when it reads a damaged block.
         const table = tables.shift();
         if (table !== undefined) await this.#mutex(async () => this.#checkTable(table));
         else if (await this.#mutex(() => this.#checkEntries())) onProgress?.(this.#pass.found.entries, this.#summary.entries);
@@ -212,8 +221,9 @@ class SummedStore {
 }
 
 /**
- * Passes all entries of a checked store to `take`, in batches for an empty store. The source must be frozen or idle.
- * The head record comes last, and only if the entries add up to the stored sum. A copy of a damaged ledger therefore never opens.
+ * Copies a checked store: passes all its entries to `take`, as batches of writes for an empty store. The source must be frozen or idle.
+ * The head record, which names the newest block, comes last, and only if the entries add up to the stored sum.
+ * A copy of a damaged ledger therefore never opens.
  * @throws AppError `LEDGER_STORE_CORRUPT`
  */
 export async function inBatches(store: StoreView, take: (entries: StoreWrite[]) => Promise<void>): Promise<void> {

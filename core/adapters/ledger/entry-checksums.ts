@@ -14,8 +14,8 @@ export const ledgerRange: KeyRange = { from: Uint8Array.of(0), to: Uint8Array.of
 /** The key of the entry that holds the sum of the checksums of all ledger entries, modulo 2^32. */
 export const totalKey = Uint8Array.of(255, 0);
 /**
- * The key of the {@link Summary}.
- * Older releases update only `totalKey`, so different sums in the two records show that an older release wrote last.
+ * The key of the {@link Summary}, which repeats the sum under `totalKey`. Older versions of Vouchsafe do not know the summary, and update
+ * only `totalKey`. If the two sums differ, such a version wrote last, and the summary is outdated.
  */
 const summaryKey = Uint8Array.of(255, 1);
 const passKey = Uint8Array.of(255, 3);
@@ -28,9 +28,12 @@ export interface Summary {
   entries: number;
 }
 
-/** How far an upgrade or a full check has come. */
+/**
+ * The progress of a walk through all entries.
+ * Such a walk is either a full check, or the upgrade of a store that an older version of Vouchsafe wrote.
+ */
 export interface Pass {
-  /** The number of the last verified table file. */
+  /** The number of the last verified table, which is one of LevelDB's data files. */
   readonly table: number;
   readonly next: Uint8Array;
   /**
@@ -57,7 +60,10 @@ export const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({
 export const hasChecksum = (key: Uint8Array, stored: Uint8Array) =>
   equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, stored.subarray(0, -checksumBytes))));
 
-/** Verifies only the checksum of each entry that it reads. */
+/**
+ * Wraps a store, so each read verifies the entry's checksum and strips it. A mismatch throws `damaged()`.
+ * The wrapper does not detect missing entries.
+ */
 export function checksumView(plain: StoreView, damaged: () => Error): StoreView {
   const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
     if (!hasChecksum(key, stored)) throw damaged();
@@ -109,12 +115,18 @@ export function readSummary(view: StoreView): Summary | undefined {
   return summary?.total === storedTotal(view) ? summary : undefined;
 }
 
-/** Returns the write that saves a pass. `total` is the sum of the whole store, which a store of format 1 lacks. */
+/**
+ * Returns the write that saves a pass. `total` is the sum of the whole store, with which {@link readPass} detects later changes.
+ * The oldest store format had no checksums, so `total` is 0 while such a store is upgraded.
+ */
 export function passWrite({ table, next, found }: Pass, total = 0): StoreWrite {
   return withChecksum({ key: passKey, value: summaryEncoder(found).uint(table, 8).bytes(next).uint(total, 4).finish() });
 }
 
-/** Returns the stored pass. Starts a new one if there is none, or if an older release has changed the store since. */
+/**
+ * Returns the stored pass, or a new pass if there is none. Older versions of Vouchsafe change the store without updating the pass, so we
+ * also start again if the store's sum has changed since the pass was saved.
+ */
 export function readPass(view: StoreView): Pass {
   const bytes = view.get(passKey);
   if (bytes === undefined) return newPass();

@@ -1,7 +1,7 @@
 /**
- * Implements the `Evm` port with @ethereumjs/vm and the Cancun rules. Gas is metered and limited, but all fees are zero.
- * We replace four parts of the library: the state manager, signature recovery, Keccak and the BN254 precompiles.
- * With these replacements, the EVM must still compute the same state roots as the unmodified library.
+ * Runs the smart contracts of Vouchsafe's own blockchain. It implements our `Evm` interface with @ethereumjs/vm and the Cancun rules. Gas
+ * is metered and limited, but all fees are zero. We replace four parts of the library: the state manager, signature recovery, Keccak and
+ * the BN254 precompiles. With these replacements, the EVM must still compute the same state roots as the unmodified library.
  */
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { Common } from '@ethereumjs/common';

@@ -1,8 +1,9 @@
 /**
- * Serves a validator's JSON-RPC interface over HTTP POST and WebSocket on one port. To block websites, an Origin header is allowed only if
- * it has a loopback host. To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
- * Clients that come over TLS or through the node's reverse proxy (its "front") may be on other machines, and are called guests.
- * The server accepts only POST requests from guests, and limits their rate.
+ * Serves the JSON-RPC interface of a validator (a server of the blockchain) over HTTP POST and WebSocket on one port.
+ * To block websites, an Origin header is allowed only if it has a loopback host.
+ * To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
+ * Clients that come over TLS or through our reverse proxy (the "front") may be on other machines, and are called guests.
+ * The server accepts only POST requests from guests, limits their rate, and gives each a budget of processor time.
  * In a closed network, whose chain is not public, guests also need an access token.
  */
 import { once } from 'node:events';
@@ -137,7 +138,7 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
   server.post('/', async (request, reply) => {
     const responseFor = async (guest: RpcGuest | null): Promise<void> => {
       if (request.raw.socket.destroyed) return; // the client disconnected while queued
-      // A wrong token costs a signature check, so it counts against the guest's budget.
+      // Checking even a wrong token needs a signature check, so `guest.finish` charges that time to the guest's budget.
       if (gate !== undefined && guest?.finish(() => refuseIfUnauthorised(gate, request, reply))) return;
       const response = await handleRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (response === null) reply.code(204).send();

@@ -1,7 +1,8 @@
 /**
- * Reduces the ledgers of several validators to one. A ledger is a database with a copy of the blockchain.
- * We choose the longest ledger, give it the pending transactions of the others (the *spares*), and remove the spares.
- * The chosen ledger stays where it is, so the choice needs no disk space and is safe to interrupt.
+ * A ledger is a database with a copy of the blockchain. Several validators (the servers that keep the blockchain) can share one ledger if
+ * they run together, but each may still have its own from before. This file reduces those ledgers to one: it chooses the longest, gives it
+ * the pending transactions of the others (the *spares*), and removes the spares. The chosen ledger stays where it is, so the choice needs
+ * no disk space and is safe to interrupt.
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -31,6 +32,7 @@ export interface LedgerChoice {
   readonly pending: readonly StoreWrite[];
 }
 
+/** Whether `folder` exists, or a finished copy of a ledger (`-next`, see copy-folder.ts) is waiting to replace it. */
 const hasLedger = (folder: string): boolean => existsSync(folder) || existsSync(`${folder}-next`);
 const discarded = (folder: string): string => `${folder}-spare`;
 
@@ -69,8 +71,8 @@ async function inspect(folder: string): Promise<FoundLedger> {
     );
   } catch (error) {
     if (error !== mismatch) throw error;
-    // The ledger is either damaged or in format 1, which has no checksums.
-    // Only opening it normally, with the upgrade, distinguishes the two cases.
+    // The oldest ledger format has no checksums, so a mismatch means either damage or that format.
+    // Opening the ledger normally distinguishes the two cases: it upgrades the old format, and throws for damage.
     return readAndClose(folder, await openLevelLedgerStore(folder));
   }
 }
@@ -98,13 +100,14 @@ export async function chooseLedger(
   const { found, unusable } = await findLedgers(folders, genesisHash);
   for (const error of unusable) onUnusable(error);
   const [longest, ...others] = found;
-  // A damaged ledger may be the longest, so only the operator deletes it.
+  // A damaged ledger's height is unknown, so it may be the longest.
+  // We therefore only report it, and the operator decides whether to delete it.
   for (const { damage } of others) if (damage !== undefined) onUnusable(damage);
   const spares = others.filter(({ damage }) => damage === undefined);
   return { folder: longest?.folder ?? own, spares: spares.map(({ folder }) => folder), pending: spares.flatMap(({ pending }) => pending) };
 }
 
-/** Adds the spares' pending transactions to the chosen store, unless they are final there. */
+/** Adds the spares' pending transactions to the chosen store, except those that are already in one of its blocks. */
 export async function adoptPending(store: LedgerStore, { pending }: LedgerChoice): Promise<void> {
   const writes = pending.filter(({ key }) => store.get(transactionKey(toHex(key.subarray(1)))) === undefined);
   if (writes.length > 0) await store.write(writes);

@@ -37,7 +37,7 @@ export interface ArtifactOptions extends TransferOptions, Pick<ProofOptions, 'ke
   readonly compare?: boolean;
 }
 
-/** A service from which files can be downloaded: a proxy or an authority. */
+/** A service from which files can be downloaded: a storage server ("proxy") or a key service ("authority"). */
 export interface ArtifactSource extends Pick<ProxyClient, 'downloadArtifact'> {
   info(signal?: AbortSignal): Promise<unknown>;
 }

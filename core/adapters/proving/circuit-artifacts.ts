@@ -1,6 +1,6 @@
 /**
- * Provides a circuit's witness calculator and keys. A packaged app includes these files for some circuits.
- * In a source checkout and in the npm package, the files are built on demand.
+ * Provides the files that zero-knowledge proofs with a circuit need: its witness calculator and its keys.
+ * A packaged app includes these files for some circuits. In a source checkout and in the npm package, the files are built on demand.
  * The keys are for development only, because one party generates them alone, and that party could forge proofs.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The prover's public interface. By default, jobs run in a child process (prover-process.ts).
+ * The public interface for making and verifying zero-knowledge proofs. By default, jobs run in a child process (prover-process.ts).
  * Proving therefore never blocks the caller. If the child crashes, only the pending jobs fail.
  */
 

@@ -1,7 +1,8 @@
 /**
- * The fast prover. It runs circuits/groth16/prover.wasm in several threads that share one memory.
+ * The fast prover for Groth16 zero-knowledge proofs. It runs circuits/groth16/prover.wasm in several threads that share one memory.
  * The proving key stays in that memory between proofs.
- * Invariant: the witness and all values derived from it are wiped after every proof, even if the proof failed or was cancelled.
+ * Invariant: the witness (the secret input) and all values derived from it are wiped after every proof, even if the proof failed or was
+ * cancelled.
  */
 
 import { randomFillSync } from 'node:crypto';
@@ -29,6 +30,7 @@ interface ProverModule extends KeyFunctions {
   proof(prover: number): number;
 }
 
+/** The addresses in the module's memory for proofs with the loaded key, whose hash is `sha256`. */
 interface Layout {
   readonly sha256: string;
   /** The number of values in a witness. */

@@ -1,7 +1,7 @@
 /**
- * The interface that each kind of source implements, such as MQTT, OPC UA or a folder (see kinds.ts).
- * A source runs in its own child process, and writes readings to its journal, a store on disk.
- * A kind provides a `SourceKind`, and receives a `SourceContext` when it starts.
+ * A source is a connection through which readings enter Vouchsafe. This is the interface that each kind of source implements, such as MQTT,
+ * OPC UA or a folder (see kinds.ts). A source runs in its own child process, and writes readings to its journal, a store on disk. A kind
+ * provides a `SourceKind`, and receives a `SourceContext` when it starts.
  */
 
 import { AppError } from '../../base/app-error.ts';
@@ -32,7 +32,7 @@ export interface MachineTarget extends Readonly<MachineAccess> {
   readonly address: string;
   readonly timeField?: string | undefined;
   readonly rules?: readonly Rule[] | undefined;
-  /** This home's certificate, if the kind has {@link SourceKind.makeOwnCertificate}. */
+  /** Our own client certificate, if the kind has {@link SourceKind.makeOwnCertificate}. */
   readonly own?: KeyPair | undefined;
 }
 
@@ -45,14 +45,17 @@ export interface MachineSettings extends MachineTarget {
   readonly pins?: readonly Pin[] | undefined;
   readonly historyFromMs?: number | undefined;
   readonly rebirth?: boolean | undefined;
-  /** The journal stores the readings of `from` in `series`. */
+  /** Series that the owner continues with another sensor: readings that arrive under the name `from` are stored in `series`. */
   readonly continued?: readonly { readonly series: string; readonly from: string }[] | undefined;
 }
 
 /** An open connection through which the user browses a machine's values. It stores nothing, and leaves no session at the machine. */
 export interface Explorer {
   readonly isEncrypted: boolean;
-  /** `note` says so if the list is incomplete. @throws AppError `MACHINE_*` if the connection is lost */
+  /**
+   * Lists or searches the items below `parent`. `note` warns the user if the list is incomplete.
+   * @throws AppError `MACHINE_*` if the connection is lost
+   */
   browse(parent: string | null, asked: SearchRequest): Promise<Page<MachineItemView> & { readonly note: LocalizedText | null }>;
   watch(ids: readonly string[]): Promise<LiveValueView[]>;
   /** Shows how `rules` would decode the recent values of a topic, a series or a variable. */
@@ -95,7 +98,7 @@ export interface SourceKind {
   /** Set if a login can use a user name or a certificate, but not both. The value is the error text for giving both. */
   readonly singleLogin?: LocalizedText;
   checkChoice?(choice: Pick<MachineSettings, 'picks' | 'timeField' | 'historyFromMs' | 'rules' | 'rebirth' | 'clientId' | 'alpn'>): void;
-  /** Checks a new source in the member's process, and returns the address to store. It must not load heavy libraries. */
+  /** Checks a new source, and returns the address to store. It runs in the parent process, so it must not load heavy libraries. */
   check(given: SourceAddress): Promise<string>;
   /**
    * Starts recording, in the source's own process. Resolves once the source is running, and the recording continues until the process ends.
@@ -106,7 +109,10 @@ export interface SourceKind {
    * @throws AppError of machine-errors.ts
    */
   explore?(target: MachineTarget): Promise<Explorer>;
-  /** Creates the client certificate by which machines recognise this home. Runs in a source's process, once for each home. */
+  /**
+   * Creates the client certificate by which machines recognise us.
+   * Runs in a source's process, once for each home (the folder with one user's keys and data).
+   */
   makeOwnCertificate?(): Promise<KeyPair>;
 }
 

@@ -1,5 +1,5 @@
 /**
- * The entry point of a source's child process, which source-child.ts starts.
+ * The entry point of the child process for one source, which is a connection to a machine or folder. source-child.ts starts it.
  * The process parses what a machine sends, and writes the readings to the source's journal, an encrypted store on disk.
  * If explorer-child.ts starts it, the process has no journal, and only browses a machine's values.
  * Invariant: the process gets no secrets except this journal's key and the login for this machine. It exits when its parent exits.
@@ -34,7 +34,10 @@ export interface SourceOrder {
   readonly settings: SourceSettings;
 }
 
-/** A message to the parent. `obeyed` acknowledges the oldest unacknowledged order, and `arrived` reports new readings. */
+/**
+ * A message to the parent. `obeyed` acknowledges the oldest unacknowledged {@link SourceOrder}, and `arrived` reports new readings.
+ * `pinned` has settings to save, `facts` has notes for the user, and `obstacle` is the error that currently blocks readings.
+ */
 export type SourceMessage =
   | 'ready'
   | 'obeyed'
@@ -61,7 +64,7 @@ const blockingErrors: Record<'journal' | 'source', unknown> = { journal: null, s
 let notified = 'null';
 
 function send(message: SourceMessage | Reply, then: () => void = () => undefined): void {
-  // If sending fails, the parent has exited, and this process follows.
+  // We ignore a failure to send. It means that the parent has exited, and the `disconnect` handler then ends this process.
   process.send?.(message, undefined, {}, then);
 }
 
@@ -106,8 +109,8 @@ async function start({ kind, location }: SourceOrder): Promise<JournalWriter> {
     report('journal', null);
     arrived();
   };
-  // Old readings are deleted by age, so ignore jumps of the clock.
-  // The member's program records the clock's state in the home, two folders above the journal.
+  // Old readings are deleted by age, so we must ignore jumps of the clock.
+  // The parent records the clock's state in the user's data folder, two levels above the journal.
   const watch = new ClockWatch(dirname(dirname(location.folder)), systemClock);
   const tidy = () => {
     try {

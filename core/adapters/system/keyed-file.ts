@@ -26,7 +26,10 @@ const nothing = new Uint8Array();
 export interface KeyedPath {
   readonly path: string;
   readonly key: Hex | null;
-  /** Earlier releases encrypt with AES-256-CTR, without a header or tags. Such files are only read. */
+  /**
+   * Set for a file from an early version of Vouchsafe, which used AES-256-CTR without a header or tags.
+   * We still read that format, but never write it.
+   */
   readonly isCounterMode?: true;
   /** Supplies the stored bytes from elsewhere if the file is missing. */
   readonly fallback?: () => Uint8Array | undefined;
@@ -51,7 +54,7 @@ class Chunks {
     this.#key = nodeAead.key(subkey(fromHex(key), 'chunks', header));
   }
 
-  /** Returns the part of `room` that holds the sealed chunk. */
+  /** Encrypts a chunk into `output`, and returns the part of `output` that holds the result. */
   seal(room: Uint8Array, index: number, isLast: boolean, plain: Uint8Array): Uint8Array {
     const sealed = room.subarray(0, plain.length + aeadTagBytes);
     this.#key.sealInto(sealed, nonceOf(index, isLast), nothing, plain);
@@ -76,7 +79,7 @@ const offsetOf = (index: number): number => HEADER_BYTES + index * SEALED_CHUNK_
 const plainSize = (sealedSize: number): number =>
   Math.max(0, sealedSize - HEADER_BYTES - aeadTagBytes * (lastChunk(sealedSize - HEADER_BYTES, SEALED_CHUNK_BYTES) + 1));
 
-/** Returns the content of a keyed file that holds `plain`. */
+/** Encrypts `plain` in memory, in the same format as a file. */
 export function sealBytes(key: Hex, plain: Uint8Array): Uint8Array {
   const chunks = new Chunks(key);
   const last = lastChunk(plain.length);
@@ -107,10 +110,10 @@ export class KeyedFile {
   #size = 0;
   /** The last chunk, decrypted. In a new file, it reaches the disk when more bytes follow or when the file is finished. */
   #tail = nothing;
-  /** The chunk that was last read in part. Short reads often follow each other. */
+  /** Caches the last chunk of which only a part was read, because the next short read often needs the same chunk. */
   #recent: { readonly index: number; readonly plain: Uint8Array } = { index: -1, plain: nothing };
   #room = nothing;
-  /** The early flushes of a file that will be kept. They overlap with the work that fills it. Null for other files. */
+  /** The background flushes that run while {@link KeyedFile.write} fills a file, which make the final flush quick. Null for other files. */
   #flushes: Promise<PromiseSettledResult<void>[]>[] | null = null;
 
   private constructor(location: KeyedPath, source: FileHandle | Uint8Array) {
@@ -234,7 +237,7 @@ export class KeyedFile {
   }
 
   /**
-   * Reads `length` bytes from `position`, or fewer if the file ends first. The result may use the memory of `room`.
+   * Reads `length` bytes from `position`, or fewer if the file ends first. The result may use the memory of `output`.
    * @throws AppError `STORED_DATA_DAMAGED`
    */
   async read(position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {

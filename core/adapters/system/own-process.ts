@@ -1,7 +1,8 @@
 /**
- * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job, a share keeper or a source.
- * On plain Node, and when Electron runs in Node mode, the child runs a script. A bundled parent takes that script from its own bundle
- * (core/cli/build.ts), because a bundle loads much faster than the source files.
+ * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job (which makes proving keys), a
+ * keeper (which holds a share of the network's secret key) or a source (which records a machine's readings).
+ * On plain Node, and when Electron runs in Node mode, the child runs a script.
+ * A bundled parent takes that script from its own bundle (core/cli/build.ts), because a bundle loads much faster than the source files.
  * A packaged app has no Node mode, because Electron's build option (fuse) RunAsNode is off.
  * A packaged app therefore starts a second copy of itself without windows, and selects the program with a command-line argument.
  */

@@ -77,8 +77,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
   }
 
   get hasExecutable(): boolean {
-    // Report no transactions while a jump of the clock awaits the operator's confirmation.
-    // They would otherwise cause one view change after another.
+    // We build no blocks while a jump of the clock awaits the operator's confirmation, so we report no transactions either.
+    // Otherwise the consensus would time out, and change its leader again and again.
     return this.#options.ledger.hasExecutable() && !this.#isHeld;
   }
 
@@ -237,8 +237,9 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 }
 
 /**
- * A copied or shared ledger can be ahead of the vote log. This function returns the records that the vote log then lacks.
- * They describe the current epoch and the last final block. If the ledger is not ahead of the vote log, the list is empty.
+ * The vote log is the validator's durable record of the consensus. The ledger can be ahead of it if the ledger was copied from, or is
+ * shared with, another validator. This function returns the records that the log then lacks: the current epoch (a span of blocks with one
+ * list of validators) and the last final block. The list is empty if the ledger is not ahead.
  */
 export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableRecord[]): DurableRecord[] {
   const { height } = ledger.head().header;

@@ -1,7 +1,8 @@
 /**
- * Checks that validators are reachable and have caught up, before an *order* to change the list of validators is signed. An order that
- * relies on validators that are not ready could stop the chain permanently. A *learner* is a new validator that fetches blocks, but does
- * not vote yet. We connect to the validators as their peers will, so the check also covers their hosts, ports and TLS keys.
+ * Validators are the servers that vote on the blockchain's blocks. Their list is changed by an *order*, which the authorities (the services
+ * of the operating companies) sign. Before an order is signed, this file checks that the validators are reachable and have caught up,
+ * because otherwise the order could stop the chain permanently. A *learner* is a new validator that fetches blocks, but does not vote yet.
+ * We connect to the validators as their peers will, so the check also covers their hosts, ports and TLS keys.
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
@@ -39,9 +40,10 @@ const isReady = ({ hasBlock, isOutdated }: Report): boolean => hasBlock && !isOu
 
 /**
  * Checks that the validator which `order` adds to `present` has the newest block.
- * If the order adds or removes a group, all validators of the next list must have that block, and must be updated.
- * @param knownHeight a height that other nodes report, in case the node of `chain` lags
- * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
+ * If the order adds or removes a group of validators, all validators of the next list must have that block, and must run a version of
+ * Vouchsafe that supports such orders.
+ * @param knownHeight a height that other nodes report, in case the node of `chain` lags @throws AppError `MEMBERSHIP_CHANGE_REFUSED`,
+ * `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
  */
 export async function requireCaughtUp(chain: Chain, present: ValidatorList, order: MembershipOrder, knownHeight = 0): Promise<void> {
   const keys = new Set(present.flat().map(({ key }) => key));
@@ -55,8 +57,9 @@ export async function requireCaughtUp(chain: Chain, present: ValidatorList, orde
 }
 
 /**
- * Checks that a quorum of the next list is updated and has the newest block, and so is each validator that the order adds or moves.
- * An outdated validator does not count, because it cannot call validators that share a port.
+ * Checks that a quorum of the next list is ready, and also each validator that the order adds or moves.
+ * A validator is ready if it has the newest block and runs a recent version of Vouchsafe.
+ * Older versions cannot connect to validators that share a port.
  * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `VALIDATORS_OUTDATED`, `CHAIN_UNREACHABLE`
  */
 export async function requireQuorumAfter(chain: Chain, present: ValidatorList, order: MembershipOrder): Promise<void> {
@@ -104,8 +107,8 @@ function withMovedPort(present: ValidatorList, next: ValidatorList): ValidatorLi
 }
 
 /**
- * Connects to the validators as an observer, and asks each for the block at height `wanted`.
- * It repeats this until `blockingOf` finds no obstacle, or until the timeout. Returns the reports that `blockingOf` still selects.
+ * Connects to the validators as an observer (a peer that does not vote), and asks each for the block at `requiredHeight`.
+ * It repeats this until `selectBlocking` returns no report, or until the timeout. Returns the reports that `selectBlocking` still returns.
  */
 async function probe(
   validators: readonly ListedValidator[],

@@ -1,7 +1,8 @@
 /**
- * Decides which nodes a validator connects to. Normally these are the *members*, the validators that its ledger (its copy of the chain)
- * lists. If the ledger is far behind, those may all be gone. A new validator therefore also dials its *seeds*, the validators at the time
- * of its creation, and an old one is dialled by the present validators.
+ * Decides which other nodes a validator of the blockchain connects to. Normally these are the *members*, the validators that its ledger
+ * (its copy of the chain) lists. Each change of that list begins a new *epoch*. If the ledger is far behind, its members may all be gone. A
+ * new validator therefore also dials its *seeds*, the validators at the time of its creation. An existing validator that has fallen behind
+ * is dialled by the current validators instead.
  * Invariant: only the ledger makes a node a member. From any other node we accept only blocks, whose certificates we check.
  */
 import { randomInt } from 'node:crypto';
@@ -22,10 +23,13 @@ export type SyncState = 'alone' | 'catching-up' | 'caught-up';
 
 /**
  * After fetching many blocks at once, this node counts as behind for at least this long.
- * Peers on older releases reveal their height in no other way.
+ * Older versions of Vouchsafe do not report their height, so a large fetch is the only sign that such a peer is ahead.
  */
 const FETCHING_MS = 2_000;
-/** Seeds and ledger can give a validator two addresses, and either may be wrong. After this many polls without a peer, we try the other. */
+/**
+ * The seeds and the ledger can list different addresses for a validator, and either may be wrong.
+ * After this many polls without a connected peer, we switch to the other list's addresses.
+ */
 const LONELY_POLLS_MAX = 24;
 /** Blocks can arrive faster than the ledger executes them. They wait in memory and in the vote log, so their number is limited. */
 const UNEXECUTED_BLOCKS_MAX = 256;

@@ -17,7 +17,10 @@ export const peerProtocolVersion = 1;
 const greetingBytes = 4 + greetingTag.length + 2 + 32;
 /** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
-/** A keepalive is sent after this many idle ticks. Validators on older releases close a connection after six silent ticks. */
+/**
+ * A keepalive is sent after this many idle timer ticks.
+ * It must come well before the peer's timeout, which is only six ticks in older versions of Vouchsafe.
+ */
 const keepaliveTicks = 3;
 /** The largest frame whose decoded form is cached. It is enough for a heartbeat of the largest group of validators. */
 const repeatedBytesMax = 4_096;

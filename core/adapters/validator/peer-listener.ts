@@ -1,7 +1,7 @@
 /**
- * Accepts connections from other nodes. Anyone can reach the port, and TLS handshakes are expensive.
- * The listener therefore limits the number of unfinished handshakes, and the rate of handshakes from each IP network.
- * All validators of one process that listen on the same address share one listener.
+ * Accepts the connections that other blockchain nodes open to a validator. Anyone can reach the port, and TLS handshakes are expensive.
+ * The listener therefore limits the number of "strangers", which are connections with an unfinished handshake, and the rate of handshakes
+ * from each IP network. All validators of one process that listen on the same address share one listener.
  */
 import { once } from 'node:events';
 import type { AddressInfo, Socket } from 'node:net';
@@ -66,7 +66,10 @@ export class PeerListener {
   readonly #server: Server;
   readonly #host: string;
   readonly #limits: ListenerLimits;
-  /** The validators by server name. The first one also gets the clients that name no validator, such as validators on older releases. */
+  /**
+   * The validators by TLS server name.
+   * Older versions of Vouchsafe do not select a validator by name, so the first validator gets all clients that name none.
+   */
   readonly #callees = new Map<string, ListeningCallee>();
   /** Unfinished handshakes by remote address, oldest first. */
   readonly #strangers = new Map<string, Socket>();

@@ -341,8 +341,8 @@ export class PeerTransport {
     const key = certifiedKey(certificate);
     const known = [...this.#peers.values()].find(({ address }) => address.transportKey === key);
     const peer = known ?? (key === null || this.#isClosed ? null : this.#admit(key, socket));
-    // If we are the side that dials, close this connection and dial back.
-    // If that fails, we accept the peer's next connection, so that a validator that has moved can vote for its own new address.
+    // Of each pair of validators, only one is meant to dial. If that is us, we close this connection and dial back.
+    // If dialling back fails, we accept the peer's next connection, so a validator that has moved can still vote for its own new address.
     if (peer !== null && this.#isMember && this.#calls(peer) && !peer.isCallBackDue && !this.#isClosed) {
       peer.isCallBackDue = peer.connection === null;
       socket.destroy();

@@ -1,7 +1,8 @@
 /**
- * Runs the consensus protocol RBFT in a validator.
- * It connects the protocol's class `Runtime` to the peers, the clock, the ledger (the stored chain), and the vote log, which saves votes
- * before they are sent. This file makes no consensus decisions. All such decisions belong in core/consensus.
+ * Runs the consensus protocol RBFT in a validator, a server that votes on the blocks of the chain. Validators form groups, with Raft inside
+ * each group and PBFT among the groups. An *epoch* is a run of blocks with the same list of validators. This file connects the protocol's
+ * class `Runtime` to the peers, the clock, the ledger (the stored chain), and the vote log, which saves votes before they are sent. All
+ * consensus decisions belong in core/consensus, not here.
  */
 
 import { type KeyObject, randomInt } from 'node:crypto';
@@ -69,7 +70,7 @@ interface RbftOptions {
   readonly listen: { readonly host: string; readonly port: number };
   readonly gate?: PeerGate | undefined;
   readonly keccak256: Keccak256;
-  /** Decodes blocks. All validators in one process use the same cache of decoded blocks. */
+  /** Decodes blocks. One process can run several validators, and they all use the same cache of decoded blocks. */
   readonly blocks: ProposedBlocks;
   /** Verifies signatures. All validators in one process use the same cache of valid signatures. */
   readonly verify: Verify;
@@ -113,7 +114,7 @@ export interface OrderingStatus extends VotingStatus {
   readonly term: number;
   /** The leader of this validator's group, if known. */
   readonly leader: Hex | null;
-  /** The supervisor of this validator's group. It is a follower, and other groups send their votes both to it and to the leader. */
+  /** The supervisor of this validator's group: a second validator besides the leader, to which the other groups also send their votes. */
   readonly supervisor: Hex | null;
   readonly peers: LedgerPeers['statuses'];
   readonly strangers: StrangerStatus;
@@ -240,6 +241,10 @@ function failureLatch(onFailure: (error: unknown) => void) {
   return { end, fail, guarded };
 }
 
+/**
+ * Starts the connections to the other validators.
+ * If this validator may have been restored from a backup, it first checks that no other copy is running with the same key.
+ */
 async function startTransport(
   { ledger, keys, listen, gate }: RbftOptions,
   mayBeRestored: boolean,
@@ -332,7 +337,7 @@ export async function openVoteLog(
 }
 
 /**
- * Caches the epoch in which each Raft message was verified.
+ * Remembers the Raft messages that have been authenticated, each with the `Trust` (the verification context of one epoch) that was used.
  * The message object is enough as the key, because it belongs to one connection, which fixes sender and receiver.
  */
 const verified = new WeakMap<Message, Trust>();
@@ -344,6 +349,7 @@ const isAuthenticOnce: typeof isAuthentic = (trust, from, to, message) => {
   return holds;
 };
 
+/** The signing options for a validator that only follows the chain. It signs nothing, and its vote log discards all records. */
 const observer = {
   key: '0x' as Hex,
   sign: (): never => {
@@ -391,7 +397,7 @@ function followHead({ ledger, restart }: RbftOptions, peers: LedgerPeers, refill
   if (refillTo !== null && ledger.head().header.height >= refillTo) restart();
 }
 
-/** Forwards the transactions of this validator's clients. Returns the functions that unsubscribe. */
+/** Forwards to the other validators the transactions that clients submit to this validator. Returns the functions that unsubscribe. */
 function spreadTransactions(ledger: OrderedLedger, runtime: Runtime, isOwn: (via: Ordering) => boolean): (() => void)[] {
   // Forward all pending transactions, because the validator may have stopped before it forwarded them.
   for (const transaction of ledger.waitingTransactions()) runtime.spread(transaction);
@@ -422,7 +428,8 @@ function ticker(runtime: Runtime, consensusLedger: OrderedConsensusLedger, onPol
   return () => {
     runtime.tick();
     const present = runtime.machine?.status.view ?? 0;
-    // After a view change, drop pending transactions that cannot be executed. They would otherwise cause endless view changes.
+    // A view change replaces the proposer of blocks when pending transactions wait too long.
+    // After each one, drop the transactions that cannot be executed, because they would cause endless view changes.
     if (present > view) consensusLedger.sift();
     view = present;
     if (++ticks % (pollMs / tickMs) === 0) onPoll();
@@ -440,7 +447,8 @@ const syncDelaysMs: Readonly<Record<SyncState, number>> = { alone: 10_000, 'catc
 
 /** Returns the function to call at each poll interval. It polls the peers, and logs a lasting change of the sync state. */
 function peerRound(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['onEvent']): () => void {
-  // A member is expected to have all blocks, so a normal start logs nothing.
+  // `runtime.machine` exists only if this validator is on the current list of validators.
+  // It is then expected to have all blocks, so a normal start logs nothing.
   let logged: SyncState | null = runtime.machine === null ? null : 'caught-up';
   let last: SyncState | null = logged;
   let lastedMs = 0;

@@ -1,9 +1,9 @@
 /**
- * Downloads a snapshot of the ledger for a validator that is far behind, which is faster than executing every block.
- * Peers offer snapshots, and the client fetches first the blocks with their receipts, then the state.
+ * Downloads a snapshot of the ledger (the stored blockchain) for a validator that is far behind, which is faster than executing every
+ * block. Peers offer snapshots, and the client fetches first the blocks with their receipts (messages of kind `past`), then the state.
  * It stores them in a second ledger, the *copy*, which verifies every reply and finally replaces the old ledger.
  * If a peer sends invalid data or times out, the client keeps the copy and tries the next peer.
- * It requests the next part before it handles the last one, so both sides work at the same time.
+ * The client requests the next part before it handles the last one, so both sides work at the same time.
  */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { equalBytes, type Hex } from '../../base/bytes.ts';
@@ -17,7 +17,10 @@ import { setResponseTimeout } from '../system/timeout.ts';
 const noRoomCodes: readonly ErrorCode[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
 /** The timeout for a peer's reply. */
 const timeoutMs = 10_000;
-/** If the ledger grows by this many blocks and no peer offers a snapshot, it is not far behind, and an unfinished copy is deleted. */
+/**
+ * Peers offer snapshots only to a validator that is far behind.
+ * So if our ledger grows by this many blocks without any offer, an unfinished copy is not needed, and is deleted.
+ */
 const unofferedBlocksMax = 1_024;
 /**
  * The total time that we wait for one peer: a few timeouts, plus some time for each block or state entry that it sends.
@@ -169,16 +172,18 @@ export class SnapshotClient {
   async #suspectCopy(): Promise<void> {
     const withOtherBlocks = [...this.#liars.values()].filter((kind) => kind === 'past');
     this.#liars.clear();
-    // An invalid state does not prove that the copy is wrong, because many validators can share one damaged ledger.
-    // The next call of `begin` checks the copy.
+    // Reopen the copy at the next attempt, so that `begin` checks it. State data that does not fit is no reason to delete the copy: several
+    // validators can run on one ledger, so one damaged ledger can make many peers send a bad state.
     this.#copy = null;
-    // The copy is on another chain, for example because the network was restored from a backup.
+    // If that many peers sent blocks that do not fit, the copy is on another chain, for example because the network was restored from a
+    // backup.
     if (withOtherBlocks.length > this.#options.liarsMax()) await this.#discard();
   }
 
   async #handle(error: unknown): Promise<void> {
     const { onProgress, onGivenUp, onFailure } = this.#options;
-    // Only `begin` reads our own ledger. Later damage is in the copy, and must not start a repair of the ledger.
+    // Our own ledger is read only by `begin`, before `#copy` is set.
+    // So corruption that is found later lies in the copy, and must not start a repair of our ledger.
     if (this.#copy !== null && isAppError(error, 'LEDGER_STORE_CORRUPT')) {
       onProgress('The copy of the ledger is damaged, and starts again. Check the disk.');
     } else {
@@ -237,8 +242,8 @@ export class SnapshotClient {
     const askAfter = (after: Uint8Array) => this.#ask(node, { kind: 'state-wanted', after });
     let part: StatePart | null;
     let missing: number;
-    // A peer freezes its state for our download.
-    // On older releases, that state expires while the peer serves many blocks, so we then ask for a new one.
+    // When we ask for the first part, the peer freezes its state for our download. We then fetch the blocks up to that state. A peer with
+    // an older release lets the frozen state expire while it serves those blocks. So if many blocks were missing, we ask for a fresh state.
     do {
       part = await this.#waitFor(askAfter(new Uint8Array(0)));
       // Refuse a state that is itself far behind, because we would then need a second snapshot.

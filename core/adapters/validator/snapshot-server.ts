@@ -1,7 +1,8 @@
 /**
- * Serves snapshots of the ledger to other nodes. A snapshot consists of the blocks with their transaction receipts, and the state.
- * The server answers one request at a time, and uses only a limited fraction of the validator's time.
- * Each client reads a frozen state, which is a view of the state that does not change when new blocks arrive.
+ * Serves snapshots of the ledger (the stored blockchain) to peers that are far behind. Such a peer, called a node here, is a validator or
+ * an observer, which follows the chain without voting. A snapshot consists of the blocks with their transaction receipts (messages of kind
+ * `past`), and the state. The server answers one request at a time, and uses only a limited fraction of the validator's time. Each client
+ * reads a frozen state, which is a view of the state that does not change when new blocks arrive.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';

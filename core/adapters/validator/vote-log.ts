@@ -2,7 +2,7 @@
  * The vote log, a write-ahead log in which a validator saves its votes before sending them, so that it cannot contradict them after a
  * restart. If several appends arrive during one fsync, the next fsync makes them durable together.
  * An append's `done` callback runs once its records are durable, and the callbacks run in the order of the appends.
- * The lock on the validator's home ensures that only one process opens the log.
+ * Only one process opens the log, because a validator locks its data folder.
  */
 import { AppError } from '../../base/app-error.ts';
 import { fileAdvice, isDiskFull } from '../../base/file-failure.ts';

@@ -7,20 +7,23 @@ import type { ViewerStatistics, ViewerTrace } from '../../operations/viewer.ts';
 import type { Rate } from './rate.ts';
 import { type Range, type Readings, rowsWithin } from './subject.ts';
 
-/** The stored form is a list of these numbers for each bin. */
+/** The fields of a bin, in the order in which `summary()` stores them. */
 const fields = ['first', 'last', 'reach', 'least', 'greatest', 'count', 'sum', 'weight', 'steady', 'covered', 'held'] as const;
 
 /**
+ * One time bin.
+ * `first`, `last`: the times of its first and last value.
  * `reach`: if the next reading comes after this time, there is a gap.
- * `steady`: the number of readings with a known interval.
+ * `sum`, `weight`: the weighted sum of the values and the total weight, which give the mean.
+ * `steady`: the number of readings with a known sampling interval.
  * `covered`: the sum of those intervals.
  * `held`: the total time for which values were held.
  */
 type Bin = Record<(typeof fields)[number], number>;
 
 /**
- * The weights for the mean. They are tiny, so no sum overflows.
- * Held values are weighted by their duration, which far outweighs single readings, as in a feed's table.
+ * The weights for the mean: one for each single reading, and one for each millisecond of a held value. Both are tiny, so no sum overflows.
+ * Held values far outweigh single readings, so their mean is weighted by time, as in the tables that are sent to buyers.
  */
 const READING_WEIGHT = 2 ** -100;
 const HELD_WEIGHT = 2 ** -60;
@@ -88,6 +91,7 @@ export class Bins {
     }
   }
 
+  /** Returns all bins as one flat array of numbers, for the cache. */
   summary(): Float64Array {
     const summary = new Float64Array(fields.length * this.#bins.size);
     let at = 0;
@@ -171,6 +175,7 @@ function statisticsOf([first, ...others]: readonly Bin[], range: Range, extent: 
   return { count: total.count, least: total.least, mean: meanOf(total), greatest: total.greatest, coverage };
 }
 
+/** Returns the fraction of the range that has data, or null if too few readings have a known interval. */
 function coveredShare({ count, steady, covered, held, last }: Bin, range: Range, extent: Range): number | null {
   // The last reading counts with its whole interval, also if the range ends right after it.
   const lengthUntil = (end: number) => (range.to < extent.to ? range.to : Math.max(extent.to, end)) - Math.max(range.from, extent.from);

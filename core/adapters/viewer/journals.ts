@@ -1,6 +1,8 @@
 /**
- * Lets the data viewer show a source's journal, the store of the readings that a machine has sent. The viewer reads data in *chunks*, so
- * this file divides the journal into time ranges that are small enough to read at once. The result is a `Subject` (subject.ts).
+ * Lets the data viewer show a journal, the store of the readings that a connected machine has sent.
+ * The viewer reads data in *chunks*, so this file divides the journal into time ranges that are small enough to read at once.
+ * It estimates their sizes from the journal's *spans*, which give the bytes and readings stored for a time range.
+ * The result is a `Subject` (subject.ts), the viewer's common interface to all kinds of data.
  */
 import { hash } from 'node:crypto';
 import { samplesOf, uncontradicted } from '../../dataset/readings/held-values.ts';
@@ -25,8 +27,8 @@ const HOURS_MAX = 2 ** 22;
 const HOURS_MIN = 2 ** -12;
 const CHUNK_BYTES = 2_000_000;
 /**
- * Only these limits make a chunk shorter than an hour.
- * Such a chunk saves memory but no time, because a read decrypts whole journal segments of up to an hour.
+ * A chunk of an hour or less is split further only if it exceeds these limits.
+ * Such a short chunk saves memory but no time, because a read decrypts whole journal segments of up to an hour.
  */
 const SHORT_CHUNK = { bytes: 32_000_000, readings: 50_000 };
 const NS_DECIMALS = 9;
@@ -61,7 +63,10 @@ export async function journalSubject(journal: Journal): Promise<Subject> {
   };
 }
 
-/** Returns the chunk of a range, or nothing if the journal has no readings there. The intervals of `every` count from its start. */
+/**
+ * Returns a list with the one chunk for `range`, or an empty list if the journal has no readings there.
+ * If `reading.every` is set, the readings are resampled into intervals of that length, which begin at the start of the range.
+ */
 export function journalChunks(reading: JournalReading, number: number, range: Range, candidates = reading.layout.spans): Chunk[] {
   const { journal, layout, every, zone, skipsUnfit, nameOf, ruleOf } = reading;
   const spans = candidates.filter((span) => overlaps(span, range));
@@ -85,6 +90,7 @@ export function journalChunks(reading: JournalReading, number: number, range: Ra
   return [{ number, from, to, stamp, isJournal: true, isTransient: spans.some(({ isGrowing }) => isGrowing), blocks }];
 }
 
+/** Wraps a table that was built from readings as a block for the viewer. */
 async function madeBlock(series: readonly Series[], table: MadeTable | null): Promise<Block | null> {
   if (table === null) return null;
   const positionOf = (one: Series) => {
@@ -114,6 +120,7 @@ function readingsBlock(readings: readonly SeriesReadings[], asTable: () => Promi
   };
 }
 
+/** Converts a series to numbers for a chart. `held` lists the time ranges in which a value stayed valid without a new reading. */
 function numbersIn(series: SeriesReadings): Readings {
   const held = [...uncontradicted(series)].map(({ fromNs, toNs, value }) => {
     const [from = 0, to = 0] = millisecondsOf(BigInt64Array.of(fromNs, toNs), NS_DECIMALS);

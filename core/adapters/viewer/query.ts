@@ -1,8 +1,8 @@
 /**
- * Reads the data for one request of the data viewer, such as a chart or a page of rows. The data lies in chunks, which are the leaves of a
- * tree (tree.ts). Each node can have a cached *summary*, a downsampled form of its readings. A query uses the coarsest summaries that are
- * fine enough, and computes the missing ones.
- * An unreadable chunk is skipped with a warning, and no summary that lacks it is cached.
+ * Reads the data for one request of the data viewer, such as a chart or a page of rows. The data lies in chunks, which are pieces of a
+ * table or of a journal (a machine's raw readings). The chunks are the leaves of a tree (tree.ts). Each tree node can have a cached
+ * *summary*, a downsampled form of its readings. A query uses the coarsest summaries that are fine enough, and computes the missing ones.
+ * An unreadable chunk is skipped with a warning, and a summary that lacks such a chunk is not cached.
  */
 import { isAppError } from '../../base/app-error.ts';
 import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
@@ -27,6 +27,7 @@ export interface QueryOptions {
   readonly isBackground?: boolean;
 }
 
+/** Thrown when a query reaches its time limit. The caller can repeat the query, which then uses the summaries computed so far. */
 export class Unfinished extends Error {
   /** The time or row number up to which the summaries exist. */
   readonly at: number;
@@ -37,6 +38,7 @@ export class Unfinished extends Error {
   }
 }
 
+/** Returns the key under which the summaries of a series are cached. */
 const topicOf = ({ id, title, unit, promisedInterval }: Series) => JSON.stringify([id, title, unit, promisedInterval]);
 
 export class Query {
@@ -59,7 +61,10 @@ export class Query {
       .map(({ reason }) => say`Some readings are left out (unreadable sections: ${count}). ${sentenceOf(reason)}`);
   }
 
-  /** Adds the readings of the range to the bins of each series, which have this `width`. */
+  /**
+   * Adds the readings of `range` to the chart bins of each series in `targets`. `width` is the width of those bins.
+   * If the node's summary is fine enough, it supplies the middle of the range, and only the two edges are read from finer data.
+   */
   async collect(node: TreeNode, targets: ReadonlyMap<Series, Bins>, width: number, range: Range): Promise<void> {
     if (!overlaps(node, range)) return;
     const own = binWidth(node, SUMMARY_BINS);
@@ -149,8 +154,8 @@ export class Query {
     if (this.#made >= MADE_MIN && performance.now() > this.#deadlineMs) throw new Unfinished(node.from);
     const failures = this.#failures.length;
     for (const part of 'children' in node ? node.children : [node]) {
-      // Read table chunks directly if their group's summary will be stored.
-      // They are then read only once, so their own summaries would save nothing.
+      // If the summary of this node will be stored, read its table chunks directly.
+      // Those chunks are then read only once, so a separate summary for each would save nothing.
       const isDirect = part === node || !('children' in part || part.isJournal || node.isTransient);
       await (isDirect ? this.#collectBelow(part, missing, width, node) : this.collect(part, missing, width, node));
     }
@@ -165,7 +170,7 @@ export class Query {
     return summaries;
   }
 
-  /** Caches a summary. That of a small table is not written to disk, because the table can be read about as fast. */
+  /** Caches a summary. The summary of a small table is not written to disk, because the table itself can be read about as fast. */
   #keep(node: TreeNode, topic: string, summary: Float64Array, rows: number): Promise<void> {
     return this.#summaries.set(node, topic, summary, 'children' in node || node.isJournal === true || rows > BLOCK_ROWS);
   }

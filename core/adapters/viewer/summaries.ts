@@ -17,12 +17,16 @@ import type { TreeNode } from './tree.ts';
 /** Increase this version when the content of a summary changes. */
 const FORMAT = 2;
 const MEMORY_BYTES_MAX = 48 * 2 ** 20;
+/** The estimated memory overhead of one cache entry. */
 const ENTRY_BYTES = 1000;
 
 /** The cache in memory, by path, least recently used first. The whole process shares it. */
 const memory = new Map<string, { readonly stamp: string; readonly summary: Float64Array }>();
 let memoryBytes = 0;
-/** Counts the deletions. A query that began before one must not bring the deleted data back. */
+/**
+ * Counts how often summaries were deleted.
+ * If the count changes while a query runs, that query stops caching, because it could otherwise bring deleted data back.
+ */
 let deletions = 0;
 
 /** Returns the folder for the summaries of some data. It lies inside the data's folder, so it is deleted with the data. */
@@ -63,7 +67,7 @@ export class Summaries {
       const sealed = sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary));
       this.#lastRead = undefined;
       writeEntries(file, readEntries(file).set(this.#nameOf(node, topic), sealed));
-      // Remove the separate file that earlier releases wrote for each summary.
+      // Earlier releases wrote one file for each summary, instead of one for each tree node. Remove such a file if it exists.
       rmSync(path, { force: true });
     };
     await ifWritable(write).catch(unlessMissing);

@@ -1,6 +1,7 @@
 /**
  * Lets the data viewer show stored tables. The viewer reads data in sections called *chunks* (subject.ts). In a dataset, each block of rows
- * is one chunk. A feed has a separate table for each period, such as an hour, and each of those tables is one chunk.
+ * is one chunk. A feed, which is a machine's continuing stream of readings, has a separate table for each period, such as an hour. Each of
+ * those tables is one chunk.
  */
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
 import { cellText } from '../../dataset/table/csv.ts';
@@ -49,8 +50,8 @@ export async function tableSubject(table: Readable, folder: KeyedFolder): Promis
 }
 
 /**
- * Returns the time range of each block, or null if the times cannot serve as the chart's axis.
- * That happens because tables of version 1 are not sorted, and because an owner can record times beyond the calendar.
+ * Returns the time range of each block. Returns null if the times cannot serve as the chart's axis, because they are unsorted or too large
+ * for a date. Both can happen: version 1 of the table format does not sort its rows, and a table can store times beyond the calendar.
  */
 async function timeRanges(table: Readable, time: number) {
   const ranges: (Range & { readonly hasUntimedRows: boolean })[] = [];
@@ -70,6 +71,7 @@ async function timeRanges(table: Readable, time: number) {
   return ranges;
 }
 
+/** Yields the blocks of one period's table that overlap `range`. */
 export async function* periodBlocks(folder: KeyedFolder, series: readonly Series[], range: Range): AsyncGenerator<Block> {
   const table = await openCells(folder, await readTableDocument(folder)).catch(unlessMissing);
   if (table === undefined) throw damaged(folder.path);
@@ -86,8 +88,8 @@ export async function* periodBlocks(folder: KeyedFolder, series: readonly Series
 }
 
 /**
- * Whether a column of a period's table holds this series. It may not: an old period lacks the columns of later versions of the feed, and a
- * column without readings has neither the series' kind nor its unit.
+ * Whether a column of a period's table holds this series. There are two reasons why it may not. The feed may have gained the column after
+ * this period was stored. Or the column had no readings in this period, and so has neither the series' kind nor its unit.
  */
 export function holdsSeries(column: Column | undefined, { kind, title, unit }: Series): boolean {
   return column?.kind === kind && column.title === title && (kind === 'text' || column.unit === unit);
@@ -116,7 +118,10 @@ export async function tableBlock(
     if (position !== null) return stored(position);
     return { column: { kind, title, unit, decimals: 0, rounded: false }, cells: emptyCells(kind, times.length) };
   };
-  /** A wide table's block is large, so each column is cut as soon as it is read. */
+  /**
+   * Copies the rows from `firstRow` up to `endRow`.
+   * Each column is sliced as soon as it is read, because a whole block of a wide table takes much memory.
+   */
   const piece = async (firstRow: number, endRow: number): Promise<Piece> => {
     const columns = axis === null ? [] : [axis.column];
     const block = axis === null ? [] : [axis.cells.slice(firstRow, endRow)];

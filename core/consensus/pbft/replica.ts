@@ -80,7 +80,7 @@ export class Replica {
   readonly #prepared = new Set<Hex>();
   /** Whether each executed block is valid, indexed by `executionKey`. The value is `undefined` while the execution is still running. */
   readonly #executed = new Map<string, boolean | undefined>();
-  /** The COMMIT certificate of a final block whose body has not arrived yet. */
+  /** The COMMIT certificate of a final block whose content (body) has not arrived yet. */
   #awaited: Certificate | null = null;
   readonly #viewChanges: ViewChangePool;
   #hasExecutable = false;
@@ -96,7 +96,10 @@ export class Replica {
     this.#final = { height: epochStart.height, blockHash: epochStart.blockHash, certificate: null };
   }
 
-  /** Replays one record of the vote log after a restart. */
+  /**
+   * Replays one record of the vote log after a restart.
+   * The vote log is the file in which a validator stores its signatures and consensus state.
+   */
   restore(record: DurableRecord): void {
     switch (record.kind) {
       case 'lock':
@@ -340,8 +343,8 @@ export class Replica {
   }
 
   /**
-   * Resumes after the recovery of lost votes. The member adopts `lock`, because it may have had this lock and forgotten it.
-   * From now on, the member signs nothing in views below `view`.
+   * Resumes voting after this member has lost part of its vote log and has asked its peers what it signed (rbft/lost-votes.ts). The member
+   * adopts `lock`, because it may have had this lock and forgotten it. From now on, the member signs nothing in views below `view`.
    */
   rejoin(view: number, lock: Certificate | null): void {
     if (lock !== null && lock.view > (this.#lock?.view ?? -1)) {
@@ -386,7 +389,7 @@ export class Replica {
     if (this.view !== before) this.#out.viewEntered();
   }
 
-  /** Moves to the next height. */
+  /** Records the certificate's block as final, and resets the state for the next height. */
   #settle(certificate: Certificate, endsEpoch: boolean): void {
     const { height, view, blockHash } = certificate;
     this.#final = { height, blockHash, certificate };

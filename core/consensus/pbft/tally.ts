@@ -62,7 +62,7 @@ export class Tally {
     return remember(this.#groupVotes[vote.group], vote);
   }
 
-  /** Returns the certificate for a ballot, or null until a quorum of groups has voted. */
+  /** Returns the certificate for a ballot (one block in one slot), or null until a quorum of groups has voted for it. */
   certificate({ phase, height, view, blockHash }: Ballot): Certificate | null {
     const groups: { group: GroupId; signatures: readonly MemberSignature[] }[] = [];
     for (let group = 0; group < this.#committee.groups; group++) {

@@ -223,7 +223,7 @@ export class Raft<Entry> {
   #idleHeartbeats = 0;
   #isAckPending = false;
   /**
-   * True while the member is recovering lost votes.
+   * True while the member recovers from a truncated or restored record of its votes (rbft/lost-votes.ts).
    * During that time, the member neither campaigns nor votes in elections, because it may have forgotten an earlier vote.
    */
   #isMute: boolean;
@@ -308,7 +308,10 @@ export class Raft<Entry> {
     else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
-  /** Ends the recovery of lost votes. The member takes part in elections again, starting with the next term. */
+  /**
+   * Ends the recovery of lost votes. The member may have forgotten a vote in the current term, so it marks that term's vote as used.
+   * It takes part in elections again from the next term.
+   */
   unmute(): void {
     this.#isMute = false;
     this.#vote ??= this.#options.self;

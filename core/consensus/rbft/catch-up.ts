@@ -1,7 +1,7 @@
 /**
- * Lets a validator catch up after it has fallen behind or missed a message.
- * The validator polls random peers for newer data, and requests missing block bodies by their hashes.
- * The reply to a poll includes votes, so a block can become final even if the leaders do not forward the votes.
+ * Lets a validator (member) catch up after it has fallen behind or missed a message. It polls random peers for newer data, and requests the
+ * missing contents of blocks (bodies) by their hashes. Validators are divided into groups, whose leaders normally forward the votes. The
+ * reply to a poll includes votes too, so a block can become final even if the leaders do not forward them.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberId } from '../committee.ts';
@@ -34,7 +34,10 @@ export class CatchUp {
     this.#parts.out.send(this.#randomPeer(), { kind: 'poll', finalHeight: final.height, view, isEntered });
   }
 
-  /** Answers a poll with the data that the sender lacks. Replies are rate-limited per member. */
+  /**
+   * Answers a poll with the data that the sender lacks: final blocks, view-change messages, and the votes and proposals for the next block.
+   * `lock` is the PREPARE certificate behind this member's latest COMMIT vote. Replies are rate-limited per member.
+   */
   respond(to: MemberId, { finalHeight, view, isEntered }: Extract<Message, { kind: 'poll' }>, now: number): void {
     if (now - (this.#respondedAt.get(to) ?? -responseTicks) < responseTicks) return;
     this.#respondedAt.set(to, now);
@@ -100,7 +103,10 @@ export class CatchUp {
     this.#wanted.clear();
   }
 
-  /** Picks a random member of another group. If there is no other group, picks a member of this group. */
+  /**
+   * Picks a random member of another group. A group's ids are consecutive, so the drawn number skips the range of this group.
+   * If there is no other group, picks a member of this group.
+   */
   #randomPeer(): MemberId {
     const own = this.#parts.committee.members(this.#parts.group);
     const others = this.#parts.committee.size - own.length;

@@ -38,7 +38,7 @@ export class ExpectedEntries {
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
-    // Expect only one COMMIT certificate at a time: the one that arrived first.
+    // A COMMIT certificate proves that a block is final. Expect only one at a time: the one that arrived first.
     // To meet the deadline, the leader must replicate that certificate or any other proof that the certificate's height is final.
     if (isCommitCertificate(entry) && [...this.#pending.values()].some((expected) => isCommitCertificate(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });

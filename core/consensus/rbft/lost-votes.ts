@@ -105,9 +105,9 @@ export class LostVotes {
       if (!this.isWaiting) out.transition(`waiting: member ${from} holds a signature that is missing from the vote log`);
       this.#holders.set(from, peerHeight);
     } else if (this.#holders.get(from) === peerHeight) {
-      // The peer has lost the signature without finalizing a block, so it has restarted, and this member stops waiting for it.
-      // A reply at a greater height would prove nothing, because each final block clears the peer's votes, even if the original validator
-      // is still running.
+      // This peer reported a forgotten signature earlier, and now lacks it at the same height. The peer must have restarted, so this member
+      // stops waiting for it. A reply at a greater height would prove nothing, because each final block clears the peer's votes, even if
+      // the original validator is still running.
       this.#holders.delete(from);
     }
     this.#views.set(from, Math.max(known.view, this.#views.get(from) ?? 0));

@@ -1,7 +1,10 @@
 /**
- * The RBFT state machine of one validator (member) for one epoch (docs/spec/consensus.md; paper section 6.10, figure 5).
- * Raft runs inside each group, and PBFT runs among the groups. The machine has no I/O and no clock.
- * The caller passes verified input to `step` and calls `tick` regularly. It reads the effects from `ready`, and then calls `advance`.
+ * The RBFT state machine of one validator (member) for one epoch, a run of blocks with the same validators (docs/spec/consensus.md; paper
+ * section 6.10, figure 5). Validators form groups: Raft runs inside each group, and PBFT runs among the groups.
+ * The primary is the group that proposes blocks.
+ * A certificate holds the votes of a quorum of groups, and a member's lock is the PREPARE certificate behind its latest COMMIT vote.
+ * The machine has no I/O and no clock. The caller passes verified input to `step` and calls `tick` regularly.
+ * It reads the effects from `ready`, and then calls `advance`.
  * The effects are records (`persist`), messages (`send`) and actions (`apply`). The records must be on disk before the rest is handled.
  */
 
@@ -269,8 +272,9 @@ export class RbftMachine {
         return;
       case 'view-change':
         this.#watch.onViewChange(message.proven.viewChange);
-        // Do not collect VIEW-CHANGEs during the recovery of lost votes. Otherwise, members that were restored from backups would hold each
-        // other's forgotten signatures, and block each other's recovery. Nothing is lost, because peers resend their current VIEW-CHANGEs.
+        // A member that was restored from a backup signs nothing while a peer holds a signature that it has forgotten (lost-votes.ts).
+        // If recovering members collected VIEW-CHANGEs, they would hold each other's forgotten signatures, and block each other.
+        // So they ignore these messages. Nothing is lost, because peers resend their current VIEW-CHANGEs.
         if (!this.#lostVotes.isMute) this.#replica.onViewChange(message.proven);
         return;
       case 'pre-prepare':

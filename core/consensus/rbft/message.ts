@@ -80,7 +80,10 @@ export type Message =
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
   /** Reports the sender's height and view, and requests any newer data. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
-  /** A recovering member asks a peer to send back the member's own earlier signatures. The peer repeats the nonce in its reply. */
+  /**
+   * A member that has lost the record of its votes asks a peer to send back the member's own earlier signatures.
+   * The peer repeats the nonce in its reply.
+   */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
   /**
    * The reply to `votes-wanted`. It holds the signatures that the recovering member made.

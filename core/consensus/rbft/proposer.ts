@@ -20,7 +20,7 @@ interface Slot {
 interface ProposerOptions {
   readonly wantBody: (blockHash: Hex) => void;
   readonly onNewView: (newView: NewView) => void;
-  /** Called after a proposal is signed and before the replica gets it. */
+  /** Called after a proposal is signed, and before this validator's own voting logic (the replica) gets it. */
   readonly onProposed: (prePrepare: PrePrepare) => void;
   /** Called after the replica has received the proposal. By then, the group may already have voted for the block. */
   readonly onFollowed: (prePrepare: PrePrepare) => void;
@@ -75,8 +75,9 @@ export class Proposer {
     }
     if (this.#building !== null) return;
     // After a NEW-VIEW, the view timer runs until a block is final (rule V4 in docs/spec/consensus.md).
-    // So the primary proposes at once, even if the block is empty. Later blocks must not be empty.
-    // Checking `hasExecutable` does not ensure this, because it stays true until the ledger has stored the last final block.
+    // So the primary proposes at once, even if the block is empty.
+    // Later blocks must not be empty, so the ledger also gets the flag `mayBeEmpty`.
+    // `hasExecutable` (a transaction is waiting) is not enough, because it stays true until the ledger has stored the last final block.
     const { final, hasPendingWork, hasExecutable } = this.#parts.replica;
     const isFirstOfView = this.#parts.replica.newView !== null && final.certificate?.view !== slot.view;
     const mayBeEmpty = isFirstOfView && hasPendingWork;

@@ -8,8 +8,9 @@ import { anyOf } from './any-of.ts';
 import { BoundedMap } from './bounded-map.ts';
 
 /**
- * What kind of time a field holds. If a `sure` or `weak` field supplies the timestamp, it is not stored as a series.
- * `other` is the time of an unknown event, and `unrelated` that of a known one, such as the last calibration.
+ * What kind of time a field holds. `sure` is a clear name such as `timestamp`, and `weak` a less clear one such as `t`.
+ * If such a field supplies the timestamp, it is not stored as a series. `other` is the time of an unknown event.
+ * `unrelated` is the time of a known event other than the reading, such as the last calibration.
  */
 export type TimeRole = 'sure' | 'weak' | 'measured' | 'updated' | 'sent' | 'other' | 'unrelated';
 export type QualityRole = 'quality' | 'status' | 'state' | 'code' | 'valid' | 'invalid' | 'ok' | 'error';
@@ -44,7 +45,8 @@ export interface Key {
   readonly isStatistic: boolean;
 }
 
-// Do not widen these five patterns. They decide the names and types of stored series, so a change would rename series that feeds sell.
+// Do not widen these five patterns.
+// They decide the names and types of stored series, so a change would rename series that users already sell or share under those names.
 const TIME_KEY = /^(?:[@_]?time_?stamp(?:_?(?:ms|utc))?|_?time|ts|date_?time|epoch|(?:source|event|sample)_?time(?:stamp)?|measured_?at)$/i;
 const WEAK_TIME_KEY =
   /^(?:t|date|utc|unix_?time(?:stamp)?|(?:ts|epoch|timestamp)_?[mun]?s|(?:ts|time)_?(?:utc|iso)|(?:recorded|observed|sampled)_?at)$/i;

@@ -15,7 +15,7 @@ export type Verdict = 'good' | 'bad' | 'fault' | 'unclear' | null;
 const GOOD = anyOf(
   '(?:status|quality|opcquality)?good.* ok okay valid success(?:ful)? normal healthy gut g(?:ü|ue)ltig true yes none no(?:error|fault).*',
 );
-/** OPC spells a status as one name, such as `BadNodeIdUnknown`. A remark such as `Bad seam` is about a workpiece. */
+/** Matches the name of an OPC status, such as `BadNodeIdUnknown`. It does not match `Bad seam` or `BadPart`, which describe a workpiece. */
 const OPC_NAME = /^(?:Bad|Uncertain)_?(?!Part|Piece|Product|Batch|Lot|Shot|Weld|Cycle|Item)[A-Z][a-z]\w+$/;
 const OPC_REASON =
   '(?:comm|sensor|device|config|notconn|no(?:comm|data|nspecific)|outofserv|waiting|last|sub|eu|input|value|data|quality|stale).*';
@@ -38,13 +38,13 @@ export const CODE = /^(?:-?\d{1,10}|0x[\da-f]{1,8})$|(?<=\()0x[\da-f]{1,8}(?=\)$
 export const UA_UNCERTAIN = 2 ** 30;
 const UA_INFO_TYPE = 0x400;
 const UA_RESERVED = 0x3800;
-/** Ignition adds the codes 200 to 203 to those of OPC Classic. */
+/** The good quality codes of OPC Classic. The codes 200 to 203 are additions by the SCADA system Ignition. */
 export const CLASSIC_GOOD = new Set([192, 193, 194, 195, 200, 201, 202, 203, 216]);
 export const CLASSIC_BAD = new Set([0, 4, 8, 12, 16, 20, 24, 28, 32, 64, 68, 80, 84, 88]);
 
 export interface QualityField {
   readonly role: QualityRole;
-  /** Whether the field describes one value. */
+  /** Whether the field belongs to one particular value, and not to the whole message or row. */
   readonly isBesideValue: boolean;
 }
 

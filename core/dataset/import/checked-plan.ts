@@ -1,8 +1,8 @@
 /**
  * Verifies an import's *plan* against the whole file. The plan says how to read the file, such as its decimal mark and date order, and is
- * guessed from the first rows. A *pass* reads all rows and collects statistics, with which each check here corrects the plan.
- * Invariant: every choice either holds for the whole file or becomes a question for the owner.
- * The order of the rows therefore never decides anything silently.
+ * guessed from the first rows, the *sample*. A *pass* reads all rows and collects statistics, with which each check here corrects the plan.
+ * Invariant: every choice either holds for the whole file or becomes a question for the user. The order of the rows therefore never decides
+ * anything silently.
  */
 
 import { classOf } from './columns/cell-class.ts';
@@ -43,7 +43,8 @@ export async function checkedPlan(source: RowSource, options: ImportOptions, rea
 
 async function withDecimalMarks({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
   const notations = pass.columns.map(({ notation }) => notation);
-  // A pass skips the cells of valid times, so take their notation from the sample.
+  // A pass collects no number statistics for cells that hold valid times.
+  // So for the time columns, take the evidence about the decimal mark from the sample.
   for (const { column } of plan.time?.parts ?? [])
     notations.splice(column, 1, ...notationsOf(plan.layout.sample.map((cells) => [cells[column] ?? ''])));
   const marks = marksOf(notations, source, options.decimalMark);
@@ -52,8 +53,8 @@ async function withDecimalMarks({ plan, pass }: Checked, { source, options, read
 }
 
 /**
- * Checks the order of day and month.
- * The owner is asked if neither order fits all dates, or if only the order that the owner did not choose fits.
+ * Checks the order of day and month. The user is asked if neither order fits all dates, or if only the order that the user did not choose
+ * fits. `misdated` counts the rows with an invalid time, and `redated` those that would be valid in the other order.
  */
 async function withDateOrder(checked: Checked, { options, read }: Job): Promise<Checked> {
   const { plan, pass } = checked;
@@ -64,11 +65,13 @@ async function withDateOrder(checked: Checked, { options, read }: Job): Promise<
   return better.pass.notes.redated === 0 ? better : withOpenOrder(better);
 }
 
+/** Marks the order of day and month as undecided, so that the user is asked. */
 function withOpenOrder({ plan, pass }: Checked): Checked {
   const example = pass.notes.firstMisdated?.text ?? '';
   return { plan: { ...plan, time: plan.time && { ...plan.time, otherOrder: otherOrderOf(plan.time), example } }, pass };
 }
 
+/** Decides again, with the statistics of the whole file, which columns identify machines and which hold quality codes. */
 async function withSeries({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
   const isDetected = !source.isUnfolded && options.split === undefined && options.sensor === undefined;
   const surveyed = withRoles(source, plan, options, {
@@ -80,7 +83,10 @@ async function withSeries({ plan, pass }: Checked, { source, options, read }: Jo
   return keyOf(surveyed) === keyOf(plan) ? { plan: surveyed, pass } : read(surveyed);
 }
 
-/** Returns a copy of the first row, with a number in each column whose numbers begin after the sample. */
+/**
+ * Some columns have their first number only after the sample. To let the detection see that they are numeric, this returns a copy of the
+ * first row with a number in each such column. Returns no row if there is no such column.
+ */
 function lateNumbers({ layout: { sample, names } }: Plan, { columns }: Pass): (readonly string[])[] {
   const late = columns.map(({ numbers: { greatest } }, column) =>
     greatest === null || sample.some((cells) => classOf(cells[column] ?? '') === 'number') ? null : plainDecimal(greatest),
@@ -88,6 +94,7 @@ function lateNumbers({ layout: { sample, names } }: Plan, { columns }: Pass): (r
   return late.every((cell) => cell === null) ? [] : [names.map((_, column) => late[column] ?? sample[0]?.[column] ?? '')];
 }
 
+/** Adds the columns whose rare codes coincide with suspicious zeros in the readings, as further quality columns. */
 async function withFlags(checked: Checked, { source, options, read }: Job): Promise<Checked> {
   const { plan, pass } = checked;
   const flags = await flagsOf(source, plan, pass, options);

@@ -80,7 +80,8 @@ export const importOptionsSchema = z.strictObject({
   /** What the codes in those columns mean. */
   codes: z.record(text, z.enum(['good', 'bad'])).exactOptional(),
   /**
-   * These quality codes count as bad if their meaning is unclear. Vouchsafe 0.3.0 assumed that, and saved import settings may rely on it.
+   * These quality codes count as bad if their meaning is unclear.
+   * The option exists for import settings that were saved with Vouchsafe 0.3.0, which treated such codes as bad.
    */
   badUnknowns: texts.exactOptional(),
   /**
@@ -126,12 +127,15 @@ export type ImportOptions = Readonly<z.infer<typeof importOptionsSchema>>;
 export const tableLocationOptions = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'sideBySide'] as const;
 
 /**
- * Options that turn off the splitting by machine and the removal of bad values.
- * They reread the original file of stored data in the way that it was read when it was stored.
+ * Options that turn off two automatic steps: splitting the rows by machine, and removing values with a bad quality code.
+ * They are needed, for example, to reread the original file of data that was stored without these steps.
  */
 export const asWritten: ImportOptions = { split: [], quality: [] };
 
-/** Adds units from a request or a preset. They apply only to columns for which neither the file nor `importOptions` gives a unit. */
+/**
+ * Adds the units that a buyer's request or a preset (saved import settings) expects.
+ * They apply only to columns for which neither the file nor `importOptions` gives a unit.
+ */
 export function withExpectedUnits(
   importOptions: ImportOptions,
   expected: Iterable<readonly [column: string, unit: string]>,

@@ -41,7 +41,10 @@ export interface Layout {
   readonly skipped: number;
   /** The labels of the skipped rows that give each column a number, such as `Gain`. */
   readonly properties?: readonly string[];
-  /** The line of the first row with a time. Set if only the rows above it lack a time, because they may describe the columns. */
+  /**
+   * Set if the first rows below the header have no time, but the later rows do. It is the line of the first row with a time.
+   * The rows before it may describe the columns instead of holding data.
+   */
   readonly timedLine?: number;
   /** The lines from which the names are put together. */
   readonly nameLines?: readonly number[];
@@ -101,12 +104,14 @@ export interface TimePlan {
   readonly meanings?: ReadonlyMap<string, number>;
 }
 
+/** A column that may hold durations such as `1:30:00`. `isAsked` says whether the user is asked to confirm that. */
 export interface DurationColumn {
   /** If false, the column stays text. */
   readonly isInSeconds: boolean;
   readonly isAsked: boolean;
 }
 
+/** The roles of the columns in a table whose rows belong to different sensors or machines, such as `time, sensor, value`. */
 export interface SeriesColumns {
   /** The columns that together identify the sensor. */
   readonly keys: readonly number[];
@@ -120,7 +125,10 @@ export interface SeriesColumns {
   readonly doubtful?: readonly number[];
   /** The index of the unit column, or -1 if there is none. */
   readonly unit: number;
-  /** Set if the file does not have these columns, but `unfoldedRows` made them. */
+  /**
+   * Set if the file itself does not have these columns.
+   * `unfoldedRows` creates them when it joins several tables into rows of `time, sensor, value, unit`.
+   */
   readonly isUnfolded?: true;
 }
 
@@ -145,7 +153,10 @@ export interface QualityColumn extends QualityField {
   /** The owner's answers, by the code in lower case. */
   readonly answers: NonNullable<ImportOptions['codes']>;
   readonly badUnknowns: readonly string[];
-  /** Set if the column was recognised only by its values (flags.ts). Only these codes then say anything about quality. */
+  /**
+   * Set if the column was recognised only because some of its codes coincide with stray zeros (flags.ts).
+   * These are those codes, and all other codes are ignored.
+   */
   readonly suspects?: readonly string[];
   /** The unknown code that is assumed to be good. */
   readonly usual: string | null;
@@ -157,7 +168,7 @@ export interface CodeTally {
   readonly code: string;
   readonly verdict: Verdict;
   rows: number;
-  /** The number of rows in which both the code and its first value are 0. */
+  /** The number of rows in which the code is 0, and the first value that it describes is 0 too. */
   zeros: number;
   /** The number of values with this code, and of those that count as missing. Counted only if the code is not good. */
   values: number;
@@ -197,7 +208,10 @@ export interface Question {
   readonly answers: readonly ImportOptions[];
 }
 
-/** What an import changes in a column, with an example. The first value is the column's name. */
+/**
+ * A message that says how the import changes a column, for example by rounding, with an example.
+ * The message's first argument is the column's name.
+ */
 export interface Loss extends Sentence {
   readonly topic: Topic;
 }
@@ -214,7 +228,7 @@ export interface RowSource {
   readonly otherSheets?: readonly string[];
   /** Set only if the file has several tables. */
   readonly tables?: readonly TableLines[];
-  /** Set if the rows come from `unfoldedRows`. */
+  /** Set if `unfoldedRows` made these rows by joining several tables. */
   readonly isUnfolded?: true;
   /** Set if joined files cover the same time, so their rows must be merged. These columns tell the files' sensors apart. */
   readonly keys?: readonly number[];
@@ -277,7 +291,7 @@ export interface Plan {
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
   /** If set, a time outside this range of seconds counts as missing (outliers.ts). */
   readonly realTimes?: readonly [from: number, to: number];
-  /** If set, only the rows in these seconds are read (bursts.ts). */
+  /** If set, only the rows in this range of seconds are read. They form one burst, a run of dense samples (bursts.ts). */
   readonly burst?: readonly [first: number, last: number];
 }
 

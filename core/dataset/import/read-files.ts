@@ -44,7 +44,7 @@ export async function readFiles(
   const { start: _, ...others } = importOptions;
   const arranged = await eachWithSides(parts, importOptions);
   const joined = joinedRows(arranged, importOptions, arranged === parts ? plans : undefined);
-  // Leave out these options at first. They may name sensors that exist only after overlapping files have been separated.
+  // Leave out the options `kinds` and `units` at first. They may name sensors that exist only after overlapping files have been separated.
   const { kinds, units, ...general } = others;
   const reading = await readTable(joined, general, withScratch);
   const merged = await withOverlaps(joined, reading.recipe, importOptions);

@@ -193,7 +193,8 @@ function sensorCollector(
         series.set(ownText(key), sensor);
       }
       const cell = cells[position] ?? '';
-      // A table without key columns comes from joined files. An empty cell there belongs to another file's column, so it is not counted.
+      // If there are series but no columns that name a sensor, the table comes from joining several files.
+      // An empty cell there belongs to another file's column, so it is not counted.
       if (cell === '' && columns.keys.length === 0) continue;
       sensor.rows++;
       const unit = columns.unit < 0 || position !== columns.value ? '' : (cells[columns.unit] ?? '').trim();
@@ -262,7 +263,8 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
   const recorded = settleUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : numbered, importOptions, decisions, questions);
   const series = sensors.map((sensor, index) => ({ ...sensor, recipe: recorded[index] as ColumnRecipe }));
-  // The file's own columns are not recorded if its sensors are, so their units need no report.
+  // If the table has one row per sensor and time, the dataset stores the sensors instead of the file's own columns.
+  // So discard the messages about the units of those columns.
   const kept = series.length > 0 ? settleUnits(numbered, {}, [], []) : recorded;
   decisions.push(...recorded.flatMap(conversionNotes));
   describeMissing(recorded, importOptions, decisions, questions);

@@ -42,7 +42,7 @@ export interface SeriesReading extends Span, ColumnReading {
 /** The result of inspecting a file. */
 export interface Reading {
   readonly rows: number;
-  /** All column names as written in the file. `presetFor` uses these names to find a matching preset. */
+  /** All column names as written in the file. `presetFor` uses these names to find matching saved import settings. */
   readonly header: readonly string[];
   readonly columns: readonly ColumnReading[];
   readonly time: TimeReading | null;
@@ -52,7 +52,7 @@ export interface Reading {
   readonly losses: readonly Loss[];
   /** The line numbers of the first few problem rows. Such a row has an invalid time, or a text in a mostly numeric column. */
   readonly troubles: readonly number[];
-  /** The files in an archive that are no data. They remain in the original. */
+  /** The other files in an imported archive, which hold no data. They are not imported, but remain in the original archive. */
   readonly packedBeside?: readonly string[];
   readonly recipe: Recipe;
 }
@@ -83,7 +83,7 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly position: number;
   /** The spellings of the column's unit in the header, in the cells and in a column of units. */
   readonly stated: readonly string[];
-  /** Set if the unit stands after a slash in the name, or in a column with an unusual name. */
+  /** Set if the unit is only a guess, because it follows a slash in the column's name, or comes from a unit column with an unusual name. */
   readonly isUnitInferred?: boolean;
   readonly numbers: NumberSummary;
   /** Set only for time columns. */

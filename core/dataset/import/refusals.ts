@@ -1,4 +1,4 @@
-/** The errors of an import. Each error states the cause and the next step. */
+/** Builds the errors that can occur while a user imports a data file. Each error states the cause, the consequence and the next step. */
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 

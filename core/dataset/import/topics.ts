@@ -20,9 +20,11 @@ export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   const [kind, ...subjects] = topic;
   // Both ways to read a column of durations keep every value, so an unattended import does not wait for the answer.
   if (kind === 'durations') return true;
-  // This question needs no answer, because any rounding of the times is reported as a loss with its own topic.
+  // The question which burst of samples to read needs no answer, because any rounding of the times is reported as a loss with its own
+  // topic.
   if (kind === 'bursts') return true;
-  // The owner has accepted this code in a file with placeholder values. In a file without placeholders, the same answer keeps every value.
+  // The owner has accepted this quality code for a file in which it came with placeholder values.
+  // That also covers a file without placeholders, in which the same answer keeps every value.
   if (kind === 'quality-code' && accepted.includes(keyOf([kind, subjects[0] ?? '', 'placeholders']))) return true;
   // No row of the file has a date, so the preset is taken to be meant for tables without times.
   if (kind === 'no-time' && subjects[1] === 'timeless') return true;
@@ -38,8 +40,8 @@ export function codesAcceptedAsBad(accepted: readonly string[]): string[] {
 type KeyWriter = (...subjects: string[]) => string;
 
 /**
- * Builds the keys under which version 0.1.0 stored accepted topics in presets.
- * They look like messages, but they are stored data, and must not change when a message is reworded.
+ * Version 0.1.0 stored the English text of an accepted question in presets, instead of its topic. These functions rebuild those texts, so
+ * that such presets keep working. The texts are stored data, and must not change when a message is reworded.
  */
 const releasedKeys = {
   encoding: () => 'The file does not name its encoding. Which of these texts is right?',

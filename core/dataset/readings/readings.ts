@@ -41,7 +41,7 @@ export interface SeriesReadings {
   /** Nanoseconds since 1970, strictly ascending. */
   readonly timesNs: BigInt64Array;
   readonly values: readonly ReadingValue[];
-  /** Set if values held within the time that was read. The list is ascending and has no overlaps. */
+  /** The held values within the time range that was read, if there are any. The list is ascending and has no overlaps. */
   readonly held?: readonly Held[];
 }
 
@@ -84,7 +84,10 @@ export interface JournalReader {
   read(series: readonly string[], fromMs: number, toMs: number, untilCursor?: Cursor): Promise<readonly SeriesReadings[]>;
 }
 
-/** A series as its source names it. Two series with one name and different `origin` are never merged. */
+/**
+ * Identifies a series. `name` is what users see, and `origin` is the exact place in the source from which the values come.
+ * Two series with one name and different origins are never merged.
+ */
 export interface SeriesName {
   readonly name: string;
   readonly unit: string | null;
@@ -131,8 +134,9 @@ export type SetAside =
   | 'no-rate'
   | 'no-birth';
 
+/** Says which series a reported problem concerns, with an example of the data. */
 export interface About {
-  /** The topic or node, if no series is known. */
+  /** The series' name. If no series is known, this is the MQTT topic or the node from which the data came. */
   readonly series: string;
   readonly example?: string | undefined;
 }
@@ -156,20 +160,20 @@ export interface ReadingSink {
   resolve?(reason: SetAside, series: string): void;
   known?(name: string): (Series & SeriesName) | undefined;
   /**
-   * Whether an earlier version of Vouchsafe began this series, and its owner has not split it.
-   * Its doubtful readings are then stored with a warning.
+   * Whether doubtful readings of this series are stored with a warning, instead of being set aside.
+   * That applies to a series that an earlier version of Vouchsafe began, until its owner splits it by sensor.
    */
   keeps?(name: string): boolean;
   /** Whether the owner has answered that the series mixes several sensors. */
   isSplit?(name: string): boolean;
   /**
-   * Returns the origin of a series that is being sold in a feed.
-   * The feed remembers it even if the journal, which is not backed up, is lost.
+   * Returns the origin of a series that the owner is selling.
+   * The settings of the sale remember the origin even if the journal, which is not backed up, is lost.
    */
   soldOrigin?(name: string): string | undefined;
   /**
-   * Returns whether a position of this JSON array is already a series: one that a feed sells, or one that a source of an earlier version
-   * stores.
+   * Returns whether an element of this JSON array is already a series of its own.
+   * `sold` means that the owner sells such a series, and `stored` that a source from an earlier version of Vouchsafe stores one.
    */
   positionsOf?(list: string): 'sold' | 'stored' | undefined;
 }

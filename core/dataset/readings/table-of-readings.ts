@@ -51,6 +51,10 @@ export interface MadeTable extends Pick<Table, 'columns' | 'rows'> {
   readonly cells: readonly Cells[];
 }
 
+/**
+ * How readings become rows. With `every`, there is one row for each interval of `every.ms`.
+ * Without it, there is one row for each timestamp.
+ */
 export interface RowRule {
   /** The intervals of `every` count from this time. */
   readonly fromMs: number;
@@ -67,7 +71,7 @@ interface Grouped {
 }
 
 /**
- * Builds the table, or returns null if no series has a value. `readings` has one entry for each of `wanted`.
+ * Builds the table, or returns null if no series has a value. `readings` has one entry for each of `targetColumns`.
  * A series without readings becomes an empty text column. Units are not converted; call {@link convertedTable} for that.
  * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`, `READINGS_NOT_NUMBERS`
  */
@@ -107,8 +111,9 @@ export function tableOfReadings(wanted: readonly SeriesColumn[], readings: reado
 }
 
 /**
- * Gives each column of {@link tableOfReadings} its wanted unit. It rounds as the export of a purchase does, and further if the values
- * would not fit otherwise. @throws AppError `READINGS_TOO_LARGE`
+ * Converts each column of a table from {@link tableOfReadings} to the unit in `targetColumns`.
+ * Values are rounded in the same way as when a buyer exports a table, and more coarsely if they would not fit otherwise.
+ * @throws AppError `READINGS_TOO_LARGE`
  */
 export function convertedTable(table: MadeTable, wanted: readonly SeriesColumn[]): MadeTable {
   const columns = [...table.columns];
@@ -237,7 +242,10 @@ function timeColumn(timesNs: BigInt64Array, zone: string | null): { column: Colu
   };
 }
 
-/** Returns one stored integer for each group of values. If a value held within a group, its mean is weighted by time. */
+/**
+ * Combines each group of values into one stored integer.
+ * If a group has values that stayed valid over a time range, `weights` has their durations, and the mean is weighted by them.
+ */
 function numbersOf(
   column: SeriesColumn,
   values: readonly (number | Decimal)[],
@@ -283,7 +291,7 @@ function fitted(column: SeriesColumn, finest: Stored, at: (decimals: number) => 
     const greatest = integers.reduce((a, b) => greater(a, b));
     const fitting = fittingDecimals({ digits: least, exponent: -decimals }, { digits: greatest, exponent: -decimals }, decimals);
     // The values must fit in the unit that was promised to the buyer.
-    // For values that are too large, `recordedUnit` returns a form of the unit that proofs do not convert.
+    // `recordedUnit` returns that unit unchanged only if proofs can convert these values to SI units, so we use it as the test.
     if (fitting === decimals && recordedUnit({ unit: column.unit, decimals }, least, greatest) === column.unit) return stored;
     if (fitting === null || decimals === decimalsOf.number[0]) return tooLarge(column);
     stored = at(Math.min(fitting, decimals - 1));

@@ -19,7 +19,7 @@ interface Hold {
   readonly series: SeriesName;
   readonly value: ReadingValue;
   readonly changedNs: bigint;
-  /** How far the machine's clock is at least behind this computer's. The hold follows the machine's clock. */
+  /** A lower bound for how far the machine's clock is behind this computer's. The recorded range uses the machine's clock. */
   readonly lagNs: bigint;
   /** The time range that is recorded so far. For a value that was already old when it arrived, this is null until the next heartbeat. */
   written: { readonly fromNs: bigint; toNs: bigint } | null;

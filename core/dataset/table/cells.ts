@@ -1,7 +1,7 @@
 /**
- * Encodes a number column or time column for the commitment, and checks the column's limits (docs/spec/proofs.md, "The commitment").
- * Each cell is encoded in 32 bits: an empty cell as 1, and any other cell as `distance + 2`.
- * For a number, the distance is (number - the column's minimum). For a time, the distance is (time - the previous time).
+ * Encodes a number column or time column for the table's *commitment*, the hash to which all proofs about the table refer, and checks the
+ * column's limits (docs/spec/proofs.md, "The commitment"). Each cell is encoded in 32 bits: an empty cell as 1, and any other cell as
+ * `distance + 2`. For a number, the distance is (number - the column's minimum). For a time, the distance is (time - the previous time).
  */
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY_HIGH, HALF } from './frames.ts';

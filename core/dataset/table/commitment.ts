@@ -1,8 +1,8 @@
 /**
- * Computes a table's commitment (docs/spec/proofs.md, "The commitment").
- * The commitment is a root hash, computed from the cells, the description and the facts of every column.
- * Facts are values such as a column's minimum, which the conditions of a request can test (facts.ts).
- * Only one column is in memory at a time.
+ * Computes a table's *commitment*: a root hash that binds the owner to the data without revealing it, and to which the zero-knowledge
+ * proofs refer (docs/spec/proofs.md, "The commitment"). It covers the cells, the description and the facts of every column. *Facts* are
+ * values such as a column's minimum, which a buyer's conditions can test (facts.ts). The cells are hashed in *segments*, each of which one
+ * proof checks. Only one column is in memory at a time.
  */
 import { assert } from '../../base/assert.ts';
 import { Encoder } from '../../base/codec.ts';
@@ -18,7 +18,10 @@ import { type Column, checkColumns, requireTable, type Table } from './table.ts'
 /** Hashing this many segments takes about 0.1 s on two cores. Progress and cancellation come between such steps. */
 const SEGMENTS_AT_ONCE = 128;
 
-/** The description of a column. It becomes public when the owner offers the column. */
+/**
+ * The description of a column, which becomes public when the owner offers the column for sale. `quantity`, `numerator`, `denominator` and
+ * `shift` describe its conversion to SI units. `heading` is a hash of its title, unit and precision.
+ */
 export interface Description {
   readonly kind: bigint;
   readonly quantity: bigint;
@@ -28,7 +31,10 @@ export interface Description {
   readonly heading: bigint;
 }
 
-/** The totals of a number or time column. The `readings` circuit proves that these totals are correct for the column's cells. */
+/**
+ * The totals of a number or time column. `cells` is a hash of all its cells, and `values` and `empty` count the filled and the empty ones.
+ * The `readings` circuit proves that these totals are correct for the column's cells.
+ */
 export interface Summary {
   readonly cells: bigint;
   readonly values: bigint;

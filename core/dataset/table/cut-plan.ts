@@ -29,11 +29,14 @@ export interface Period {
 }
 
 /**
- * The rows and columns that go into a part.
+ * The rows and columns that go into a part. `every` is the interval for thinning, or null.
  * Two choices give the same part exactly if their plans have the same `columns`, rows and `every`.
  */
 export interface CutPlan {
-  /** The columns of the part, in the order of the table. `source` is the position there. Cutting may still set `rounded`. */
+  /**
+   * The columns of the part, in their original order. `source` is a column's position in the original table.
+   * Computing the cells may still set a column's `rounded` flag.
+   */
   readonly columns: readonly { readonly source: number; readonly column: Column }[];
   /** The positions of these columns, except for the time. A row is *blank* if none of them has a value. */
   readonly readings: readonly number[];
@@ -134,7 +137,7 @@ export function millisecondsOf(time: bigint, decimals: number): number {
   return decimals <= 3 ? Number(time) * 10 ** (3 - decimals) : Number(floorDivide(time, powerOfTen(decimals - 3)));
 }
 
-/** Writes a time in the zone of the table, in which the owner also types it. */
+/** Formats a time for a message. It uses the table's time zone, because the owner also enters time ranges in that zone. */
 function timeText(ms: number, columns: readonly Column[]): string {
   const column = { kind: 'time', title: '', unit: 's', decimals: 3, rounded: false } as const;
   return timeWithOffset(column, BigInt(ms), zoneOf(columns)).replace('.000', '');

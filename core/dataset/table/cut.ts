@@ -80,7 +80,7 @@ export async function describeCut(table: BlockTable, plan: CutPlan): Promise<Cut
 
 /** Returns the cells of at least the first `rows` rows of a part, unless it has fewer. It reads only as far as they need. */
 export async function firstCells(table: BlockTable, plan: CutPlan, rows: number): Promise<readonly Cells[]> {
-  // The last of the rows may stand for an unfinished interval, so one more is needed.
+  // If the part is thinned, the last row that we compute may cover only some of its interval. So compute one extra row.
   for (let read = rows + 1; ; read *= 16) {
     const endRow = Math.min(plan.endRow, plan.firstRow + read);
     for await (const block of cutBlocks(table, { ...plan, endRow }))
@@ -256,7 +256,10 @@ function lastText(column: Column): Reducer {
 class NumberReducer implements Reducer {
   readonly #column: Column;
   readonly #take: Take;
-  /** A stored integer of the table times `#factor`, divided by `#divisor`, is in the steps of the part. */
+  /**
+   * Multiplying by `#factor` and dividing by `#divisor` converts a fixed-point integer from the original decimal places to those of the
+   * part.
+   */
   readonly #factor: bigint;
   readonly #divisor: bigint;
   /** The sum of the interval's values for a mean, and otherwise the value that is taken. */

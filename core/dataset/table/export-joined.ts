@@ -15,7 +15,7 @@ import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 
 export interface Purchase extends Pick<Table, 'columns' | 'rows'> {
   readonly seller: string;
-  /** One entry for each column of the request, in the request's order. */
+  /** The columns that the buyer requested, in the request's order. Each entry says which column of this purchase supplies it. */
   readonly asked: readonly AskedColumn[];
   open(): Promise<Table & { close(): Promise<void> }>;
 }
@@ -41,7 +41,10 @@ interface Joined {
   span: Span | null;
 }
 
-/** The most cells in one block. A narrow purchase can be part of a very wide table. */
+/**
+ * The maximum number of cells in one output block.
+ * A purchase's own blocks can become too large, because the joined table may have many more columns.
+ */
 const BLOCK_CELLS = 1 << 18;
 /** The most purchases that one note names. */
 const NAMED_MAX = 50;
@@ -70,7 +73,10 @@ async function joinedColumns(purchases: readonly Purchase[], signal?: AbortSigna
   const heads = asked.map(({ position, title, unit }) => ({ kind: (columns[position] as Column).kind, title, unit }));
   const time = emptyColumn(heads.find(({ kind }) => kind === 'time') ?? { kind: 'time', title: 'time', unit: 's' }, 'time');
   const slots = heads.map((head) => (head.kind === 'time' ? null : emptyColumn(head, 'asked')));
-  /** The columns under the owners' names, by kind, title and unit. */
+  /**
+   * The joined columns that keep their owners' titles, because they were not requested or not converted.
+   * They are grouped by kind, title and unit.
+   */
   const others = new Map<string, Joined[]>();
   const keep = (index: number, source: Source, role: Joined['role']) => {
     const { kind, title, unit } = source.column;

@@ -64,7 +64,8 @@ export async function planExport(source: Table, { format, forPeople, asked }: Ex
         return change && cells instanceof BigInt64Array ? cells.map(change.convert) : cells;
       });
   }
-  // Requested columns get their names first. Otherwise a column without proof could take the name that the buyer looks for.
+  // Requested columns get their names first.
+  // The owner's proof covers only those columns, so another column must not take a name that the buyer looks for.
   const first = asked.map(({ position }) => position);
   return completePlan({ planned, rows: source.rows, blocks }, { format, forPeople, first }, signal);
 }

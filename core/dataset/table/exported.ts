@@ -1,4 +1,7 @@
-/** Column names, row blocks and time zones for all export formats. */
+/**
+ * Helpers that all formats share when a table is exported to CSV, Excel or Parquet.
+ * They build safe and unique column names, read the table in blocks of rows, and convert its times to local time.
+ */
 import { Zone } from '../import/time/zones.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit, readUnit } from '../units/spelling.ts';
@@ -22,7 +25,7 @@ export interface BlockTable extends Pick<Table, 'columns' | 'rows'> {
 /** A table as it goes into a file. The lists have one entry for each column. */
 export interface ExportedTable extends BlockTable {
   readonly names: readonly string[];
-  /** See `ColumnLimits`. */
+  /** Whether each column has more digits than the format's usual type holds, and so needs another type (see `ColumnLimits`). */
   readonly long: readonly boolean[];
 }
 

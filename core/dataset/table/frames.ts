@@ -1,5 +1,5 @@
 /**
- * Encodes one block of a column before compression (docs/spec/proofs.md, "The payload").
+ * Encodes one block of a table's column into a *frame*, the bytes that are then compressed (docs/spec/proofs.md, "The payload").
  * Each integer is stored as its difference from the previous one. The differences are split into byte planes, which compress well.
  * Plane n is an array with byte n of every row's encoded difference.
  */

@@ -69,11 +69,13 @@ export function readStart(typed: string, { zone: name = 'UTC', repeatedHour }: I
   if (!read.ok && read.problem === 'invalid' && /^\d{4}-/.test(typed) && scanner.date(typed, 'year-first'))
     read = readTime(isoTime({ seconds: scanner.days * DAY_SECONDS + scanner.clock, nanos: scanner.nanos }, scanner.offset), 'start', zone);
   if (read.ok) return { ok: true, value: read.value.written };
-  // If only the zone makes the time ambiguous, its hour occurs twice. The suggestions are then summer time and standard time.
+  // When summer time ends, one hour occurs twice. A time lies in that hour if it is ambiguous in this zone but valid in UTC.
+  // The two suggestions are then summer time and standard time, and the option `repeatedHour` chooses between them.
   const isRepeated = repeatedHour !== undefined && read.problem === 'ambiguous' && readTime(typed).ok;
   return isRepeated ? { ok: true, value: read.suggestions[repeatedHour === 'summer' ? 0 : 1] as string } : read;
 }
 
+/** Builds the parser's result. Refuses a time whose year lies outside 0000 to 9999. */
 function timeAt(atMs: number, written: string): Typed<TypedTime> {
   const text = new Date(atMs).toISOString().replace('.000', '');
   return /^\d/.test(text) ? { ok: true, value: { atMs, text, written, isDay: !written.includes('T') } } : refusal('range');
@@ -111,11 +113,18 @@ function indexOfName(names: readonly string[], word: string): number {
   return word.length < 3 ? -1 : names.findIndex((name) => name.startsWith(word.toLowerCase()));
 }
 
-/** `Date` turns 30 February into a day in March, so this compares its result with the input. */
+/**
+ * Returns whether a day exists in the calendar.
+ * `Date` silently turns 30 February into a day in March, so we compare its result with the input.
+ */
 function exists(day: string): boolean {
   return new Date(`${day}T00:00Z`).toJSON()?.startsWith(day) === true;
 }
 
+/**
+ * For a day after the 28th, such as `2024-02-31`, returns a list with the real last day of that month.
+ * For an earlier day, the list is empty.
+ */
 function lastOfMonth(day: string): string[] {
   const ends = day.slice(8) > '28' ? ['31', '30', '29', '28'] : [];
   return ends

@@ -9,7 +9,10 @@ import { unitForPeople } from './for-people.ts';
 import { type Doubt, doubtfulFactors, doubtfulUnits, nameOfCode, names, symbols } from './vocabulary.ts';
 
 export interface UnitReading {
-  /** The unit to record. This is the one meaning, or else a form of the spelling that proofs do not convert. */
+  /**
+   * The unit that the dataset stores. If the spelling has exactly one meaning, this is the code of that meaning.
+   * Otherwise it is the spelling itself, in a form that proofs do not convert.
+   */
   readonly recorded: string;
   /** The codes that the spelling can stand for. The list is empty if the spelling is unknown. */
   readonly meanings: readonly string[];
@@ -20,6 +23,7 @@ const FACTORS_MAX = 5;
 const superscripts: Readonly<Record<string, string>> = { '⁻': '-', '−': '-', '¹': '1', '²': '2', '³': '3', '^': '', '**': '' };
 /** The owner adds these words to say that a column holds temperatures, although its title suggests differences. */
 const NO_DIFFERENCE = ' (no difference)';
+/** Maps each temperature unit to the unit of its differences. For example, a difference in °C is stored as kelvin. */
 const differenceOf: ReadonlyMap<string, string> = new Map([
   ['Cel', 'K'],
   ['[degF]', '[degR]'],
@@ -40,7 +44,10 @@ export function readUnit(spelling: string, title = ''): UnitReading {
   return { recorded: meanings.length === 1 ? (meanings[0] as string) : unconverted(text), meanings };
 }
 
-/** Returns a form of `text` that proofs compare only with the same text. The table format converts no unit that has braces. */
+/**
+ * Returns `text` in a form that is never converted to SI, and so matches only the same text.
+ * A convertible code is wrapped in braces, because units with braces are not converted.
+ */
 export function unconverted(text: string): string {
   return isConverted(text) ? `{${text}}` : text;
 }
@@ -80,6 +87,7 @@ export function isUnit(text: string): boolean {
   return known;
 }
 
+/** Returns every code that a spelling can stand for in a column with this title. */
 function meaningsOf(spelling: string, title: string): readonly string[] {
   if (spelling === '' || /^\{.*\}$/su.test(spelling) || spelling === 's{since1970}') return [spelling];
   if (spelling.endsWith(NO_DIFFERENCE)) return meaningsOf(spelling.slice(0, -NO_DIFFERENCE.length), '');
@@ -97,7 +105,7 @@ function meaningsOf(spelling: string, title: string): readonly string[] {
   });
 }
 
-/** Replaces the many ways to write one sign with a single way. */
+/** Replaces the variants of each sign with one standard form, for example `µ` with `u`, and `°C` or `deg C` with `Cel`. */
 function normalized(spelling: string): string {
   return spelling
     .replaceAll(/\s+/g, ' ')
@@ -130,6 +138,7 @@ interface Factor {
 /** Products that people write with a space or a hyphen. Other words with a space between them are not a product. */
 const spacedProducts = /(?<![a-z])([mkM]?N(?=[ -]m)|[mkMG]?W(?=[ -]h)|m?A(?=[ -]h)|m?Pa(?=[ -]s)|[kM]?Ohm(?=[ -]c?m))[ -]/g;
 
+/** Returns the possible codes of a unit that consists of factors, such as `W/m2`. Returns an empty list if any factor is unknown. */
 function productMeanings(text: string, title: string): readonly string[] {
   const plain = text
     .replace(spacedProducts, '$1·')
@@ -152,7 +161,7 @@ function productMeanings(text: string, title: string): readonly string[] {
   const ignoresCase = !/[a-z]/.test(plain) && factors.some(({ text: part }) => hasWrongCase(part));
   const meanings = factors.map((factor) => factorMeanings(factor, title, ignoresCase));
   const asDivisors = combined(factors, meanings);
-  // People read `J/kg.K` as J/(kg.K). UCUM reads it from left to right, as (J/kg).K.
+  // People read `J/kg.K` as J/(kg.K), but UCUM reads it from left to right, as (J/kg).K. Such a spelling therefore gets both meanings.
   if (!factors.some(({ sign, divides }) => divides && sign === '.')) return asDivisors;
   const literal = factors
     .map((factor, index) => ({ ...factor, divides: factor.sign === '/', factorIndex: index }))
@@ -161,6 +170,7 @@ function productMeanings(text: string, title: string): readonly string[] {
   return [...asDivisors, ...combined(literal, reordered)];
 }
 
+/** Joins the factors into one code for each combination of their possible meanings. */
 function combined(factors: readonly Factor[], meanings: readonly (readonly string[])[]): readonly string[] {
   let codes = [''];
   for (const [index, { divides }] of factors.entries()) {
@@ -205,10 +215,10 @@ function nameMeanings(name: string, title: string, isDivisor: boolean, ignoresCa
   const code = symbols.get(name) ?? names.get(name.toLowerCase().replace('_', ' '));
   if (code !== undefined && (!ignoresCase || name.length === 1 || !symbols.has(name))) return [name === 'G' ? 'g' : code];
   if (name.length === 1 && !/[Mvw]/.test(name)) return [];
-  // `Mwh` keeps the case of its prefix. `mwh` and `MWH` do not.
+  // In a mixed-case spelling such as `Mwh`, we trust the case of the prefix (mega or milli). In `mwh` and `MWH`, we do not.
   const keepsPrefix = /[a-z]/.test(name) && /[A-Z]/.test(name) && /^m/i.test(name);
   const alike = (byLowerCase.get(name.toLowerCase()) ?? []).filter((symbol) => !keepsPrefix || symbol[0] === name[0]);
-  // Milli and mega differ by 10^9, so the case of this prefix is never corrected without a question.
+  // Milli and mega differ by 10^9, so we never correct the case of this prefix automatically. The spelling counts as unknown instead.
   if (alike.every((symbol) => /^m/i.test(symbol) && symbols.has(symbol.slice(1)) && symbol[0] !== name[0])) return [];
   const codes = alike.map((symbol) => symbols.get(symbol) as string);
   return codes.filter((each, index) => codes.findIndex((other) => isSameUnit(each, other)) === index);

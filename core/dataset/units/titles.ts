@@ -61,6 +61,7 @@ export function titleWithoutUnit(title: string): string {
   return find(title)?.rest.replaceAll(/ {2,}/g, ' ').trim() || title;
 }
 
+/** Splits a column's name into its unit and the rest, using the first notation that matches. Returns null if the name has no unit. */
 function find(name: string): Found | null {
   const cut = (match: RegExpExecArray, unit = match[1] as string): Found => ({
     unit: unit.trim(),
@@ -72,13 +73,13 @@ function find(name: string): Found | null {
   const brackets = [...name.matchAll(/[[(（]((?:[^[\]()（）]|\([^()]{1,12}\)|\[[^[\]]{1,12}\]){1,24})[\])）]/gu)];
   const bracketed = brackets.findLast((match, position) => isUnitInBrackets(name, match, brackets[position - 1]?.[1] ?? ''));
   if (bracketed !== undefined) return cut(bracketed);
-  // `Usage (Real energy in kilowatt-hours)`
+  // The brackets may hold a description that ends in the unit, as in `Usage (Real energy in kilowatt-hours)`.
   const described = /\((?:[^()]{1,40} )?in ([^()]{1,20})\)$/u.exec(name);
   const [meaning, other] = described !== null && isUnit(described[1] as string) ? readUnit(described[1] as string).meanings : [];
   if (described !== null && meaning !== undefined) return cut(described, other === undefined ? sureSpelling(meaning) : described[1]);
   const afterComma = /(?<=^[^,]+), ?([^\s,]{1,12})(?= \(|$)/u.exec(name);
   if (afterComma !== null && isUnit(afterComma[1] as string)) return cut(afterComma);
-  // `Pressure in bar`, `T / K`, `Temp °C`, `Wind m/s`
+  // The unit may be the last word, as in `Pressure in bar`, `T / K`, `Temp °C` or `Wind m/s`.
   const last = /(?: in | \/ | (?=[°%]|\S+\/(?:s|h|min|m[23²³]|[lL])$))(\S{1,12})$/u.exec(name);
   if (last !== null && isUnit(last[1] as string)) return cut(last);
   if (ending !== null) return cut(ending);
@@ -89,7 +90,10 @@ function find(name: string): Found | null {
   return splitAtSlash(name);
 }
 
-/** @param before the text of the previous pair of brackets in the name */
+/**
+ * Returns whether a pair of brackets in a column's name holds a unit, rather than a label or a remark.
+ * @param before the text of the previous pair of brackets in the name
+ */
 function isUnitInBrackets(name: string, { 0: whole, 1: inner = '', index }: RegExpExecArray, before: string): boolean {
   const { unit } = withoutFraction(inner.trim());
   if (!isUnit(unit)) return false;

@@ -1,6 +1,7 @@
 /**
- * The spellings of units that Vouchsafe knows, and the codes that it records for them.
- * A code is UCUM (Unified Code for Units of Measure). A unit that UCUM cannot tell from another, such as kVA, keeps its usual spelling.
+ * Tables of the unit spellings that Vouchsafe recognises when it imports a file, and of the code that it stores for each. spelling.ts looks
+ * units up here. Codes follow UCUM (Unified Code for Units of Measure).
+ * A unit that UCUM cannot distinguish from another, such as kVA, keeps its usual spelling.
  */
 
 const splitAtSpaces = (text: string) => text.split(' ');
@@ -63,8 +64,8 @@ export const symbols: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Codes and their names. Letter case does not matter in a name, and `_` stands for a space.
- * Questions offer the first name of a code if its symbol has several meanings.
+ * Maps each code to its names, separated by spaces. Letter case does not matter in a name, and `_` stands for a space.
+ * If a symbol has several meanings, the import asks the user to choose, and shows each code by its first name.
  */
 const named: Readonly<Record<string, string>> = {
   K: 'kelvin kelvins',
@@ -130,7 +131,8 @@ const named: Readonly<Record<string, string>> = {
   '[psi]': 'psi psia lb/in2 lbs/in2 psi_a psi(a) psi_(a)',
   psig: 'psi_g psi(g) psi_(g)',
   'mm[Hg]': 'mmhg mm_hg',
-  // This is how UCUM defines inches of mercury and of water. The table format converts these products, but not UCUM's short codes.
+  // This is how UCUM defines inches of mercury and of water.
+  // We store these products, because Vouchsafe can convert them to SI, but cannot convert UCUM's short codes for the same units.
   '[in_i].m[Hg]/m': 'inhg in_hg in._hg',
   '[in_i].m[H2O]/m': 'inh2o in_h2o inwc in_wc',
   'm[H2O]': 'mh2o m_h2o',
@@ -188,7 +190,7 @@ export function nameOfCode(code: string): string | undefined {
 export interface Doubt {
   /** The meanings if no hint applies. */
   readonly usual: readonly string[];
-  /** The first pattern that matches the column's title gives the meanings. */
+  /** The first pattern that matches the column's title gives the meanings. A pattern without meanings makes the spelling unknown. */
   readonly hints?: readonly (readonly [title: RegExp, ...meanings: string[]])[];
 }
 

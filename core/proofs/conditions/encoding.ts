@@ -2,6 +2,7 @@
  * Encodes a buyer's conditions (the *requirement*) as integers for contracts and zero-knowledge circuits, and computes their hash
  * (docs/spec/proofs.md, "The requirement"). A *slot* holds the conditions for one column.
  * A *fact* is a statistic of a column, such as the mean. A *claim* is a lower or upper bound on one fact.
+ * Facts are numbered, and those from `FIRST_MEASURE` on are measurements with a unit.
  */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
@@ -20,7 +21,10 @@ export interface EncodedClaim {
   readonly bound: bigint;
 }
 
-/** The conditions for one column. An unused slot has kind 0. */
+/**
+ * The conditions for one column. `kind` stands for number, time or text, and is 0 in an unused slot.
+ * `quantity` identifies what is measured, such as pressure.
+ */
 export interface EncodedSlot {
   readonly kind: number;
   readonly quantity: bigint;

@@ -1,8 +1,9 @@
 /**
- * Invents example columns that meet a requirement. With these columns, a buyer proves that the requirement can be met.
- * No cells are invented, because the `requirement` circuit sees only a column's description, its statistics (called facts) and its summary.
- * The *summary* consists of a few totals and a hash of the column's cells (docs/spec/proofs.md, "The commitment").
- * Each column uses the requested unit if possible, and has enough decimals to meet the bounds.
+ * Invents example columns that meet a buyer's conditions (the *requirement*). With these columns, the buyer proves that the conditions can
+ * be met. No cells are invented, because the `requirement` circuit sees only a column's description, its *facts* and its *summary*. The
+ * facts are 16 statistics, such as the minimum, which the code addresses by index (see `indexOfFact`). The summary consists of a few totals
+ * and a hash of the column's cells (docs/spec/proofs.md, "The commitment"). Each column uses the requested unit if possible, and has enough
+ * decimals to meet the bounds.
  */
 import type { Random } from '../../base/ports.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
@@ -112,6 +113,7 @@ function inSteps(ranges: Ranges, { numerator, denominator, shift }: Conversion):
   };
 }
 
+/** Builds the commitment of an invented column. A random number replaces the hash of the cells, which do not exist. */
 function commitColumn(
   { kind }: RequirementSlot,
   description: Description,
@@ -147,7 +149,10 @@ const lowest = (first: bigint, ...others: readonly (bigint | null)[]): bigint =>
 /** Clamps `value` to the range. */
 const clamp = (value: bigint, least: bigint, most: bigint): bigint => greater(least, lesser(value, most));
 
-/** Chooses how many cells have a value and how many are empty. Uses as few empty cells as possible. */
+/**
+ * Chooses how many cells have a value (fact 0), how many are empty (fact 1), and the empty cells per million (fact 2).
+ * Uses as few empty cells as possible. Returns null if the bounds cannot be met with this many rows.
+ */
 function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   const { least: share } = ranges(2);
   const { most: valuesMost } = ranges(0);
@@ -164,7 +169,10 @@ function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   return facts[0] > 0n && [0, 1, 2].every((factIndex) => fits(facts[factIndex] as bigint, ranges(factIndex))) ? facts : null;
 }
 
-/** Chooses the facts of a number column. Puts the minimum, maximum and percentiles as close to the mean as their bounds allow. */
+/**
+ * Chooses the facts of a number column. Puts the minimum (fact 6), maximum (7) and percentiles (8 to 13) as close to the mean as their
+ * bounds allow. Facts 14 and 15 are the mean, rounded down and up.
+ */
 function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const count = facts[0] as bigint;
   const ends = ascending.map(ranges);
@@ -198,7 +206,10 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   return { facts, sum: count * (mean - first), spread: last - first };
 }
 
-/** Chooses the facts of a time column. The time span is as short as the bounds allow. If possible, the times are evenly spaced. */
+/**
+ * Chooses the facts of a time column: the numbers of different times (fact 3) and hours (4), the earliest (6) and latest time (7), the
+ * longest gap (8) and the span (9). The span is as short as the bounds allow. If possible, the times are evenly spaced.
+ */
 function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   const gaps = (facts[0] as bigint) - 1n;
   const earliest = ranges(6);
@@ -223,6 +234,10 @@ function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   return fitting && facts[3] <= (facts[0] as bigint) ? { facts, sum: span, spread: longest } : null;
 }
 
+/**
+ * Chooses the facts of a text column: the number of different texts (fact 3), the hash of the most frequent text (4), and that text's
+ * proportion (5).
+ */
 function inventTexts(ranges: Ranges, facts: bigint[]): Invented | null {
   facts[3] = greatest(1n, ranges(3).least);
   facts[4] = ranges(4).least ?? 0n;

@@ -37,7 +37,7 @@ export function matchOf(requirement: Requirement, columns: readonly KnownColumn[
 /**
  * Prepares {@link matchOf} for many tables that all have the columns `headings`, such as the daily files of one machine.
  * Titles and units are compared once. Each table then costs only the comparison of its facts with the bounds.
- * `named` has, for each slot, the column that counts as the requested one.
+ * `titleMatches` has, for each slot, the position of the column that counts as having the requested title, or null.
  */
 export function matcherOf(
   requirement: Requirement,
@@ -78,8 +78,8 @@ function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, 
   const hasFittingUnit = slot.kind === 'number' && slot.unit !== '' && heading.unit !== '';
   if (!isNamed && !hasFittingUnit && !areSimilarNames(slot.asks, heading.title)) return null;
   const claims = asked.claims.slice(0, slot.claims.length);
-  // A column's values can make its unit doubtful only by being low.
-  // So test both extremes once: Infinity shows whether there is always a doubt, and -Infinity whether there can be one.
+  // Low values can make a unit doubtful: a few kelvins are probably a temperature difference. To avoid that check for every table, try both
+  // extremes as the column's maximum once. Infinity shows whether there is always a doubt, and -Infinity whether there can be one.
   const [isDoubtful, mayBeDoubtful] = [Infinity, -Infinity].map((greatest) => unitDoubt(slot, withUnit, greatest) !== null);
   return (column: KnownColumn): Match['verdict'] => {
     if (!claims.every((claim) => meets(claim, column.facts))) return 'fails';

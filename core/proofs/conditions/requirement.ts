@@ -1,7 +1,8 @@
 /**
  * Defines the readable JSON form of a *requirement*, the conditions that a buyer sets for the data (docs/spec/proofs.md, "The
- * requirement"). In the market contract, this JSON is named `words`. The buyer publishes the JSON together with the requirement's hash.
- * Code that reads the JSON must check it against that hash.
+ * requirement"). It has one *slot* for each requested column. A slot holds *claims*, each a lower or upper bound on a *fact*, a statistic
+ * such as the mean. The buyer publishes the JSON, which the market contract calls `words`, together with the requirement's hash. Code that
+ * reads the JSON must check it against that hash.
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';

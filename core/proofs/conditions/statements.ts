@@ -36,6 +36,8 @@ const unusedColumn: ColumnCommitment = {
 
 /**
  * Builds the statement for the `requirement` circuit, which proves that the chosen columns meet a requirement.
+ * Among the signals, `h` is the requirement's hash, `answer` is the hash of the chosen columns' positions and descriptions, `facts` are a
+ * column's statistics, and `summary` is the hash of its totals and cells.
  * @param positions for each column that the buyer requests, the position of the chosen column in the dataset
  * @param binding the id of the request or offer
  */

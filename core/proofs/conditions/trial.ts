@@ -91,6 +91,7 @@ export function isMet(tried: readonly TriedSlot[], unitsAccepted = false): boole
   return tried.every(({ fits, doubt, claims }) => fits && (doubt === null || unitsAccepted) && claims.every(({ holds }) => holds));
 }
 
+/** Returns the maximum of a number column, in the column's own unit. */
 export function greatestOf({ facts, decimals }: KnownColumn): number {
   return Number(facts[indexOfFact('number', 'greatest') as number]) / 10 ** decimals;
 }

@@ -57,6 +57,7 @@ export function titleAllows(title: string, unit: string): boolean {
   return readUnit(inTitle, title).meanings.some((code) => isSameUnit(code, unit));
 }
 
+/** Returns whether a unit's zero differs from that of its SI unit, as for °C and °F. */
 function hasOffset(unit: string): boolean {
   return unitInSi(unit).offset[0] !== 0n;
 }
@@ -73,8 +74,9 @@ function isMeant(spelling: string, title: string, unit: string, asked: string): 
 }
 
 /**
- * Placeholder units with which `quantityMeant` marks four families of units: energy and power; force, pressure and viscosity; frequency;
- * and volume. The keys are SI units. The placeholders are treated as base units, so they do not cancel each other as the real units do.
+ * In SI, different quantities can reduce to the same unit, as N.m and J do. To keep them apart, `quantityMeant` replaces each family of
+ * units with an unrelated placeholder, which counts as a base unit and so does not cancel against the others. The four families are energy
+ * and power; force, pressure and viscosity; frequency; and volume. The keys are SI units.
  */
 const standIns = new Map([
   ['J', 'Gy'],

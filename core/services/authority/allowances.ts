@@ -15,7 +15,10 @@ import { type Documents, documentFamily, hexIdsIn } from '../../sharing/document
 import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import type { Outbox } from '../../sharing/workflows/outbox.ts';
 
-/** An account with less than this counts as empty. The small advance that an owner sends to a share's partner is below this amount. */
+/**
+ * An account with less than this counts as empty.
+ * An owner who shares data for free may send its partner a small advance, which is below this amount.
+ */
 const EMPTY_WEI = ALLOWANCE_WEI / 100n;
 /**
  * An authority stops paying allowances when its account's nonce reaches this number.
@@ -35,8 +38,8 @@ export const SWEEP_MS = 10 * 60_000;
 const paymentSchema = z.strictObject({
   version: z.literal(1),
   /**
-   * Part of the transaction's name in the outbox.
-   * It increases if the payment must be sent again because a restore of the network has lost it.
+   * Part of the name under which the outbox stores the transaction. The outbox sends each name only once.
+   * So this number increases if the payment must be sent again, because the network was restored from a backup that lacks it.
    */
   attempt: z.int(),
   /** Null until the payment is final. */

@@ -33,6 +33,7 @@ const OPEN_MAX = 1024;
 const CLOSED_MAX = 256;
 const HISTORY_MS = 30 * DAY_MS;
 
+/** A stored proposal. `support` is a text that comes with it, such as a proposed network file. */
 const storedSchema = approvalSchema.extend({ support: supportSchema });
 const document = singleDocument('authority-approvals', z.strictObject({ version: z.literal(1), approvals: z.array(storedSchema) }));
 export type StoredApproval = z.infer<typeof storedSchema>;
@@ -43,7 +44,7 @@ export function isOpen({ state }: Approval): boolean {
   return state === 'waiting' || state === 'approved';
 }
 
-/** Returns a proposal's `awaited`: the names of the companies that can approve it, apart from this one. */
+/** Returns the names of the other companies that can approve a proposal. They are stored in the proposal's field `awaited`. */
 export function othersAmong(approvers: readonly AuthorityCard[], { keys }: Pick<AuthorityBase, 'keys'>): string[] {
   const names = new Map(approvers.toReversed().map(({ account, name }) => [account, name]));
   names.delete(keys.account.address);
@@ -110,8 +111,8 @@ export class Approvals {
       if (known === undefined) throw approvalUnknown(id);
       if (known.state === 'dropped' || known.state === 'expired') throw approvalEnded(known);
       isChanged = known.state === 'waiting' || known.state === 'refused';
-      // Other companies learn of a refusal, or of its reversal, through a comment.
-      // A comment needs a reason, so store an empty one if the operator gave none.
+      // The other companies learn of a refusal, or of its reversal, only from the comment that this authority sends them.
+      // A comment needs a reason, so store an empty reason if the operator gave none.
       const noReason = outcome === 'refused' || known.state === 'refused' ? '' : undefined;
       if (isChanged) return { ...known, state: outcome, reason: reason ?? noReason };
       if (outcome === 'approved') return reason === undefined ? known : { ...known, reason };

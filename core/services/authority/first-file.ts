@@ -36,7 +36,8 @@ export function addFirstFile(
     const sender = await base.authentication.signer(request, (keyId) => keyId);
     const { file, until } = readJsonBody(bodyBytes(request), foundingRequestSchema);
     const { network } = readNetworkFile(file);
-    // The file's author chooses the storage nodes and the proving keys, so only the first founder may send the file.
+    // The file's author chooses the storage nodes and the proving keys.
+    // So only the first founder, the company that proposed the network, may send the file.
     const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     const founding = foundings.find(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters)));

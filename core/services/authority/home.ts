@@ -1,6 +1,7 @@
 /**
- * Creates the folder of a company that will run an authority, the service that admits members and issues keys. The folder holds two homes:
- * `operator` for the operator's keys, and `pkg` (private key generator) for the authority's. The company joins a network later.
+ * Creates the folder of a company that will run an authority, the service that admits members and issues keys.
+ * That folder contains two homes, which are subfolders with keys and data: `operator` for the person who manages the service, and `pkg`
+ * (private key generator) for the authority itself. The company joins a network later.
  */
 
 import { existsSync } from 'node:fs';
@@ -27,7 +28,10 @@ import { type ListenSettings, readServiceDescription, writeServiceDescription } 
 import { certifyServices } from '../network/certificates.ts';
 import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 
-/** The settings of a new authority. If the port is 0, `createAuthorityHome` picks a free port. */
+/**
+ * The settings of a new authority. `lock` is the passphrase or key that protects its homes.
+ * If the port is 0, `createAuthorityHome` picks a free port.
+ */
 interface AuthorityPlan extends ListenPlan {
   readonly home: string;
   readonly lock: DocumentLock;

@@ -28,8 +28,8 @@ import { comparisonId } from './key-rights.ts';
 import { publicKeysOf } from './keys.ts';
 
 /**
- * How long the enrolment of the PKG's own account is valid.
- * It must be less than two years, because splitting the PKG among several authorities shortens longer enrolments to two years.
+ * How long the enrolment of the PKG's own account, its entry in the chain's registry of members, is valid. A network can later split its
+ * single PKG among several companies, which shortens longer enrolments to two years. So this value must be less than two years.
  */
 const ENROLMENT_SECONDS = 365 * 24 * 3600;
 
@@ -91,8 +91,8 @@ export class JudgeAccess {
   }
 
   /**
-   * Returns the signer for this judge's requests to proxies. A proxy accepts requests from every authority in the network file.
-   * If the network file has no list of authorities, this method first enrols the PKG's account as a pseudonym.
+   * Returns the signer for this judge's requests to proxies. A proxy accepts requests from every authority in the network file. A network
+   * with a single PKG may have no such list. In that case, this method first enrols the PKG's account on the chain, like a member's.
    */
   async signer(): Promise<RequestSigner> {
     if (this.#context.authorities === null) await this.#enrol();

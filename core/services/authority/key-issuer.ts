@@ -1,7 +1,7 @@
 /**
- * Issues decryption keys to members and judges. Data is encrypted for an identity, a text that serves as a public key.
- * Each authority (one company's key service) issues a part of that identity's private key, and the requester combines the parts.
- * If the network has only one authority, its part is the whole key.
+ * Issues decryption keys to members, and to the judges that check unconfirmed sales. Data is encrypted for an identity, a text that serves
+ * as a public key. Each authority (one company's key service) holds a share of the network's master secret, from which it makes a part of
+ * that identity's private key. The requester combines the parts. If the network has only one authority, its part is the whole key.
  * Invariant: the authority encrypts each part for the requester. Before it sends a part, it records on disk that the part was issued.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -120,7 +120,7 @@ export class KeyIssuer {
 
   /**
    * Checks that the chain stores the hash of the network file's public parameters, and that this authority's share belongs to them.
-   * Returns false if this authority has no share.
+   * `twins` are two public points that are stored with the share. Returns false if this authority has no share.
    */
   async #confirm(state: AuthoritiesState | null): Promise<boolean> {
     const { chain, engine, followed, keeper } = this.#context;

@@ -37,7 +37,7 @@ export class KeyRights {
     this.#approvals = approvals;
   }
 
-  /** Checks that the requester, `entity`, is allowed to get the key of the identity `text`. Throws otherwise. */
+  /** Checks that the requester, `entity`, is allowed to get the key of `identityText`. Throws otherwise. */
   async require(entity: ChainEntity, text: string, { offerId, comparison }: KeyPurpose, state: AuthoritiesState | null): Promise<void> {
     const identity = this.#identityOfNetwork(text);
     if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, text, BigInt(offerId), state);
@@ -117,8 +117,8 @@ export class KeyRights {
   }
 
   /**
-   * Returns whether the dataset is recorded on the chain and `text` is the dataset's identity.
-   * `text` must therefore contain the dataset's recorded owner and the right contract address, not only the dataset's id.
+   * Returns whether the dataset is recorded on the chain and `identityText` is the dataset's identity.
+   * That text must therefore contain the dataset's recorded owner and the right contract address, not only the dataset's id.
    */
   async #isRecorded(datasetId: Hex, text: string): Promise<boolean> {
     const { chain, contracts } = this.#context.followed.network;

@@ -32,7 +32,8 @@ export type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
 
 /**
- * Creates the policy for contract calls that record a new network file.
+ * Creates the policy for calls of the contract function `name`, which records the hash of a new network file.
+ * A ruling of the kind `ask` shows its `words` to the operator for approval.
  * `countUnready` returns how many members have never fetched an access token for the chain, because closing the chain could lock them out.
  */
 export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysCheck, countUnready: () => number): CallPolicy {
@@ -73,7 +74,7 @@ export function ruleOnRates({ network, text: presentText }: Pick<AuthorityContex
   const known = network.rates;
   const proposed = readNetworkFile(text).network.rates;
   const refusal = refuse(say`the proposed network file may only set or remove one rate`);
-  // Build the expected file from the one change that the operator reads, and refuse any other file.
+  // The operator is shown only one changed rate. So build the expected file from that one change, and refuse any other file.
   const isOtherCurrency = known?.currency !== proposed?.currency;
   const added = proposed?.history.find((rate) => isOtherCurrency || !known?.history.some((old) => isDeepStrictEqual(old, rate)));
   const changed = added ?? known?.history.find(({ from }) => !proposed?.history.some((rate) => rate.from === from));

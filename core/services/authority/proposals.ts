@@ -1,8 +1,9 @@
 /**
  * Some contract calls, such as payments from the treasury, need the signatures of a majority of the authorities, the services of the
  * companies that run the network. If our operator proposes or approves such a call, this module collects the signatures and sends the call
- * to the chain. It retries each call until the call is final or expires. A call is therefore executed once the last approval arrives, even
- * after a crash or while the proposing operator is away.
+ * to the chain. It retries each call until the call is final or expires. A call is therefore executed ("made") once the last approval
+ * arrives, even after a crash or while the proposing operator is away. A call's `support` is the text that the others need to check it,
+ * such as a new network file.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

@@ -39,7 +39,7 @@ export interface ServerConfig
 
 /** A module's hooks for start-up and shutdown. They run before the scheduler starts, and after it has closed. */
 export interface BackgroundTask {
-  /** Runs after the port is bound. By then it is certain that no other process runs a service from this home. */
+  /** Runs after the port is bound. By then it is certain that no other process runs a service from the same data folder (`home`). */
   start?(): Promise<void> | void;
   /** Runs after the signal `stopped` has fired and the server has answered its last request. */
   stop?(): Promise<void> | void;

@@ -145,8 +145,8 @@ export class Signatures {
       if (ruling.isApproved) return 'approved';
     }
     const signers = signatures.map((signature) => signerOf(id, signature));
-    // Count the proposer as an approver even without its signature.
-    // An authority asks only about calls that it has approved, but it withholds its signature for starting coins (see `#awaitsMajority`).
+    // When a call pays a new member's starting coins, the proposer withholds its signature at first (see `#awaitsMajority`).
+    // Count the proposer as an approver anyway, because an authority asks only about calls that it has approved.
     if (!isOwn && ruling.isStartingCoins) signers.push(proposer.account);
     const signed = this.#namesOf(signers, state);
     // Store `support` only if it is a network file, because no other text has been checked.

@@ -35,7 +35,7 @@ export class StartingSignatures {
 
   /**
    * Returns whether a payment counts as starting coins. Version 0.1.0 proposes them as an ordinary payment, so a payment also counts if its
-   * proposer runs that version and `#isInFirstWeek` holds.
+   * proposer runs that version and `#isInFirstWeek` holds. We recognise that version because it does not support comments on proposals.
    */
   async covers(call: AuthoritiesCall, proposer: Hex | undefined): Promise<boolean> {
     if (paysStartingCoins(call)) return true;
@@ -74,8 +74,8 @@ export class StartingSignatures {
   async #signedBeside(payment: AuthoritiesCall): Promise<(AuthoritiesCall | undefined)[]> {
     const { documents, followed, keys } = this.#context;
     const stored = await Promise.all(this.#accountsOf(payment).map((account) => documents.load(signedDocument(account))));
-    // Also count proposals that version 0.2.0 stored, because that version signs each call that it approves, and keeps no other record of
-    // it.
+    // This authority may have run version 0.2.0 before. That version signs each call that it approves, and records this only in the
+    // proposal. So also count its proposals, which lack the field `isStartingCoins`.
     const own = followed.network.authorities?.members.find(({ account }) => account === keys.account.address);
     const older = (await this.#proposalsBeside(payment)).filter(({ isStartingCoins }) => isStartingCoins === undefined);
     return [...stored, ...older.filter(({ signed }) => own && signed.includes(own.name)).map(({ call }) => call)];

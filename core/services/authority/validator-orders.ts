@@ -1,7 +1,7 @@
 /**
- * An order is an instruction to the chain that changes its list of validators.
- * Before an authority signs an order, it uses this module to check that the validators are ready for the change.
- * The module also sends approved orders. The current list always comes from the chain that the authority has verified itself.
+ * An order is an instruction to the chain that changes its list of validators. It needs the signatures of the authorities, the services of
+ * the companies that run the network. Before an authority signs an order, it uses this module to check that the validators are ready for
+ * the change. The module also sends approved orders. The current list always comes from the chain that the authority has verified itself.
  */
 import { argumentsOf } from '../../adapters/chain/contracts/call-effects.ts';
 import { askValidators } from '../../adapters/chain/validators/epoch-reader.ts';
@@ -51,8 +51,9 @@ async function listsToDial({ followed, provider, home }: OrderContext, order: Me
 }
 
 /**
- * Returns a function that replaces the addresses of our own validators with the loopback address. A node created by `node up --found` needs
- * this, because it may be unable to reach its own public host name. If it is the network's only node, all validators are its own.
+ * Returns a function that replaces the addresses of our own validators with the loopback address.
+ * A company's server (node) that was created by `node up --found` needs this, because it may be unable to reach its own public host name.
+ * If it is the network's only node, all validators are its own. `pkgHome` is the authority's data folder.
  */
 async function loopbackMapper(pkgHome: string | undefined, { nodes }: Network): Promise<(list: ValidatorList) => ValidatorList> {
   const own = pkgHome === undefined ? undefined : (await authorityNodeCard(pkgHome))?.validators[0];

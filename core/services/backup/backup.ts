@@ -1,7 +1,9 @@
 /**
- * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups.
+ * A home is the folder with the keys and data of one member or service. This file saves a home, or all homes of a network, to one encrypted
+ * file. It also verifies and restores such backups. Among the kinds of home, `pkg` belongs to the key service (also called authority),
+ * `proxy` to a storage node, and `front` holds a server's TLS certificates.
  * A backup never includes a validator's vote log. With an outdated log, a restored validator could cast two conflicting votes.
- * Instead of using a saved log, a restored validator fetches its earlier votes from its peers.
+ * A restored validator fetches its earlier votes from its peers instead.
  * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
  */
 
@@ -87,7 +89,8 @@ export interface BackupSummary {
 const spareBytes = 64 << 20;
 
 /**
- * Opens a home, or all homes in a network's folder. This works even while other processes use the homes.
+ * Opens a home, or all homes in a network's folder, with the passphrase or key in `lock`.
+ * This works even while other processes use the homes.
  * @throws the errors of {@link HomeStore.openForBackup}
  */
 export async function openForBackup(
@@ -125,7 +128,8 @@ export async function saveBackup(
   requireAcceptablePassphrase(passphrase);
   const { signal, ciphertexts = true, cost } = options;
   const createdAtMs = systemClock.nowMs();
-  // Read the number of the authority's key share first, so that a share that arrives during the backup does not count as saved.
+  // An authority holds a share of the network's secret, and we record which share the backup contains.
+  // Read the share's number first, so that a new share that arrives during the backup does not count as saved.
   const share = await shareIn(opened.folder);
   const staging = new Staging(opened.folder, dirname(await behindLinks(resolve(path))));
   try {
@@ -141,7 +145,8 @@ export async function saveBackup(
     const network = sources.find((source) => source.path === networkFile)?.diskPath;
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
-    // Copy the home's archive of finished deliveries last, so that it includes every file that has moved into it since the backup began.
+    // A running program moves the files of finished deliveries into the home's archive.
+    // Copy that archive last, so that it includes every file that has moved there since the backup began.
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
     if (archive !== undefined) sources.push({ path: archiveFile, diskPath: archive.diskPath });
     const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };

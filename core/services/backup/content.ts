@@ -1,6 +1,7 @@
 /**
- * Selects the files for the backup of a home, or of all homes of a network.
- * Files that can change during the backup are linked or copied first, so that the backup is consistent.
+ * Selects the files for the backup of a home (the folder with the keys and data of one member or service), or of all homes of a network.
+ * Files that can change during the backup are first pinned, that is, linked or copied into a staging area, so that the backup is
+ * consistent. A home's documents are its small encrypted records, and a validator's ledger is its copy of the blockchain.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, statSync } from 'node:fs';
@@ -46,13 +47,16 @@ export interface OpenNetwork {
  */
 export type CopyRunning = (folder: string) => Promise<boolean>;
 
-/** A file to save, with its path in the backup and its path on disk. */
+/** A file to save. `path` is its name in the backup, and `place` is its path on disk. */
 export interface Source {
   readonly path: string;
   readonly diskPath: string;
 }
 
-/** The kinds of home, including those that are saved only with their network. */
+/**
+ * The kinds of home, including those that are saved only with their network.
+ * `person` is a member, `pkg` the key service, and `proxy` a storage node. `front` holds a server's TLS certificates.
+ */
 type AnyHomeKind = Exclude<HomeKind, 'network'> | 'validator' | 'front';
 
 interface Content {
@@ -149,8 +153,8 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
     }
   }
   for (const source of await pinFiles(existingFiles(folder, ['node.json', chainStateFile]), staging)) sources.set(source.path, source);
-  // Search all validators' homes for the genesis document, because the shared ledger may be in the home of a retired validator, which has
-  // none.
+  // Several validators can share one ledger. It may be in the home of a retired validator, which has no genesis document.
+  // So search all validators' homes for that document.
   const validators = [...homes.keys()].filter(isValidatorHome);
   const [genesis] = validators.flatMap((name) => sources.get(`${name}/genesis.json`) ?? []);
   if (genesis !== undefined) {
@@ -239,7 +243,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
 /** Lists the files of an operator's or service's home, excluding the encrypted documents. A service's database is copied first. */
 async function servicesFiles(home: string, kind: Exclude<AnyHomeKind, 'person'>, staging: Staging): Promise<Source[]> {
   if (kind === 'front') return [];
-  // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
+  // The operator's home has only encrypted documents. The network's files are normally in the home's parent folder.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
       const diskPath = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));

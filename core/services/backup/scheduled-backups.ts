@@ -1,5 +1,6 @@
 /**
- * Makes automatic backups of a home or a whole network at regular intervals, and removes the oldest ones.
+ * Makes automatic backups at regular intervals, and removes the oldest ones. A backup covers a whole network, or one home, the folder with
+ * a service's or member's keys and data. A backup is also due when the key service has received a new share of the network's secret.
  * Invariants: a new file gets its final name only after it was verified, and old backups are removed only after that.
  * A file is removed only if this schedule recorded it, and it is still the file that was recorded.
  */

@@ -1,7 +1,7 @@
 /**
- * Stores the backup schedule of a network's folder or of a service's home, and says when a backup is due (docs/operate/back-up.md).
- * The settings and the record of backups are separate files, so a command can change the settings while a backup runs.
- * Backups include neither file. A restored copy therefore never removes the backups of its original.
+ * Stores the backup schedule of a network's folder or of a single service's data folder (both are called `home` here), and says when a
+ * backup is due (docs/operate/back-up.md). The settings and the record of backups are separate files, so a command can change the settings
+ * while a backup runs. Backups include neither file. A restored copy therefore never removes the backups of its original.
  */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -84,7 +84,11 @@ export function writeRecord(home: string, record: BackupRecord): Promise<void> {
   return writeJsonAtomically(recordFile(home), record);
 }
 
-/** Returns the time of the next backup. If the last attempt is dated in the future, the clock was set back, so a backup is due now. */
+/**
+ * Returns the time of the next backup. If the last attempt is dated in the future, the clock was set back, so a backup is due now.
+ * `hasOldShare` means that the key service has received a new share of the network's secret since the last backup, which also makes a
+ * backup due.
+ */
 export function dueAtMs({ everyHours, revision }: Schedule, { last, failure }: BackupRecord, nowMs: number, hasOldShare = false): number {
   const latest = failure ?? last;
   if (latest === null || latest.revision !== revision || latest.atMs > nowMs) return nowMs;

@@ -55,6 +55,7 @@ export class Majority {
 
   /**
    * Proposes a call, or approves an open proposal with the same effect. Returns once the call is final.
+   * `support` is the text that the other companies need to check the call, such as a new network file.
    * @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`, `SERVICE_*`
    */
   async make(effect: CallEffect, support?: string, signal?: AbortSignal): Promise<void> {

@@ -34,10 +34,14 @@ export function linkRunner(prover: () => Promise<Link>): JobRunner {
 
 interface FilePorts {
   readonly hash: FieldHash;
-  /** Closes the open tables of one profile's home. The tables must be closed before a dataset is removed. */
+  /** Closes the open tables in one profile's data folder, `home`. The tables must be closed before a dataset is removed. */
   readonly closeTables: (home: string) => Promise<void>;
 }
 
+/**
+ * A method to run. `checked` holds its validated arguments.
+ * If the method writes data, `writes` is a function that returns the id of that data.
+ */
 interface FileOperation {
   readonly name: string;
   readonly checked: readonly unknown[];

@@ -29,8 +29,9 @@ const OPTION_LENGTH_MAX = 1000;
 type Inspection = ContentView & { readonly file: { name: string; path: string; bytes: number } };
 
 /**
- * Converts the result of `inspectTable` for the import screen.
- * If a faulty row lies far from the start of the file, this function reads the file again to show that row in the preview.
+ * Converts `reading`, the result of `inspectTable`, for the import screen. In it, `recipe` says how the file will be parsed, and `losses`
+ * are warnings about rounding. `series` lists the sensors if the file has one row for each sensor and time. If a faulty row lies far from
+ * the start of the file, this function reads the file again to show that row in the preview.
  */
 export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
   const { rows, header, columns, series, time, decisions, questions, losses, recipe } = reading;

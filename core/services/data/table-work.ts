@@ -29,7 +29,10 @@ import { bytes, folderKeys, label } from './work-shapes.ts';
 
 /** A 32-byte value for which the data process gets no folder key, unlike `id` below. */
 const hash = hexOfLength(32);
-/** An argument with this schema, with `facts` or with `offerIdText` names a folder. The data process gets that folder's key. */
+/**
+ * The id of a dataset. An argument with this schema, with `datasetWithSeed` or with `offerIdText` names a folder.
+ * The data process gets that folder's key.
+ */
 const id = hexOfLength(32);
 const facts = z.object({ datasetId: id, seed: id });
 const position = z.int().min(0).max(100_000);
@@ -37,6 +40,7 @@ const segment = z.int().min(0).max(100_000);
 const requirement = z.custom<Requirement>((value) => 'requirement' in parseRequirement(value));
 const { columns, conditions, everyReading, sampling, absent } = listingSchema.shape;
 const periodPromise = z.object({ columns, conditions, everyReading, sampling, absent, cadence: cadenceSchema });
+/** What decrypted data is checked against. `asked` holds the buyer's conditions and the positions of the offered columns. */
 const expected = z.object({
   datasetId: id,
   datasetRoot: z.bigint(),
@@ -98,6 +102,7 @@ interface TableWork<Given extends readonly unknown[]> {
   readonly writes?: (...args: Given) => string;
 }
 
+/** The methods by name. `takes` has one schema for each argument. `TableDatasets` documents what each method does. */
 export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsOf<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },

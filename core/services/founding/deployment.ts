@@ -30,7 +30,10 @@ import {
 } from '../../sharing/network/network-file.ts';
 import type { OperatorKeys } from '../company/operator-keys.ts';
 
-/** The amount that the treasury sends to each authority's account. That account pays the fees of verdicts and other calls. */
+/**
+ * The amount that the treasury sends to each authority, a company's service that issues keys and judges disputed sales.
+ * The authority pays the fees of its verdicts and other contract calls with it.
+ */
 export const JUDGE_WEI = 10n ** 18n;
 
 /** What the deployment of a new network's contracts needs. */
@@ -96,7 +99,10 @@ export async function deployNetwork(
   return signNetworkFile(content, fromHex(keys.networkKey));
 }
 
-/** Stores each circuit's proving key and witness calculator in the folder that the proxies serve. Each file's name is its hash. */
+/**
+ * Stores each circuit's proving key and witness calculator in the folder that the storage nodes (proxies) serve.
+ * Each file's name is its hash.
+ */
 export async function networkCircuits(folder: string, onStep: (step: Sentence) => void): Promise<Record<string, NetworkCircuit>> {
   await writing(folder, () => mkdir(folder, { recursive: true }));
   const circuits: Record<string, NetworkCircuit> = {};

@@ -31,7 +31,12 @@ import { renewedNetwork } from '../network/renewal.ts';
 const KEPT_WEI = 10n ** 18n;
 const VALIDATOR_MS = 5000;
 
-/** Completes the hand-over. Any operator may repeat it. @throws AppError `VALIDATORS_OUTDATED`, `AUTHORITIES_WAITING`, `CHAIN_*` */
+/**
+ * Completes the hand-over.
+ * The authorities first record the network file's hash on the chain, and then get control of the validators and the treasury.
+ * `home` is the network's folder. Any operator may repeat the call.
+ * @throws AppError `VALIDATORS_OUTDATED`, `AUTHORITIES_WAITING`, `CHAIN_*`
+ */
 export async function handOver(home: string, keys: { decisionKey: Hex; treasuryKey: Hex }, signal?: AbortSignal): Promise<void> {
   const { network, text } = await renewedNetwork(home);
   await withProvider(home, network, async (provider) => {

@@ -147,8 +147,8 @@ function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
   const { nodes = [] } = network;
   const listed = authoritiesOf(network);
   const companyWith = (has: (node: NetworkNode) => boolean) => nodes.find(has)?.name ?? null;
-  // If there is only one company, all validators are its own.
-  // That includes the network's original validators, which its node's entry does not list.
+  // A network can begin with separately run validators, and only later combine its services into a node.
+  // The node's entry in the network file does not list those validators. But if there is only one company, all validators must be its own.
   const soleCompany = listed.length === 1 ? companyWith(({ account }) => account === listed[0]?.account) : null;
   // The reference time is the median of the authorities' clocks. Each company has one authority, so each counts once.
   const commonMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));

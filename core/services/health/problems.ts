@@ -1,6 +1,7 @@
 /**
  * The catalogue of problems that the network's health check can report to an operator, each with a code, a description and a remedy.
  * A finding is such a problem together with its severity and the affected company.
+ * A company's node is its server, which runs validators, storage nodes and an authority (the service that admits members and issues keys).
  */
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 import { unwritableRemedy } from '../../ledger/vote-blockers.ts';

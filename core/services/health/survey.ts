@@ -24,8 +24,8 @@ import { loneNodeOf, outsideReachOf } from './reach.ts';
 import { PROBE_TIMEOUT_MS } from './readiness.ts';
 
 /**
- * Surveys all services in parallel.
- * `ownAccount` identifies the company that runs the survey, and `reached` records when another computer last connected to its node.
+ * Surveys all services in parallel. `ownAccount` identifies the company that runs the survey.
+ * `reached` records when another computer last connected to that company's server (its node).
  */
 export async function surveyServices(
   network: Network,
@@ -93,6 +93,7 @@ function readinessOf(services: readonly Destination[], network: Network, clock: 
   });
 }
 
+/** Asks all `services` in parallel, and returns their responses as a map. A service that fails or times out is omitted. */
 async function responsesOf<Service, Key, Value>(
   services: readonly Service[],
   ask: (service: Service, signal: AbortSignal) => Promise<[Key, Value]>,

@@ -1,6 +1,7 @@
 /**
- * Advises an operator whether the company's node can be switched off, temporarily or permanently, without stopping the network or losing
- * files. Only services that report that they can work are counted, so an unknown state never leads to a yes.
+ * Advises an operator whether the company's node, the server with its validators, storage nodes and key service (authority), can be
+ * switched off without stopping the network or losing files. The answer is no, temporarily (`for-now`) or permanently (`for-good`).
+ * Only services that report that they can work are counted, so an unknown state never leads to a yes.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -60,6 +61,10 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   return { answer: 'for-now', reasons };
 }
 
+/**
+ * Returns a reason for each kind of service of which too few would remain.
+ * Each number counts the spare services, and is negative if there are too few.
+ */
 function shortages({ validators, endpoints, authorities, storage, catalogue }: Spare): Sentence[] {
   return [
     validators < 0 && say`Without your validators, too few could vote to make new blocks.`,

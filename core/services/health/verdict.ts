@@ -61,8 +61,8 @@ function shortages({ validators, endpoints, authorities, storage, catalogue }: S
 }
 
 /**
- * Reports blocked background tasks of services that run outside a company's node.
- * A node already shows such tasks to its own operator, with their errors.
+ * A company normally runs its services together as a node, which shows failing background tasks and their errors to its own operator.
+ * This function reports such tasks for the services that run on their own.
  */
 function tasksOutsideNodes(network: Network, { readiness }: ServiceSurvey): Finding[] {
   const ofNodes = (network.nodes ?? []).flatMap(({ account, storage }) => [account, ...storage]);

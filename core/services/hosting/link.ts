@@ -1,6 +1,7 @@
 /**
- * Two-way calls over a message port, between the main process and a service or between two services.
- * A call can be cancelled and can report progress. If the handler throws, the call fails with the handler's error.
+ * The desktop app consists of Electron's main process and several service processes.
+ * This file implements two-way calls between any two of them, over a message port. A call can be cancelled and can report progress.
+ * If the handler throws, the call fails with the handler's error.
  * Invariant: every message is validated. A malformed message is dropped, so one broken process cannot break the others.
  */
 

@@ -1,7 +1,8 @@
 /**
- * Authenticates a signed HTTP request to an authority or storage node: checks the signature, marks the nonce as used, and applies the
- * signer's rate limit. Members sign as a pseudonym, one of their accounts on the chain.
- * The service reads the pseudonym's key from the chain's final blocks for every request, so a revocation takes effect at once.
+ * Authenticates a signed HTTP request to a key service (authority) or storage node: checks the signature, marks the nonce as used, and
+ * applies the signer's rate limit. Members sign as a pseudonym, one of their accounts on the chain.
+ * The chain holds each pseudonym's enrolment (called an entity here), with its keys, roles and expiry.
+ * The service reads that entry from final blocks for every request, so a revocation takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import {

@@ -1,6 +1,7 @@
 /**
  * Defines the Prometheus metrics about the health of the whole network.
- * They need a survey, in which all companies' services are asked for their status, and they follow the same rules as `node status`.
+ * They need a survey, in which all companies' services are asked for their status, and they follow the same rules as the command `node
+ * status`. A home is one service's data folder, and a node is a company's services running together.
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -44,7 +45,10 @@ export class Surveys {
   #health: Promise<NetworkHealth> | undefined;
   #validators: Promise<ValidatorAbilities> | undefined;
 
-  /** Returns the network's health if `service` is an authority that has joined a network, and otherwise undefined. */
+  /**
+   * Returns the network's health if `service` is a key service (`pkg`, or authority) that has joined a network.
+   * Otherwise returns undefined.
+   */
   async health(home: string, service: Running): Promise<NetworkHealth | undefined> {
     if (service.name !== 'pkg' || !existsSync(join(home, networkFileName))) return undefined;
     this.#health ??= networkIn(home).then(({ network }) => healthAtAuthority(home, network, systemClock));
@@ -67,7 +71,8 @@ export class Surveys {
 }
 
 async function abilitiesIn(folder: string): Promise<ValidatorAbilities> {
-  // The network's original validators have their homes next to the folder `validators`, and the others inside it.
+  // A node keeps its validators' homes in its subfolder `validators`.
+  // Validators that existed before the services were combined into a node have their homes next to that subfolder.
   const { networkFile } = await dutiesIn(basename(folder) === 'validators' ? folder : join(folder, 'validators'));
   if (networkFile === undefined) return new Map();
   const { groups } = await surveyNetwork(readNetworkFile(networkFile).network);

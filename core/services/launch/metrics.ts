@@ -1,4 +1,7 @@
-/** Serves Prometheus metrics for the services in this process (docs/operate/monitor.md). Metrics contain no names or ids of members. */
+/**
+ * Serves Prometheus metrics for the services in this process (docs/operate/monitor.md).
+ * Each service has its own data folder, its home, whose name labels its metrics. Metrics contain no names or ids of members.
+ */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { lstat, readdir, realpath, statfs } from 'node:fs/promises';

@@ -78,8 +78,9 @@ interface ServiceContext {
 }
 
 /**
- * Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error.
- * `colocated` lists all homes that this process runs. Validators among them may share a ledger.
+ * Starts the service in `home`, which the passphrase or key in `lock` opens.
+ * If an error later ends the running service, `onFailure` is called with that error. `colocated` lists all homes that this process runs.
+ * Validators among them may share a ledger, their copy of the chain.
  */
 export async function startService(
   home: string,
@@ -94,8 +95,8 @@ export async function startService(
 }
 
 /**
- * Refuses to start a validator on its own if it belongs to a node of a closed network.
- * Only `node up` gives it the access check (`ChainGate`) that keeps outsiders from reading the chain.
+ * In a closed network, outsiders must not read the chain. A validator gets that access check (`ChainGate`) only from `node up`, which
+ * starts all of a company's services together as a node. So this function refuses to start such a node's validator on its own.
  */
 async function refuseInClosedNode(home: string): Promise<void> {
   const parent = dirname(realpathSync(home));
@@ -225,6 +226,10 @@ function logFieldsOf(event: OrderingEvent): Record<string, string | number> {
 type PkgOrProxy =
   (Extract<ServiceDescription, { service: 'pkg' }> & { readonly keeper: Keeper }) | Extract<ServiceDescription, { service: 'proxy' }>;
 
+/**
+ * Starts an authority or a storage node, which can later restart itself.
+ * An authority also gets a keeper, the child process that holds its share of the network's secret.
+ */
 async function startPkgOrProxy(
   description: Exclude<ServiceDescription, { service: 'validator' }>,
   context: ServiceContext,
@@ -263,7 +268,8 @@ async function startWithoutNetwork(description: PkgOrProxy, context: ServiceCont
   if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
   const { startNewcomer } = await import('../authority/newcomer.ts');
   const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: world.clock, random: systemRandom, log };
-  // Do not read through the node's own validator yet, because it has no chain until the founding or invitation is approved.
+  // If `front` is set, the authority is part of a node, and would read the chain through that node's validator.
+  // Do not use that validator yet, because it has no chain until the founding or invitation is approved.
   const rpcUrl = description.listen.front === undefined ? description.rpcUrl : undefined;
   const config = { ...description, ...ports, world, home, rpcUrl, listen: await listenAddress(description.listen, context) };
   return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
@@ -275,9 +281,8 @@ async function proxyAccess(store: HomeStore): Promise<ChainAccess> {
 }
 
 /**
- * Starts a PKG or proxy that belongs to a network.
- * If the PKG is later split into several authorities, the network gets a new `EntityRegistry`.
- * The service then calls `restart`, because its chain readers cannot switch to another registry.
+ * Starts a PKG or proxy that belongs to a network. A network with a single PKG can later divide it among several companies, which replaces
+ * the contract `EntityRegistry`. The service then calls `restart`, because its chain readers cannot switch to another registry.
  */
 async function startInNetwork(description: PkgOrProxy, context: ServiceContext, restart: () => void): Promise<Started> {
   const { store, log, world } = context;

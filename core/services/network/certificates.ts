@@ -1,7 +1,7 @@
 /**
- * Issues, loads and replaces a network's own TLS certificates.
- * Each certificate and its private key are stored encrypted (sealed) in the service's home, so backups include both.
- * A renewal stores the next certificate beside the current one, and the service switches to it once the network file names its issuer.
+ * Issues, loads and replaces a network's own TLS certificates. Each certificate and its private key are stored encrypted (sealed) in the
+ * service's data folder, its home, so backups include both. A renewal stores the next certificate beside the current one. The service
+ * switches to the next certificate once its issuer appears in the network file, the signed list of the network's services.
  */
 import { z } from 'zod';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';

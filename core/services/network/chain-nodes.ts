@@ -77,7 +77,7 @@ export async function requireServingNodes(network: Network, next: string[], agre
       await checkNetworkOnChain(provider, network);
     } catch (error) {
       if (!isAppError(error)) throw error;
-      // A node with the right genesis block differs from the file only until it has caught up.
+      // If the node has the right genesis block, it serves this chain, and the mismatch only means that it has not caught up yet.
       if (error.code === 'NETWORK_CHAIN_MISMATCH' && (await hasGenesisOf(provider, network)))
         refuseChange(say`The chain node at ${rpcUrls.join(', ')} is still catching up with the chain.`);
       refuseChange(say`This network's chain is not available at ${rpcUrls.join(', ')}. ${error.sentences.what}`);

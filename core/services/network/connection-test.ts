@@ -1,7 +1,7 @@
 /**
  * Tests whether this computer can reach enough of a network's services, and explains the likely cause if it cannot, such as a firewall
- * (docs/spec/health.md#the-connection-test). The test needs only the network file, so a new user can run it before creating a home.
- * It sends no name, token or key.
+ * (docs/spec/health.md#the-connection-test). The test needs only the network file, which lists those services, so a new user can run it
+ * before creating any keys. It sends no name, token or key.
  */
 import { setMaxListeners } from 'node:events';
 import { type ProbedHost, probeConnection } from '../../adapters/http/connection/connection-probe.ts';
@@ -42,7 +42,7 @@ export async function testConnection(network: Network, options: TestOptions = {}
   const outcomes = new Map<string, ConnectionFault | null>();
   const lacking = () => groups.filter(({ hosts, needed }) => hosts.filter((host) => outcomes.get(originOf(host)) === null).length < needed);
   const passed = Promise.withResolvers<void>();
-  // A node serves all its roles on one port, so each port gets one request.
+  // A company can run all its services behind one port, so send only one request to each port.
   const ports = Map.groupBy(
     groups.flatMap(({ hosts }) => hosts),
     originOf,

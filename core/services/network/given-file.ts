@@ -1,7 +1,8 @@
 /**
  * If a network has moved and its known addresses do not respond, the user can supply a newer network file, the signed list of its services
- * and contracts. This module verifies that file against the chain before adopting it (docs/spec/verified-reads.md).
- * Invariant: the supplied file only says where to ask. Responses are checked against the home's existing file and its last verified block.
+ * and contracts. This module verifies that file (`given`) against the chain, and then stores it in the user's data folder (`home`) in place
+ * of the `known` file (docs/spec/verified-reads.md).
+ * Invariant: the supplied file only says where to ask. Responses are checked against the known file and the last verified block.
  */
 import type { TrustStore } from '../../adapters/chain/verified/trust-store.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -49,8 +50,8 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, lookupOption
   if (approvedHash === undefined) throw unconfirmed(given.network);
   if (approvedHash === networkFileHash(given.text)) return given;
   const authorities = known.network.authorities?.members ?? [];
-  // Until the network's creator hands control over to the authorities, the chain stores no hash, and the operator's signature alone makes a
-  // file valid.
+  // A network's creator controls it alone at first, and can later hand control to the companies' key services (authorities).
+  // Until then, the chain stores no hash, and the operator's signature alone makes a file valid.
   if (approvedHash === null && authorities.length <= 1 && mayReplace(known, given)) return given;
   // The network may have changed again since the operator sent the file.
   // Look for that later file only if a known key signed the supplied one.
@@ -62,13 +63,14 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, lookupOption
 }
 
 /**
- * Reads the approved file's hash from the chain at the supplied file's addresses.
- * `keepsContracts` must already have checked its address of the contract `Authorities`.
+ * Reads the approved file's hash from the chain, at the addresses in the supplied file.
+ * That file also gives the address of the contract `Authorities`, which the caller must already have checked with `keepsContracts`.
  */
 async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, lookupOptions: NetworkLookupOptions): ReturnType<typeof namedHash> {
   const { authorities, chain } = given.network;
   const network = { ...known.network, authorities };
-  // An external chain's responses cannot be verified, so trust its new nodes only under the same conditions as for a fetched file.
+  // The responses of a chain that Vouchsafe does not run cannot be verified.
+  // So trust its new nodes only under the same conditions as when the program fetches a new file itself.
   if (network.chain.genesisHash === null) return currentHash(known, network, { ...lookupOptions, stored: given });
   if (given.network.closed || network.closed) {
     const endorsed = await withEndorsedNodes(known.network, given.network, lookupOptions.signal);

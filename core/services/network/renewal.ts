@@ -1,8 +1,8 @@
 /**
- * Fetches a newer network file, the signed list of a network's services and contracts.
- * The file comes from the authorities (the key services, or PKG) or from the storage nodes (proxies).
+ * Updates the network file, the signed list of a network's services and contracts, in a home (the data folder of a member or service). A
+ * newer file comes from the authorities (the key services, or PKG) or from the storage nodes (proxies). The *known* file is the one in use.
  * Invariants: if the contract `Authorities` stores the hash of a network file, this module accepts only that file, the *approved* file.
- * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the one in use.
+ * If the contract stores no hash yet, a new file must have the same signer as the known file.
  * If a new file adds a contract, this program must know that contract's bytecode.
  */
 
@@ -33,7 +33,10 @@ import { trustIn } from './home-trust.ts';
 import { connectTo } from './service-connection.ts';
 import { storedNetworkFile } from './stored-files.ts';
 
-/** Without an answer in this time, this module looks for a newer file with other chain nodes or another certificate authority (CA). */
+/**
+ * How long the normal lookup runs alone. If it has no result by then, the network may have new chain nodes or a new certificate authority
+ * (CA), so a second lookup searches for a file that names them.
+ */
 const HEAD_START_MS = 1000;
 
 /** A network with the text of its file. */
@@ -115,8 +118,9 @@ export async function adoptNetworkFile(
   lookupOptions: NetworkLookupOptions,
 ): Promise<HeldNetwork> {
   const next = withOwnNode(approved, known.network.ownNode);
-  // The validators switch to a new CA after the other services, so they may present either certificate.
-  // This does not apply to a closed network, whose nodes switch before the file names their new certificate.
+  // `network.authority` is the network's CA. When the CA changes, the validators switch after the other services, so they may present the
+  // old or the new certificate. This does not apply to a closed network (one whose chain needs an access token), because its nodes switch
+  // before the file names their new certificate.
   const acceptsAnyCertificate = !next.network.closed && !isSameIssuer(next.network.authority, known.network.authority);
   await requireKnownContracts(next.network, known.network, { ...lookupOptions, acceptsAnyCertificate });
   await lookupOptions.onAccepted?.(next);
@@ -124,7 +128,10 @@ export async function adoptNetworkFile(
   return next;
 }
 
-/** Returns the file that the network uses now, even if it is older than `known`. @throws AppError `SERVICE_UNREACHABLE` */
+/**
+ * Returns the file that the network uses now. That file can be older than `known` if the network was restored from a backup.
+ * @throws AppError `SERVICE_UNREACHABLE`
+ */
 export async function fileInForce(known: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork> {
   const { network } = known;
   const approvedHash = await namedHash(network, lookupOptions);
@@ -158,11 +165,12 @@ async function fileAfterCertificateError(
   const hasNewIssuer = (file: HeldNetwork) =>
     file.network.serial > network.serial && !isSameIssuer(file.network.authority, network.authority);
   const unchecked = { ...lookupOptions, acceptsAnyCertificate: true };
-  // Ask the chain nodes only if such a file exists. Otherwise a hotel's login page would be treated as a dishonest node.
+  // Ask the chain nodes only if a signed file with a new CA exists. The unknown certificate may also come from a captive portal, such as a
+  // hotel's login page, which must not be treated as a dishonest node.
   const stored =
     lookupOptions.stored && hasNewIssuer(lookupOptions.stored) ? lookupOptions.stored : await firstServed(hasNewIssuer, network, unchecked);
   if (stored === undefined) return undefined;
-  // Ignore the caller's short timeout, which could end every attempt, because nothing works without the new file.
+  // No service can be used without the new file, so ignore the caller's timeout, which may be too short for this lookup.
   if (!stored.network.closed) return latestFile(home, known, { ...unchecked, stored, signal: undefined });
   const endorsed = await withEndorsedNodes(network, network);
   const approvedHash = endorsed && (await namedHash(endorsed, { ...lookupOptions, signal: undefined }));
@@ -318,7 +326,10 @@ export async function firstServed(
   return (await Promise.all(asked)).find((file) => file !== undefined);
 }
 
-/** Fetches a service's network file. Returns null if the service is offline, runs version 1, or sends a file without a valid signature. */
+/**
+ * Fetches a service's network file.
+ * Returns null if the service is offline, supports only version 1 of the API, or sends a file without a valid signature.
+ */
 export async function networkAt(
   service: Destination,
   network: Pick<Network, 'authority'>,

@@ -1,7 +1,9 @@
 /**
- * Asks a network's validators for their status, and combines the reports.
- * Validators form groups, each with its own leader, and in this file "member" means a validator in a group.
+ * Asks the validators, the servers that vote on the blockchain's blocks, for their status, and combines the reports.
  * The result shows which validators are leaders, behind or offline, and how many more failures the network tolerates.
+ * Validators form groups, and in this file a "member" is a validator in a group. A "node" is the set of services that one company runs.
+ * The *epoch* numbers the list of validators, the *view* selects the group that proposes blocks, and the *term* numbers the Raft elections
+ * within a group.
  */
 
 import {
@@ -69,9 +71,15 @@ export interface ValidatorHealth {
   readonly state: MemberState;
   /** What prevents the validator from voting, or null. A validator with a nearly full disk has a blocker, but still runs. */
   readonly blocker: ({ readonly code: VoteBlocker } & ReturnType<typeof voteBlockerText>) | null;
-  /** Whether the validator's own process has reported that it can vote and write. Older releases do not. */
+  /**
+   * Whether the validator's own process has reported that it can vote and write to its disk.
+   * Validators of older releases do not report this.
+   */
   readonly isConfirmed: boolean;
-  /** How far its clock is ahead of the validators' median (negative if behind). Null within the allowed clock drift. */
+  /**
+   * How far the validator's clock is ahead of the median of all validators (negative if behind).
+   * Null if the difference is within the allowed clock drift.
+   */
   readonly clockSkewSeconds: number | null;
   /** The reported height, or null if the validator did not answer. */
   readonly height: number | null;
@@ -160,7 +168,7 @@ export async function networkMakesBlocks(network: Network): Promise<boolean | nu
 }
 
 interface SurveyOptions {
-  /** When the questions were sent. Each validator read its clock between then and `nowMs`. */
+  /** When the status queries were sent. Each validator read its clock between then and `nowMs`. */
   readonly askedMs?: number;
   readonly nodes?: readonly { readonly validators: readonly Hex[] }[] | undefined;
 }
@@ -282,6 +290,7 @@ interface ObservationContext {
   readonly nowMs: number;
 }
 
+/** Returns the state of the validator with this `key`, as a majority of the `witnesses` see it on their connections. */
 function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberState {
   const connections = witnesses.flatMap(({ peers }) => peers.find(({ name, state }) => name === key && state === 'connected') ?? []);
   if (2 * connections.length <= witnesses.length) return 'unreachable';

@@ -1,8 +1,9 @@
 /**
  * The manager is the main process of a node, which runs all services of one company.
- * The services are divided into four roles (front, validators, authority and storage), normally with one process each.
- * The manager unlocks their homes, gives each role only its own keys, copies shared files between the roles, and makes the scheduled
- * backups. It knows the passphrase, so for safety it talks to no other machine.
+ * The services are divided into four roles, normally with one process each: the front (which serves the public port), the validators, the
+ * authority (the key service) and storage. Each service keeps its data in an encrypted folder, its *home*.
+ * The manager unlocks these homes with `lock`, gives each role only its own keys, copies shared files between the roles, and makes the
+ * scheduled backups. It knows the passphrase, so for safety it talks to no other machine.
  */
 
 import { join, resolve } from 'node:path';
@@ -38,7 +39,10 @@ interface NodeStart {
    * If this is a function, it receives each role's keys, and the caller starts the roles.
    */
   readonly roles?: 'processes' | 'inline' | { readonly keysFolder: string } | ((launch: RoleLaunch) => void);
-  /** If false, the manager needs `lock` only during its start. */
+  /**
+   * Whether the manager makes the scheduled backups (default: true).
+   * If not, it needs `lock`, which decrypts the homes, only while it starts.
+   */
   readonly makesBackups?: boolean;
   /** The manager serves metrics at this port. The validators, the authority and the storage nodes use the next three. */
   readonly metrics?: RoleLaunch['metrics'];
@@ -84,6 +88,7 @@ export async function startNode(options: NodeStart): Promise<RunningNode> {
   return { address: nodeAddress(settings.card), stop };
 }
 
+/** Returns the start parameters of each role, including the keys of its homes. */
 async function launchesOf({ home, lock, metrics }: NodeStart, settings: NodeSettings): Promise<RoleLaunch[]> {
   const keyOf = homeKeys(home, lock);
   const launches: RoleLaunch[] = [];
@@ -104,7 +109,7 @@ async function launchRole(
   if (roles === 'processes') return superviseRole(launch, log, scheduler.world);
   if (roles === 'inline') return startRole(launch, log, world);
   if (typeof roles === 'function') roles(launch);
-  // All units run as the same user, so the file gets no permissions at all.
+  // All systemd units run as the same user, and must not read each other's keys, so the key file gets no permissions at all.
   // Only systemd can read it, and systemd removes the folder when the node stops.
   else await writeFileAtomically(join(roles.keysFolder, launch.role), utf8(JSON.stringify(launch)), 0o000);
   return { stop: async () => undefined };

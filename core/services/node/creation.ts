@@ -1,6 +1,7 @@
 /**
- * Creates a node, the folder from which one company runs all its services, and moves a node to another host name or port.
- * Both steps produce the node's card, a signed record of its URL and public keys that other companies use to add it.
+ * Creates a node, the folder (`home`) from which one company runs all its services, and moves a node to another host name or port.
+ * Both steps produce the node's *card*, a signed record of its URL and public keys that other companies use to add it to their network.
+ * In the settings, `place` is the node's host and ports, and the *front* is the server on its public port.
  * Invariant: one atomic write of `node.json` completes either step. The settings of the individual services are derived from that file.
  */
 import { join } from 'node:path';
@@ -66,8 +67,8 @@ interface NodeKeys extends Pick<NodeCard, 'operatorAccount'> {
 }
 
 /**
- * Creates a node in a new folder, or in a company's or founder's folder whose services are stopped.
- * A repeated call may correct the node's address until the network lists it.
+ * Creates a node in a new folder, or in the folder of an existing company or network whose services are stopped.
+ * A repeated call can correct the node's address, as long as the network file does not list the node.
  * @throws AppError `NODE_SETTINGS_INVALID`, `HOME_*`, `SERVICE_CERTIFICATE_UNUSABLE`
  */
 export async function createNode(options: NodeOptions): Promise<{ card: NodeCard; address: string }> {
@@ -82,13 +83,14 @@ export async function createNode(options: NodeOptions): Promise<{ card: NodeCard
 export async function prepareMove(options: NodeOptions & { readonly newCertificate?: boolean | undefined }) {
   const { home, newCertificate } = options;
   const known = await readNode(home);
-  // When a local-only node first gets a host name, it needs a new port.
-  // Members on this machine learn of the move through the former port, which has no TLS.
+  // A node without a host name serves only this machine, without TLS.
+  // When it first gets a host name, it needs a new port for TLS, because members on this machine learn of the move through the former port.
   const firstPort = known.place.host === undefined && options.host !== undefined ? usualPort(options) : undefined;
   const place = await changedEndpoint(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
     throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
-  // Replace the root certificate only if the network lists it. A repeated move then keeps the new root that is waiting for approval.
+  // Replace the root certificate only if the network file lists it.
+  // An unlisted root is new and still awaits approval, so a repeated call keeps it.
   const outdated = newCertificate ? (await listedNode(home, known.card))?.authority : undefined;
   const stored = await withFront(options, certificatesIn);
   const { root, certificates } = withHost(stored, hostnameOf(place), outdated);

@@ -1,6 +1,7 @@
 /**
- * Implements the operator's side of `node found`, with which several companies found a network together. The command sends the proposal to
- * the authority service of the operator's own node. That service carries out the founding, so the command can be ended at any time.
+ * Implements the command `vouchsafe node found`, with which several companies found a network together. Each company runs its services as a
+ * *node* in the folder `home`, and publishes the node's URL and keys as a signed *card*. The command sends the proposal to the node's own
+ * authority (its key service, in the subfolder `pkg`). That service carries out the founding, so the command can be ended at any time.
  */
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -48,7 +49,7 @@ interface FoundingOrder extends OwnNode {
 }
 
 /**
- * Proposes and approves a founding. A repeated call keeps the id and the approvals.
+ * Proposes a new network, and approves it for our company. A repeated call keeps the proposal's id and approvals.
  * @throws AppError `NETWORK_EXISTS`, `NETWORK_PLAN_INVALID`, `NODE_*`, `HOME_*`, `SERVICE_*`
  */
 export async function proposeFounding(order: FoundingOrder): Promise<FoundingProgress> {
@@ -61,7 +62,7 @@ export async function proposeFounding(order: FoundingOrder): Promise<FoundingPro
     });
   const own = await ownNodeCard(home);
   const authority = await authorityOf(order);
-  // A repeated call asks no other founder, because those may be offline or may have joined already.
+  // If the same proposal exists, return it without contacting the other founders, because they may be offline or may have joined already.
   const known = await foundingAt(authority, signal);
   if (known !== null && isRepeated(known, own, order)) return known;
   const cards = await foundersOf(own, order);

@@ -1,4 +1,8 @@
-/** Lets an operator propose a change of the nodes, and watch it. The authorities carry it out (core/services/authority/plans). */
+/**
+ * Lets an operator propose a *plan*, and watch its progress. A plan adds, updates or removes nodes in a network, where a *node* is the set
+ * of services that one company runs from its folder `home`. The proposal goes to the node's own authority (its key service). The companies'
+ * authorities then carry it out together (core/services/authority/plans).
+ */
 import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { poll, retry } from '../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -29,7 +33,10 @@ const START_MS = 15_000;
 interface ProposalOptions {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** Confirms that members with an older release, which does not support nodes, may lose their last chain endpoint. */
+  /**
+   * Older releases of the member's program do not support nodes, so a plan can leave them without a server from which to read the chain.
+   * True confirms that the operator accepts this.
+   */
   readonly locksOutOlderMembers?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }

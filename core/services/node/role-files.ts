@@ -1,7 +1,8 @@
 /**
- * A company's node runs its services in separate processes, called roles: the front (which serves the public port), the validators, the
- * authority and the storage nodes. A sandboxed role cannot read the node's central `node.json`, so this module derives each service's
- * settings from that file, and writes them into the service's own home.
+ * Writes the settings of each service in a node, the set of services that one company runs. The node uses separate processes, called roles:
+ * the front (which serves the public port), the validators, the authority (the key service, in `pkg`) and the storage nodes. A sandboxed
+ * role cannot read the central `node.json`, so this module derives each service's settings from that file, and writes them into the
+ * service's own folder.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +25,10 @@ export const frontSchema = z.strictObject({
   localPort: nodeEndpointSchema.shape.port.optional(),
 });
 
-/** Updates the settings files of all roles. Writes only the files whose content differs. */
+/**
+ * Updates the settings files of all roles, and writes only those whose content differs. `place` is the node's host and ports, `card` is the
+ * signed record of its URL and public keys, and `founded` is set if the node created its own network.
+ */
 export async function writeRoleFiles(home: string, { place, formerPlaces, storage, card, founded }: NodeSettings): Promise<void> {
   const places = [place, ...formerPlaces];
   const localPort = founded?.localPort;
@@ -55,8 +59,8 @@ export async function writeRoleFiles(home: string, { place, formerPlaces, storag
   for (const [position, name] of storage.entries()) await update(name, (urls) => urls.storage(position));
 
   const chain = await localUrl(endpointHome);
-  // If the node created its own network, its chain endpoint shares the ledger of the original validators.
-  // It therefore never lags, and the authority can use it at once.
+  // A node that created its own network also runs that network's first validators.
+  // The validator that serves chain queries shares their ledger, so it never lags, and the authority can use it at once.
   const usesOwnValidator = founded !== undefined || (await mayUseOwnValidator(home));
   await update('pkg', (urls) => urls.authority, { card: card.authority, ...(usesOwnValidator && { rpcUrl: chain }) });
   await putJson(join(home, 'pkg', 'node-card.json'), card);
@@ -76,8 +80,8 @@ async function hasOtherCompanies(home: string): Promise<boolean> {
 }
 
 /**
- * Returns whether the authority may read the chain from the node's own validator.
- * An authority that was in a network before its folder became a node must wait until that validator has caught up.
+ * Returns whether the authority may read the chain from the node's own validator. A company can first join a network with only an
+ * authority, and set up a node later. In that case, the authority must wait until the new validator has caught up.
  */
 async function mayUseOwnValidator(home: string): Promise<boolean> {
   return !existsSync(join(home, 'pkg', 'network.json')) || (await readChainState(home)) !== undefined;

@@ -1,6 +1,7 @@
 /**
- * Collects the status of a company's node for `vouchsafe node status` and the app's Overview: the network's health, pending changes, disk
- * space, and whether the node can be switched off. This also works while the node is stopped.
+ * Collects the status of a node, the set of services that one company runs from the folder `home`, for `vouchsafe node status` and the
+ * app's Overview. The status covers the network's health, pending changes, disk space, and whether the node can be switched off.
+ * This also works while the node is stopped.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -55,8 +56,8 @@ export async function nodeStatus(
   const { card, place } = await readNode(home);
   const authority = await ownAuthority();
   const [{ changes, authorityError }, status] = await Promise.all([changesAt(home, authority), networkStatus(home, card, clock)]);
-  // Only the company that proposed a network's founding gets a progress report from its authority.
-  // For the other founders, the genesis document shows that the founding has begun.
+  // When several companies found a network, only the proposing company gets a progress report from its authority (its key service).
+  // For the other companies, the genesis document shows that the founding has begun.
   const isFounding = status.membership === 'waiting' && existsSync(join(home, 'pkg', 'genesis.json'));
   if (isFounding || changes.some(({ isApproved }) => isApproved))
     status.switchOff = { answer: 'no', reasons: [say`An approved change is under way. Wait until it has ended.`] };
@@ -71,7 +72,8 @@ async function networkStatus(home: string, card: NodeCard, clock: Clock): Promis
   const { network } = await renewedNetwork(home);
   const { account, storage, validators } = networkNodeOf(card);
   const survey = await surveyServices(network, clock, account, await reachedIn(join(home, 'front')));
-  // Include the validators that `network create` made in this folder, which the node's card does not list.
+  // The node's card, its signed list of keys, omits validators that the command `network create` made in this folder.
+  // The stored chain state includes them.
   const running = (await readChainState(home))?.own ?? [];
   return {
     network: network.name,

@@ -1,7 +1,7 @@
 /**
- * Lets an operator begin, finish and cancel a ceremony, the Groth16 trusted setup in which members jointly create new proving keys.
- * Its phase 1 (Powers of Tau) can be replaced by a finished file, and its phase 2 makes one key for each circuit.
- * The operator's own authority service hosts the ceremony and does the long computations.
+ * Lets a network's operator begin, finish and cancel a ceremony, the Groth16 trusted setup in which members jointly create new proving
+ * keys. Phase 1 (Powers of Tau) can be replaced by a finished file, and phase 2 makes one key for each circuit.
+ * The operator's own authority (its key service) hosts the ceremony and does the long computations.
  */
 import { dirname } from 'node:path';
 import type { ChainProvider } from '../../adapters/chain/connection/ethers-provider.ts';
@@ -37,7 +37,7 @@ interface CeremonyPlan {
   readonly isRehearsal?: boolean;
 }
 
-/** Every method is safe to interrupt and to repeat. */
+/** Controls the ceremony that this company hosts. Every method is safe to interrupt and to repeat. */
 export class CeremonyOperator {
   readonly #store: HomeStore;
   readonly #home: string;
@@ -71,7 +71,7 @@ export class CeremonyOperator {
   }
 
   /**
-   * Finishes the open phase. After phase 2, proposes a market with the new proving keys.
+   * Finishes the open phase. After phase 2, deploys a new market (the trading contract) for the new keys, and proposes it to the network.
    * @throws AppError `AUTHORITIES_WAITING`, `CEREMONY_*`
    */
   async finish(watch: CeremonyWatch = {}): Promise<'phase-2' | 'rehearsed' | 'finished'> {

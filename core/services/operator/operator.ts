@@ -1,9 +1,9 @@
 /**
- * Implements the actions of a network's operator: approve or refuse applicants, send coins from the treasury, change validators and list
- * blocks.
- * To revoke a member, the company's key service (PKG) signs a revocation for each of the member's pseudonyms (accounts).
- * These take effect only on the chain, so the operator also submits them there.
- * If this step is interrupted, the operator can revoke the member again to submit the remaining revocations.
+ * Implements the actions of a network's operator: approve or refuse applicants, send coins from the treasury (the network's reserve),
+ * change validators and list blocks. Many actions go through the company's key service, called its *authority* or PKG.
+ * The operator's keys are in an encrypted folder, its *home*.
+ * To revoke a member, the key service signs a revocation for each of the member's pseudonyms (accounts). These take effect only on the
+ * chain, so the operator also submits them there. If this step is interrupted, revoking the member again submits the remaining revocations.
  */
 
 import { dirname } from 'node:path';
@@ -119,23 +119,29 @@ function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Ne
       return applicationOf(applicationId);
     },
     revokePseudonym: (pseudonym: Hex) => powers.revokePseudonym(pseudonym),
-    /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
+    /**
+     * Asks the judge, the part of the authority that checks unconfirmed sales, to check an offer.
+     * If `decide` is true, the judge also sends its verdict to the chain at once.
+     */
     judge: (offerId: bigint, decide: boolean) => pollForResult(() => pkg.judgement(signer, offerId, decide)),
     /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
     compare: (datasets: readonly [Hex, Hex]) => pollForResult(() => pkg.comparison(signer, datasets)),
     /**
      * Sends coins from the treasury and waits until they have arrived.
-     * `isResumed` means that the same payment was interrupted earlier. It is finished now, and no second one was sent.
+     * If the result has `isResumed`, the call has finished an identical, interrupted payment instead of sending a second payment.
      */
     fund: (account: Hex, wei: bigint) => powers.pay(account, wei),
     /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
     validators: () => askValidators(provider, network),
-    /** Says whether the `latest` network file needs a new checkpoint. */
+    /** Reports whether the `latest` network file needs a new checkpoint, the block from which programs verify the chain. */
     checkpoint: async (latest: Network) =>
       (await import('./inspection/checkpoint.ts')).surveyCheckpoint(dirname(store.folder), latest, provider),
-    /** Asks the validators how they are doing. */
+    /** Queries the status of all validators. */
     survey: () => surveyNetwork(network),
-    /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
+    /**
+     * Changes the validators, waits until the change is final, and returns the new epoch (the numbered list of validators).
+     * @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*`
+     */
     changeValidators: (change: ValidatorChange) => changeValidators(provider, network, powers, change),
     /** Lists the recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
     misbehaviour: () => recordedMisbehaviour(provider),
@@ -203,8 +209,8 @@ async function changeValidators(
   const survey = await surveyNetwork(network);
   requireBlocksAfter(survey.groups.flat(), present, validators, change);
   const order = orderFor(network.chain.genesisHash as Hex, now, validators);
-  // Use the median height, because one validator's false report must not prevent its replacement.
-  // Count only validators that responded themselves, so that each response counts once.
+  // New validators must have caught up with the chain. Compare them with the median height, because a faulty validator must not prevent its
+  // own replacement by reporting a false height. Count only validators that responded themselves, so that each response counts once.
   const heights = survey.groups
     .flat()
     .filter(({ url }) => url !== null)

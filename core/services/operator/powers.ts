@@ -1,6 +1,7 @@
 /**
- * Sends an operator's payments, revocations and validator changes. How they are sent depends on the hand-over, in which the network's
- * creator passes control to the authorities of the companies that run it. Before the hand-over, they are transactions of the operator's
+ * Sends the privileged transactions of a network's operator: payments from the treasury, revocations of members' accounts (pseudonyms), and
+ * changes of the validators. How they are sent depends on the *hand-over*, in which the network's creator passes control to the
+ * *authorities*, the key services of the companies that run the network. Before the hand-over, they are transactions of the operator's
  * account. Afterwards they are proposals, and the methods throw `AUTHORITIES_WAITING` until a majority of the authorities has approved.
  */
 
@@ -64,6 +65,7 @@ export class OperatorPowers {
     return majority;
   };
 
+  /** Pays `wei` from the treasury. If an identical payment was interrupted, finishes that payment instead, and sets `isResumed`. */
   pay(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }> {
     return this.mutex(async () => {
       if (await resumeTransfer(this.transfers, account, wei)) return { isResumed: true };
@@ -75,6 +77,7 @@ export class OperatorPowers {
     });
   }
 
+  /** Sends a change of the list of validators to the chain. */
   order(order: MembershipOrder): Promise<void> {
     return this.mutex(async () => {
       const majority = await this.majority();

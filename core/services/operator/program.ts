@@ -1,6 +1,8 @@
 /**
  * Implements the operations that a network's operator can call, which are declared in core/operations/operator.ts.
  * The desktop app and the command line are the two hosts of this program, and both use these handlers.
+ * `home` is the folder of the operator's company, `lock` is the passphrase or key that decrypts it, and the *authority* is the company's
+ * key service. Some actions open the operator's store themselves, so they run inside `operator.whileClosed`.
  */
 
 import { existsSync } from 'node:fs';
@@ -88,8 +90,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
   }
 
   /**
-   * Publishes a new checkpoint (the block from which programs verify the chain) after the validators have changed.
-   * Returns the error if that fails. The first checkpoint is never published automatically, because everybody must update before it.
+   * Publishes a new checkpoint (the block from which programs verify the chain) after the validators have changed. Returns the error if
+   * that fails. A network's first checkpoint is never published automatically, because the operators must update their software first.
    */
   async function advanceCheckpoint() {
     try {
@@ -101,7 +103,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     }
   }
 
-  /** Returns the newest network file, which an invitation carries. */
+  /** Returns the newest network file, the signed list of services that is included in every invitation. */
   async function networkFile() {
     await network();
     return companyNetwork(home);
@@ -320,8 +322,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
         (split ?? (await mustSplit())) ? (await import('./changes/pkg-split.ts')).splitPkg : changeAuthorities;
       const propose = () => operator.whileClosed(() => apply(home, lock, change, signal));
       const first = await propose();
-      // The first call may only report that an earlier renewal of the key shares has finished.
-      // That suits a repeated command, but a user of the app wants a new renewal, so propose again.
+      // `renew` asks for new shares of the network's secret. If an earlier renewal was interrupted, the first call may only report that it
+      // has finished. That is right for a repeated command, but a user of the app wants a new renewal, so propose again.
       const { network: _, ...changed } = change.renew && !first.isNew && !isCommand ? await propose() : first;
       return changed;
     },
@@ -359,7 +361,7 @@ function publicHost({ host }: { readonly host?: string | undefined }, { isComman
   return !isCommand && loopbackHosts.includes(host ?? '') ? undefined : host;
 }
 
-/** What members have asked for after joining. */
+/** The public names and additional roles that members have requested after joining. */
 interface MemberRequests {
   readonly names: readonly RequestedName[];
   readonly roles: readonly RequestedRole[];

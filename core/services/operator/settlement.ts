@@ -1,7 +1,7 @@
 /**
- * Members trade in the network's coins, and settle in real money outside Vouchsafe.
- * This module builds the operator's monthly statements, which show how much each member owes or is owed.
- * The operator can mark a member's total as paid, and these marks are stored in an encrypted document in the operator's home.
+ * Members trade in the network's coins, and settle in real money outside Vouchsafe. This module builds the operator's monthly statements,
+ * in which each *line* shows how much one member owes or is owed. A member is identified by the id of its application to join. The operator
+ * can mark a member's total as paid, and these marks are stored in an encrypted document.
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -95,7 +95,7 @@ export class Settlement<Payment extends TradePayment> {
     return this.#statementsOf(() => this.#ports.dailyPayments(month === undefined ? {} : spanOfMonth(month)));
   }
 
-  /** Returns {@link statements} for a window or a command. */
+  /** Returns {@link statements} with the amounts as strings, for the app and the command line. */
   async months(month?: string): Promise<SettledMonthView[]> {
     return (await this.statements(month)).map((statement) => ({ ...statement, lines: statement.lines.map(describeLine) }));
   }

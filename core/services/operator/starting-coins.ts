@@ -1,7 +1,7 @@
 /**
  * Pays the starting coins, the initial balance that the operator grants when approving a member.
- * The coins are sent once the member has enrolled an account, which may be days after the approval.
- * If the companies' authority services control the treasury, the operator's authority makes the payment instead.
+ * The coins come from the network's treasury, and are sent once the member has enrolled an account, which may be days after the approval.
+ * If the *authorities* (the companies' key services) control the treasury, the operator's own authority arranges the payment instead.
  * Invariant: a signed transfer is stored before it is sent, so a crash never causes a double payment.
  */
 
@@ -26,7 +26,10 @@ const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
   transfer: transferSchema.nullable(),
-  /** A payment that an older release has proposed to the authorities. */
+  /**
+   * Older releases proposed the payment to the authorities from this module, and stored the proposed call here.
+   * Such a call is still completed.
+   */
   call: callSchema.optional(),
   isSent: z.boolean(),
 });
@@ -34,13 +37,13 @@ const promiseDocument = documentFamily('starting-coins-', promiseSchema);
 
 interface StartingCoinsPorts extends TransferPorts {
   readonly authority: Pick<AuthorityOperatorClient, 'grantStartingCoins' | 'announceStartingCoins'>;
-  /** Whether the network has several authorities or consists of nodes. The authorities then hold the treasury. */
+  /** Whether the authorities hold the treasury, instead of the operator's own account. */
   readonly isShared: boolean;
   /** The queue of all transactions of the treasury. */
   readonly mutex: TaskQueue;
   /**
    * Returns the object that sends proposals to the authorities.
-   * Returns null before the hand-over, when the treasury's coins are still in the operator's own account.
+   * Returns null while the treasury's coins are still in the operator's own account.
    */
   majority(): Promise<Pick<Majority, 'approve'> | null>;
   members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
@@ -77,8 +80,8 @@ export class StartingCoins {
   }
 
   /**
-   * Waits until one of these members enrols or loses its approval, and returns its id.
-   * The wait continues if the key service restarts, and needs no open home.
+   * Waits until one of these members enrols or loses its approval, and returns that member's id.
+   * The wait continues if the key service restarts. It reads no documents, so the operator's store may be closed meanwhile.
    */
   awaitEnrolment(applicationIds: readonly Hex[], signal: AbortSignal): Promise<Hex> {
     const pace = { everyMs: POLL_MS, signal };

@@ -1,7 +1,8 @@
 /**
- * Storage nodes (proxies) replicate each other's content.
- * This module tells the copier (copier.ts) how to copy what buyers browse: catalogue entries, listings (datasets or feeds with a price),
- * their previews, and terms of use. The other proxy is not trusted, so each item passes the same checks as an upload.
+ * Storage nodes (proxies) replicate each other's content. This module tells the copier (copier.ts) how to copy what buyers browse:
+ * catalogue entries, listings (datasets or feeds with a price), their previews, and terms of use. The other proxy is not trusted, so each
+ * item passes the same checks as an upload. In the results, `settled` means that nothing remains to be done, `early` that the item cannot
+ * be checked yet, and `absent` that the copy should be retried later.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { previewHash } from '../../dataset/table/preview.ts';
@@ -38,8 +39,8 @@ export function entryCopies(options: CatalogueCopyOptions, signal: AbortSignal):
       const entry = await client.entry(id, signal);
       if (entry === null) return 'absent';
       if (entry.datasetId !== id || entry.serial < revision || !(await isOwnersEntry(options, entry))) return 'invalid';
-      // For a deleted dataset, store only a withdrawal (an entry with empty text), because it overrules the old entry that other proxies
-      // may still have.
+      // `words` is the entry's description, and an empty description withdraws the dataset. If the owner has ordered the dataset's
+      // deletion, store only such a withdrawal, because it overrules the old entry that other proxies may still have.
       if (entry.words === '' || !orders.has(id)) storeEntry(options, entry);
       return 'settled';
     },
@@ -85,8 +86,8 @@ export function previewCopies(options: CatalogueCopyOptions, signal: AbortSignal
 }
 
 /**
- * Returns the preview's hash if it matches the hash in its listing, and otherwise null.
- * Returns an empty hash for an unlisted listing, which is encrypted, so only its readers can check the preview.
+ * Returns the hash of the encrypted preview `box` if its content matches the hash in the listing, and otherwise null.
+ * A `sealed` listing is private and encrypted, so this proxy cannot check its preview, and returns an empty hash.
  */
 async function checkedHash(signed: SignedListing, box: Uint8Array): Promise<Hex | null> {
   if (signed.sealed) return '0x';

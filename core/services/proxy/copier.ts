@@ -47,7 +47,10 @@ const TURN_MS = 20_000;
 const TURN_FAILURES = 10;
 /** An item that nobody serves is set aside after this many attempts, which take 30 days. */
 const ATTEMPTS_MAX = 730;
-/** If a retired peer has been unreachable for this many rounds, it is asked only once every that many rounds. */
+/**
+ * A retired peer is one that the network has removed from its current list.
+ * Once it has been unreachable for this many rounds, it is asked only once in this many rounds.
+ */
 const RETIRED_ROUNDS = 30;
 const absentCodes: readonly ErrorCode[] = ['NOT_FOUND', 'PROXY_HEADER_UNKNOWN', 'PROXY_TERMS_UNKNOWN', 'PROXY_LISTING_UNKNOWN'];
 
@@ -96,7 +99,7 @@ export class Copier {
     queue.retryAfterClockJump(signingKey);
     do {
       const { items, next } = await client.inventory(queue.cursor(signingKey), signal);
-      // A restart of either side may have removed the cause of a failure.
+      // If this proxy or the peer has restarted, retry the failed items, because the restart may have removed the cause.
       if (this.#runs.get(signingKey) !== next.run) queue.retryFailed(signingKey);
       this.#runs.set(signingKey, next.run);
       if (!queue.hasRoom(signingKey)) return false;

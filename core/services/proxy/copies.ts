@@ -40,11 +40,14 @@ type CopiesOptions = Copying &
 
 const ROUND_MS = 10_000;
 /**
- * The status is stale after this time, because a round that copies a large file, or hangs, does not see what the peers have received
- * meanwhile.
+ * The status counts as stale after this time.
+ * A round may hang, or spend long on a large file, and meanwhile it does not see new items at the other proxies (the peers).
  */
 const STATUS_LIFETIME_MS = 60_000;
-/** How long an offer waits for an urgent copy. The owner's request for the proxy's receipt times out after ten seconds. */
+/**
+ * How long to wait for an *urgent* copy, a dataset that an owner is offering for sale right now.
+ * The wait must be short, because the owner's HTTP request times out after ten seconds.
+ */
 const URGENT_WAIT_MS = 5000;
 const URGENT_COPIES_MAX = 8;
 
@@ -78,7 +81,10 @@ export class ProxyCopies {
     this.#status = this.#statusOf(0, this.#peers());
   }
 
-  /** The status of copying. A stale status reports every peer as unread, so that no operator relies on it to switch off a node. */
+  /**
+   * The status of copying. `unread` lists the peers whose inventory (their list of stored items) was not read to the end.
+   * A stale status lists every peer there, so that no operator relies on it to switch off a node.
+   */
   get status(): CopyStatus {
     if (performance.now() - this.#statusAtMs > STATUS_LIFETIME_MS) this.#setStatus(this.#status.serial, this.#peers());
     return this.#status;

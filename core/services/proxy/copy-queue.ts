@@ -26,8 +26,9 @@ CREATE TABLE copy_queue (
 CREATE INDEX copy_queue_due ON copy_queue (peer, kind = 'deletion', due_ms)`;
 
 /**
- * Added in version 9. `kinds` lists the kinds of item that this proxy knew when it read the inventory, because it skipped all others.
- * `overflow_ms` is the time at which it first had to drop unconfirmed items.
+ * Added in version 9 of the database. `run` and `position` are the cursor, where `run` identifies one start of the peer.
+ * `kinds` lists the kinds of item that this proxy knew when it read the inventory, because it skipped all others.
+ * `overflow_ms` is the time at which this proxy first had to drop items, because of `PEER_UNCONFIRMED_MAX`.
  */
 export const copyCursorSchema = `
 CREATE TABLE copy_cursor (
@@ -70,8 +71,8 @@ export class CopyQueue {
   }
 
   /**
-   * Returns whether the queue can take another page from this peer.
-   * Items that were set aside do not count, because they are trimmed only when a page is added.
+   * Returns whether the queue can take another page of this peer's inventory.
+   * Items that were set aside (see {@link setAside}) do not count. Only adding a page trims them, so they could otherwise block the queue.
    */
   hasRoom(peer: Hex): boolean {
     const waiting = this.#database.prepare('SELECT COUNT(*) AS count FROM copy_queue WHERE peer = ? AND due_ms < ?');
@@ -143,7 +144,10 @@ export class CopyQueue {
       .run(Number(isMissing), dueMs, row);
   }
 
-  /** Stops asking one peer for the item, until {@link retryFailed}. A repair begins again in the next round. */
+  /**
+   * Stops asking one peer for the item, until {@link retryFailed} is called.
+   * The repair of a damaged file is removed instead, because the next round queues it again.
+   */
   setAside(item: QueuedItem): void {
     if (item.kind === 'repair') this.remove(item);
     else this.#database.prepare('UPDATE copy_queue SET missing = 0, due_ms = ? WHERE rowid = ?').run(NEVER_MS, item.row);

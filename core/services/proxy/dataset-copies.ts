@@ -1,6 +1,7 @@
 /**
- * Lets a storage node (proxy) copy datasets and their owners' deletion orders from other proxies, and repair its damaged files from them.
- * A dataset consists of an encrypted file and a header, which holds the file's encrypted key.
+ * Lets a storage node (proxy) copy datasets and their owners' deletion orders from other proxies, and repair its damaged files from them. A
+ * dataset consists of an encrypted file and a header, which holds the file's encrypted key. A deletion order's `mark` is the owner's
+ * signature. In the results, `settled` means that nothing remains to be done, and `early` that the chain has no record of the dataset yet.
  * Invariants: a copy matches the dataset's record on the chain, and counts against its owner's quota.
  * A deleted dataset is copied only while a sale needs it, and is deleted again afterwards.
  */

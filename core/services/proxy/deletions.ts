@@ -31,18 +31,16 @@ interface DeletionsOptions {
   readonly orders: DeletionOrders;
   readonly chain: ChainReader;
   readonly freshness?: Freshness | undefined;
-  /** Undefined if the network has no market of version 2. */
+  /** Reads offers from the market contracts. Undefined if the network still uses only version 1 of the trade protocol. */
   readonly trade: TradeReader | undefined;
   readonly uploads: ProxyUploads;
   readonly grants: ProxyGrants;
   readonly log: ServiceLog;
-  /** Accepts expired and revoked pseudonyms too, because the data stays theirs. */
+  /** Authenticates the sender. Accepts expired and revoked pseudonyms (accounts) too, because they still own their data. */
   readonly authenticate: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
-/**
- * `offerIds` are the offers whose key shares must be deleted. `times` says, for each sale that still needs the data, until when it does.
- */
+/** `offerIds` are the offers whose key shares must be deleted. `times` has one deadline for each sale that still needs the data. */
 interface Sales {
   readonly offerIds: string[];
   readonly times: bigint[];
@@ -104,8 +102,8 @@ export class ProxyDeletions {
   }
 
   /**
-   * Checks the order's owner, and stores the order.
-   * If the dataset has no record on the chain, the order is not stored, because anybody could make up any number of those.
+   * Checks the order's owner, and stores the order. If the dataset has no record on the chain, the order is not stored, because anybody
+   * could fill the database with orders for invented datasets.
    */
   async #accept(asked: DatasetOrder): Promise<DatasetOrder> {
     const { chain, orders, database } = this.#options;
@@ -120,7 +118,8 @@ export class ProxyDeletions {
     const order = { ...asked, headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
     inTransaction(database, () => {
       orders.add(order);
-      // Keep a withdrawal (an entry with empty text), because it overrules the old entry at proxies that have missed it.
+      // An entry with an empty description (`words`) withdraws the dataset from the catalogue.
+      // Keep such an entry, because it overrules the old entry at proxies that missed the withdrawal.
       database.prepare("DELETE FROM catalogue WHERE dataset_id = ? AND words <> ''").run(order.datasetId);
     });
     return order;

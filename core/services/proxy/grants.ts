@@ -48,7 +48,10 @@ interface GrantsOptions {
   readonly clock: Clock;
   readonly watch: ClockWatch;
   readonly log: ServiceLog;
-  /** Authenticates the signer. Accepts expired pseudonyms too, because a trade must be able to finish after an enrolment has expired. */
+  /**
+   * Authenticates the signer.
+   * Accepts a pseudonym (a member's account) even if its enrolment has expired, because a trade must still be able to finish.
+   */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Authenticates a request for a fragment, and waits for a recent block. */
   readonly authenticateReceiver: (request: FastifyRequest) => Promise<ChainEntity>;
@@ -247,8 +250,8 @@ export class ProxyGrants {
     const offer = await chain.offer(offerId);
     const recorded = await chain.grant(offerId);
     const ended = this.#isEnded(offer, recorded) || this.#isPast(BigInt(row.live_until));
-    // Use the real clock here.
-    // A clock jump that the operator has not confirmed postpones the share's deletion, but must not extend the buyer's permission.
+    // If the system clock jumps, `watch` distrusts the new time until the operator confirms it.
+    // That postpones the share's deletion, but must not extend the buyer's permission, so use the system clock here.
     const isExpired = Math.floor(this.#options.clock.nowMs() / 1000) > row.live_until;
     return { offer, ended, live: !ended && !isExpired && recorded?.live === true && recorded.grantHash === row.grant_hash };
   }

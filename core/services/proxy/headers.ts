@@ -29,7 +29,9 @@ interface HeadersOptions {
   readonly requireKept: (datasetId: Hex) => void;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Accepts any member's pseudonym, even with an expired enrolment, and other proxies that replicate this one. */
+  /**
+   * Authenticates a reader, which may be any member (even with an expired enrolment) or another proxy that replicates this proxy's data.
+   */
   readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 

@@ -12,7 +12,7 @@ import type { Random } from '../../base/ports.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
 import { type InventoryItem, type InventoryPage, PAGE_ITEMS } from '../../sharing/messages/copies.ts';
 
-/** Added in version 7 of the proxy's database. The row of a dataset holds the hash of its header. */
+/** Added in version 7 of the proxy's database. For a dataset, `id` is the hash of its header (its encrypted key). */
 export const inventorySchema = `
 CREATE TABLE inventory (
   position INTEGER PRIMARY KEY AUTOINCREMENT,
@@ -58,9 +58,9 @@ CREATE TRIGGER unlist_preview AFTER DELETE ON preview WHEN old.name LIKE 'listin
 END`;
 
 /**
- * Added in version 9.
- * Each start of the proxy begins a new run, and `last_position` is the last inventory position that this database has from an earlier run.
- * A proxy that was restored from a backup reuses the later positions, so a reader's cursor must be moved back to `last_position`.
+ * Added in version 9 of the database. A proxy that was restored from a backup reuses inventory positions that a reader may already have
+ * passed. To detect this, each start of the proxy begins a *run* with a random id, which is part of every cursor. `last_position` is the
+ * last position that this database has from that run, and a cursor beyond it is moved back.
  */
 export const inventoryRunSchema =
   'CREATE TABLE inventory_run (number INTEGER PRIMARY KEY, run TEXT NOT NULL UNIQUE, last_position INTEGER) STRICT';
@@ -107,8 +107,8 @@ function beginRun(database: DatabaseSync, run: Hex): void {
 }
 
 function itemOf({ kind, id, revision, mark, context }: Row): InventoryItem {
-  // A header that cannot be decoded must not make the whole page fail.
-  // It is listed under its hash instead of a dataset id, which matches no record on the chain.
+  // A dataset is listed under the id from its header. A header that cannot be decoded must not make the whole page fail, so it is listed
+  // under its hash instead. That hash matches no record on the chain, so no proxy copies the item.
   const datasetId = context && decodedOrNothing(() => decodeSourceContext(context).datasetId);
   return { kind, id: datasetId ?? id, revision, mark };
 }

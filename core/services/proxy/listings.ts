@@ -1,7 +1,7 @@
 /**
- * Stores and serves listings and their previews at a storage node, or proxy (docs/spec/listings.md).
- * A listing is an owner's signed description of a dataset or feed with a price.
- * The owner changes or ends it by publishing a new version, so a stored version never changes.
+ * Stores and serves listings and their previews at a storage node, or proxy (docs/spec/listings.md). A listing is an owner's signed
+ * description, with a price, of a dataset or a feed (a machine's ongoing readings). A `sealed` listing is encrypted, and is not public. The
+ * owner changes or ends a listing by publishing a new version, so a stored version never changes.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance } from 'fastify';
@@ -153,7 +153,7 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
   });
 }
 
-/** Returns how many more listings, and versions of listings, a pseudonym may store. */
+/** Returns how many more listings, and versions of listings, the account `owner` may store. */
 export function listingRoom(database: DatabaseSync, limits: CatalogueLimits, owner: Hex) {
   const free = (rows: string, factor: number) => {
     const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows}`).get(owner);

@@ -30,8 +30,8 @@ import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { CopyKind } from './copier.ts';
 
 /**
- * Added in version 10 of the proxy's database. `closed_serial` is the serial of the closing letter, if there is one.
- * The index answers all questions about quotas and states without reading a letter.
+ * Added in version 10 of the proxy's database. If the opener has closed the mailbox, `closed_serial` is the serial number of the letter
+ * that closed it. The index covers all queries about quotas and states, so they need not read the letters.
  */
 export const mailboxTables = `
 CREATE TABLE mailbox (
@@ -72,7 +72,7 @@ export interface MailboxStore {
 
 interface MailboxOptions extends MailboxStore {
   readonly clock: Clock;
-  /** Runs before the body is read. */
+  /** Authenticates a letter's author, before the request's body is read. */
   readonly authenticateAuthor: (request: FastifyRequest) => Promise<ChainEntity>;
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
   readonly authenticatePeer: (request: FastifyRequest) => Promise<unknown>;
@@ -113,6 +113,7 @@ export function addMailboxRoutes(app: FastifyInstance, options: MailboxOptions):
   });
 }
 
+/** Tells the copier (copier.ts) how to fetch a mailbox from another proxy, and merge its letters with the stored ones. */
 export function mailboxCopies(store: MailboxStore, signal: AbortSignal): CopyKind {
   const { database, chain, network } = store;
   return {
@@ -132,6 +133,7 @@ export function mailboxCopies(store: MailboxStore, signal: AbortSignal): CopyKin
   };
 }
 
+/** Returns a 48-bit fingerprint of the letters, by which proxies notice that their copies differ. */
 function revisionOf(letters: readonly Letter[]): number {
   return Number(stateOf(letters).slice(0, 2 + 12));
 }

@@ -1,7 +1,7 @@
 /**
- * Stores, serves and replicates confirmed names at a storage node, or proxy (docs/spec/names.md).
- * An entry links a pseudonym (a member's account) to its real name, and needs the signatures of a majority of the network's authorities.
- * An entry is validated when it arrives, and is never deleted.
+ * Stores, serves and replicates confirmed names at a storage node, or proxy (docs/spec/names.md). An entry links a pseudonym (a member's
+ * account) to its real name. It needs the signatures of a majority of the authorities, the services that admit members to the network. An
+ * entry is validated when it arrives, and is never deleted.
  */
 import { hash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
@@ -88,8 +88,8 @@ export function nameCopies(store: NameStore, signal: AbortSignal): CopyKind {
       const { entries } = await client.namePage(pseudonymIn(id), signal);
       const listed = entries.find((entry) => entry.pseudonym === pseudonymIn(id) && revisionOf(entry.signatures) === revision);
       const valid = listed && validEntry(store.followed.network, listed);
-      // An entry without a majority counts as absent, not as invalid, because the peer may have a different list of authorities than this
-      // proxy.
+      // An entry without a majority counts as `absent`, so it is retried later.
+      // It is not `invalid`, because the other proxy may have a different list of authorities than this proxy.
       if (!valid) return 'absent';
       keepName(store, valid);
       return 'settled';

@@ -73,7 +73,8 @@ import { StorageUsage, type UsageLimits, usageSchema } from './usage.ts';
 interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits, MailboxLimits {
   readonly signerRate: RateLimit;
   /**
-   * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
+   * Limits the rate at which each signer may send key shares and ask for fragments.
+   * Each such request blocks the event loop for about 40 ms.
    */
   readonly heavyRate: RateLimit;
 }
@@ -112,14 +113,17 @@ export interface ProxyConfig {
   readonly chain: ChainReader;
   readonly freshness?: Freshness | undefined;
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
-  /** Set if the network has a market of version 2. */
+  /** Reads the market contracts. Absent if the network still uses only version 1 of the trade protocol. */
   readonly sales?: SaleMarket;
   /**
    * If both this and `sales` are set, the proxy stores confirmed names, copies data from the other proxies, and checks its files for
    * damage.
    */
   readonly copying?: Copying;
-  /** Used to look up when a pseudonym was revoked. A closed network needs this, to end that pseudonym's access. */
+  /**
+   * Used to look up when a pseudonym (a member's account) was revoked.
+   * A closed network, which outsiders may not read, needs this to end that pseudonym's access.
+   */
   readonly index?: Pick<ChainIndex, 'events'>;
   readonly clock: Clock;
   readonly world?: ServiceWorld;
@@ -185,7 +189,7 @@ export type ProxyStorage = UploadStorage & GrantStorage & Required<QuotaSettings
 interface ProxyReports {
   /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
   storage(): Promise<ProxyStorage>;
-  /** The size of the encrypted files in the home, which is 0 with a bucket. */
+  /** The size of the encrypted files on the local disk. It is 0 if the files are stored in an object storage bucket. */
   localFileBytes(): number;
   copies(): Promise<CopyStatus | undefined>;
 }

@@ -181,7 +181,7 @@ export class ProxySales {
 
   /**
    * Returns the chain time until which the proxy must keep an offer's data. A sale of the offer can extend this time.
-   * Returns null if the proxy may delete the data. No later block can undo that, so an old block is safe here.
+   * Returns null if the proxy may delete the data. No later block can withdraw that permission, so it is safe to decide from an old block.
    */
   async #boundUntil({ offer_id, request_id }: SaleIds): Promise<bigint | null> {
     const { trade, watch } = this.#options;
@@ -303,8 +303,8 @@ export class ProxySales {
   }
 
   /**
-   * Returns an offer's stored grant, after any running deletion of its file has ended.
-   * A buyer takes the grant as a sign that the data will stay, but that deletion may not have seen the offer.
+   * Returns an offer's stored grant, but first waits for any running deletion of the offer's file. That deletion may not have seen the
+   * offer, and may remove the grant. The wait matters because a buyer who receives the grant assumes that the data will stay.
    */
   #keptRow(offerName: string): Promise<SaleRow> {
     const { context, ciphertext_hash } = this.#row(offerName);
@@ -334,8 +334,8 @@ export class ProxySales {
   }
 
   /**
-   * Serves a preview only to the buyer, and only if the offer on the chain contains its hash.
-   * The preview of an abandoned draft therefore stays hidden.
+   * Serves a preview only to the buyer, and only if the offer's published description (`words`) contains the preview's hash.
+   * The preview of an offer that was never published therefore stays hidden.
    */
   async #preview(request: FastifyRequest, offerName: string): Promise<Uint8Array> {
     const { database, trade } = this.#options;

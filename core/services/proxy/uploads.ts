@@ -33,7 +33,7 @@ import type { StorageUsage } from './usage.ts';
 export interface UploadLimits {
   /** The maximum size of one ciphertext. */
   readonly ciphertextBytesMax: number;
-  /** The maximum number of unfinished uploads per pseudonym. */
+  /** The maximum number of unfinished uploads per pseudonym (an owner's account). */
   readonly ownerUploadsMax: number;
   /** The disk space that must stay free. */
   readonly freeBytesMin: number;
@@ -70,7 +70,7 @@ export interface UploadStorage {
   readonly ciphertextBytes: number;
   readonly uploads: number;
   readonly uploadBytes: number;
-  /** The most that one pseudonym uses of its quota. */
+  /** The quota usage of the pseudonym that uses the most. */
   readonly largestOwnerBytes: number;
   readonly freeBytes: number;
 }
@@ -127,8 +127,8 @@ export class ProxyUploads {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
     await uploads.#recover().catch((error: unknown) => {
-      // If the proxy's storage bucket fails, start anyway, because making fragments needs no bucket. The failure is already logged.
-      // A pending upload completes when its owner retries.
+      // If the proxy's S3 bucket fails, start anyway, because the proxy can still re-encrypt keys for buyers.
+      // The failure is already logged. A pending upload completes when its owner retries.
       if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
     });
     return uploads;
@@ -246,7 +246,10 @@ export class ProxyUploads {
     }
   }
 
-  /** Removes the files that the database does not know, as after a restore. Uploads and copies may run meanwhile. */
+  /**
+   * Removes stored files that the database does not list, for example after the database was restored from a backup.
+   * Safe to run during uploads and replication.
+   */
   async removeStrayFiles(signal: AbortSignal): Promise<void> {
     for await (const sha256 of this.#options.blobs.list?.() ?? []) {
       if (signal.aborted) return;
@@ -433,7 +436,8 @@ export class ProxyUploads {
   async keepCopy(file: HeldFile, path: string): Promise<void> {
     const { database, blobs, damaged } = this.#options;
     await this.#removing.get(file.sha256);
-    // The file counts as damaged until it is stored. A crash then leads to a repair, and leaves no unknown object in a bucket.
+    // Record the file first, and mark it as damaged until its bytes are stored.
+    // After a crash, the proxy then fetches the file again, and the bucket contains no object that the database lacks.
     inTransaction(database, () => {
       this.requireRoomForCopy(file);
       if (this.holds(file.owner, file.sha256)) return;

@@ -12,7 +12,10 @@ export interface UsageLimits {
   readonly ownerBytesMax: number;
   /** The quota of all pseudonyms together. */
   readonly totalBytesMax: number;
-  /** What each file and each header costs of a pseudonym's quota, besides the file's size. It covers disk blocks, rows and key shares. */
+  /**
+   * The fixed amount that each file and each header (a dataset's encrypted key) adds to a pseudonym's usage, on top of the file's size.
+   * It accounts for disk blocks, database rows and key material.
+   */
   readonly overheadBytes: number;
 }
 

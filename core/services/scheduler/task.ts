@@ -14,8 +14,8 @@ import { retryDelayMs, SLOW_RETRY_MS, shouldNotify } from './retry-policy.ts';
 export const RECHECK_MS = 5000;
 
 /**
- * The delay in milliseconds before the next run, or null to wait for `wake`. `recheck` is for work that may have run too early.
- * Its delay starts at 5 seconds after each wake, and doubles with every run up to 10 minutes.
+ * The delay in milliseconds before the next run, or null to wait for `wake`. A run returns `recheck` if the thing that it waits for may not
+ * have happened yet. That delay starts at 5 seconds after each wake, and doubles with every run up to 10 minutes.
  */
 export type NextRun = number | 'recheck' | null;
 
@@ -39,7 +39,7 @@ export interface TaskOptions {
   readonly pool?: TaskQueue;
   /** Replaces the usual pause after a failure. */
   readonly retryMs?: () => number | null;
-  /** If true, the program closes the home without waiting for this task's current run. */
+  /** If true, the program shuts down without waiting for this task's current run. */
   readonly isInterruptible?: boolean;
 }
 
@@ -224,10 +224,11 @@ export class Task {
   #report(error: unknown, earlierCode: string | undefined): void {
     const { closing, notify, onFault } = this.#ports;
     const { notice, topics } = this.options;
-    // Do not report errors during shutdown. Closing the home interrupts a run, and the next start repeats it.
+    // Do not report errors during shutdown, because the shutdown itself can make a run fail.
+    // The program repeats that run at its next start.
     if (closing.aborted || this.failure === undefined || this.options.onFailure) return;
     const { code, what, remedy } = this.failure.error;
-    // Do not report an unreachable chain, because working offline is normal, and every screen already shows it.
+    // Do not report that the blockchain is unreachable, because working offline is normal, and every screen already shows that state.
     if (code === 'CHAIN_UNREACHABLE') return;
     const isOnlyShown = isAppError(error) && topics !== undefined && notice === undefined;
     if (code !== earlierCode && !isOnlyShown && !isCancelled(error)) onFault(error);

@@ -1,6 +1,7 @@
 /**
- * Creates the home of a new validator: keys, an empty log of votes, the genesis document, and `validator.json` for the operator.
- * The validator follows the chain as soon as it starts. It votes only after the operator has added it to the network.
+ * Sets up a new validator, a server that votes on the blocks of an existing network.
+ * Its folder (its *home*) receives keys, an empty log of votes, the chain's genesis document, and `validator.json`, with which the
+ * network's operator adds the validator. The validator follows the chain as soon as it starts, but votes only after it has been added.
  */
 
 import { existsSync, statSync } from 'node:fs';
@@ -89,8 +90,8 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
 }
 
 /**
- * Finds the chain that `path` names: a genesis document, a network file, or a folder with one of them.
- * If `path` lies in an operator's folder, that company's newest network file and its own node are used.
+ * Finds the chain that `path` names: a genesis document, a network file (the signed list of a network's services), or a folder with one of
+ * them. If `path` lies in an operator's folder, that company's newest network file and its own chain node are used.
  * @throws AppError `GENESIS_*`, `FILE_NOT_READABLE`, and the errors of {@link genesisOf}
  */
 export async function chainAt(path: string): Promise<Chain> {
@@ -113,7 +114,8 @@ export async function chainAt(path: string): Promise<Chain> {
 }
 
 /**
- * Like {@link chainOf}, but refuses a closed network, whose validators must run inside a company's node.
+ * Like {@link chainOf}, but refuses a closed network.
+ * Such a network restricts who may read its chain, and gives no blocks to a standalone validator.
  * @throws AppError `VALIDATOR_PLAN_INVALID`
  */
 export async function openChainOf(network: Network): Promise<Chain> {

@@ -38,7 +38,7 @@ export interface LedgerSettings {
   readonly verify: Verify;
   /** The clock for block times. */
   readonly clock: Clock;
-  /** Runs the background check. */
+  /** The clock and timers for the background check. */
   readonly world: ServiceWorld;
   /** Receives log lines for the operator. */
   readonly log: (line: string) => void;

@@ -1,5 +1,6 @@
 /**
- * Stores a validator's keys in an encrypted document. One key signs the validator's votes, and another secures its connections to peers.
+ * Stores a validator's keys in an encrypted document in its data folder (`home`).
+ * One key signs the validator's votes on blocks, and another secures its connections to peers.
  * The document also contains the id of the vote log, which records the validator's votes so that it never casts two conflicting ones.
  */
 import type { KeyObject } from 'node:crypto';

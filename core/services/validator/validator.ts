@@ -1,4 +1,7 @@
-/** The validator service. It stores a ledger in a folder, agrees with its peers on the order of blocks, and serves Ethereum JSON-RPC. */
+/**
+ * The validator service, a server of the network's blockchain. It stores its copy of the chain (the *ledger*) in a folder, and serves
+ * Ethereum JSON-RPC. The caller supplies the *ordering*, the consensus protocol by which the validators agree on blocks.
+ */
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ListenAddress } from '../../adapters/http/server/http-service.ts';
@@ -35,7 +38,7 @@ export interface ValidatorConfig extends Omit<ListenAddress, 'host'>, Partial<Om
   readonly order: StartOrdering;
   /** Defaults to 127.0.0.1. */
   readonly host?: string;
-  /** Checks clients' access tokens in a closed network. Set only for validators that run inside a company's node. */
+  /** Checks clients' access tokens if the network restricts who may read its chain. Absent for a standalone validator. */
   readonly gate?: RpcGate | undefined;
   /** Called once when a failure stops the production of blocks. The usual cause is a disk error. */
   readonly onFailure?: (error: unknown) => void;
@@ -72,7 +75,7 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
     settings,
     start: async (opened, controls) => {
       const { ledger, store, keccak256 } = opened;
-      // A restart keeps the port that the system has chosen.
+      // This function runs again whenever the ledger is replaced. If the system chose the port at the first start, keep that port.
       const port = config.port === 0 && latest !== undefined ? Number(new URL(latest.url).port) : config.port;
       const ordering = await config.order(ledger, { ...controls, keccak256, store });
       const { pace, unsubscribe } = followPace(opened, ordering);

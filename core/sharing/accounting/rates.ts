@@ -10,7 +10,7 @@ import { formatCoins, parseCoins } from '../../base/coins.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 
 const RATES_MAX = 1000;
-/** The price in wei and the rate each have 18 decimal places. */
+/** A price in wei (10^-18 of a coin) and a rate each have 18 decimal places, so their product has 36. */
 const PRODUCT_DIGITS = 36;
 
 /** A calendar day in UTC, such as 2026-03-01. */
@@ -27,7 +27,7 @@ export type Rate = z.infer<typeof rate>;
 
 export const ratesSchema = z.object({
   currency: currencyCode,
-  /** The currency's decimal places. They are in the file, because all programs must round alike. */
+  /** The currency's decimal places. They are stored in the network file, because all programs must round alike. */
   digits: z.int().min(0).max(4),
   history: z
     .array(rate)

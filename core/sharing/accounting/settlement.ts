@@ -2,7 +2,7 @@
  * Members trade in the network's coins, and settle in real money outside Vouchsafe.
  * For a network that runs its own chain, this file computes the monthly statements, which list every member's purchases, sales and net
  * amount. Coins that the network's treasury hands out are not included.
- * Invariant: in each month, the net amounts of all members add up to zero.
+ * Invariant: in each month, the net amounts of all members add up to zero. Amounts of coins are in wei, their smallest unit.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { roundedWei } from '../../base/coins.ts';
@@ -42,7 +42,7 @@ export interface PaidMark {
   readonly atMs: number;
 }
 
-/** A payment from the side of the pseudonym `own`. `wei` and `money` are negative for the payer. */
+/** A payment as seen by the pseudonym (a member's account) `own`. `wei` and `money` are negative for the payer. */
 export interface Entry<Payment extends TradePayment = TradePayment> {
   readonly payment: Payment;
   readonly kind: 'bought' | 'sold' | 'deposit-lost' | 'deposit-received';
@@ -93,7 +93,7 @@ export function monthlyStatements<Payment extends TradePayment>(
   rates?: Rates,
 ): MonthlyStatement<Payment>[] {
   const holders = new Map(members.flatMap((member) => member.addresses.map((address) => [address, member] as const)));
-  // The list of members can lack a pseudonym if the key service was restored from an old backup.
+  // The list of members comes from the key service, and can lack a pseudonym if that service was restored from an old backup.
   // That pseudonym's trades are listed under its address.
   for (const address of payments.flatMap(({ from, to }) => [from, to]))
     if (!holders.has(address))
@@ -170,7 +170,7 @@ function lineOf<Payment extends TradePayment>(
 
 /**
  * Returns the real money that was marked as paid.
- * If the mark has no amount in this currency, returns `whole`: the month's total if the mark covers all its coins, and otherwise null.
+ * If the mark has no amount in this currency, returns `monthTotal`: the month's total if the mark covers all its coins, and otherwise null.
  */
 function moneyPaid(mark: PaidMark | undefined, { currency, digits }: Rates, whole: string | null): string | null {
   if (mark === undefined) return sumOfMoney([], digits);

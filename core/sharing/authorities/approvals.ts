@@ -37,7 +37,7 @@ export function paysStartingCoins({ data, until }: AuthoritiesCall): boolean {
 }
 
 /**
- * Whether a signature would stay valid after the operator sees the proposal expire.
+ * Whether a signature of this call would still be valid after the proposal has expired for the operator.
  * One extra day is allowed, because the proposer's clock may already be past midnight.
  */
 export function outlivesProposal(call: AuthoritiesCall, nowSeconds: number): boolean {

@@ -1,7 +1,7 @@
 /**
- * Describes a proposed change to the network, so an operator can decide whether to approve it.
- * Each function compares the current state with the proposed one, and lists the differences in plain sentences.
- * They cover the validators, the market's storage nodes, the chain nodes, and the coin's exchange rates.
+ * Describes a proposed change to the network, so an operator can decide whether to approve it. Each function compares the current state
+ * with the proposed one, and lists the differences in plain sentences. They cover the validators (which vote on blocks), the storage nodes
+ * (which deliver data), the chain nodes (through which members read the chain), and the coin's exchange rates.
  */
 import canonicalize from 'canonicalize';
 import { hostAndPort } from '../../base/hosts.ts';

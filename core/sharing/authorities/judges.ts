@@ -40,8 +40,8 @@ export function judgesOf(network: Network): { readonly names: string[]; readonly
 }
 
 /**
- * Returns the account of the network's single key service (the PKG), if it is the only judge of `market`.
- * Returns null if the authorities judge that market together, through the contract `Authorities`.
+ * Older networks have a single key service (the PKG) instead of several authorities. Returns that service's account if it is the only judge
+ * of `market`. Returns null if the authorities judge that market together, through the contract `Authorities`.
  */
 export function soleJudgeOf(network: Network, market: Hex): Hex | null {
   const { authorities, earlier, pkg } = network;
@@ -81,8 +81,8 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
 }
 
 /**
- * Returns a chain reader that treats each authority in the network file as an enrolled pseudonym with the role `arbiter`.
- * Services that use this reader therefore accept HTTP requests that an authority has signed.
+ * Returns a chain reader that treats each authority in the network file as a registered account (a pseudonym) with the judge's role,
+ * `arbiter`. Services that use this reader therefore accept HTTP requests that an authority has signed.
  */
 export function withJudges(chain: ChainReader, held: { readonly network: Network }): ChainReader {
   return {

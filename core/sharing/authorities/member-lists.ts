@@ -1,6 +1,6 @@
 /**
  * Each company that runs the network has an authority, a service that admits members and keeps its own list of them.
- * After the set of authorities has changed, too few of the current ones may have approved a member, who then cannot renew.
+ * After the set of authorities has changed, too few of the current ones may have approved a member, who then cannot renew its membership.
  * This file compares the other authorities' lists to find the members that this authority should keep, and writes the text that asks its
  * operator to approve them (docs/spec/authorities.md).
  */

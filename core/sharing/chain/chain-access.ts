@@ -2,6 +2,8 @@
  * The formats and rules of a closed network, whose chain is not public. To read such a chain, a client sends a short-lived signed token,
  * which a node checks. This file creates and checks these tokens, signs the network file that an authority serves, and decides whether a
  * network can be closed (docs/spec/chain-access.md).
+ * A node is the server of one of the companies that run the network, and an authority is its key service.
+ * The network file is the signed list of the network's services.
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';

@@ -14,9 +14,12 @@ export interface IndexedEvent extends TimelineEntry {
   readonly atSeconds: number;
 }
 
-/** A request of protocol version 2, with the block and time of its publication. */
+/** A buyer's request on the current market contract (protocol version 2), with the block and time of its publication. */
 export interface IndexedRequest extends TradeRequest, Pick<IndexedEvent, 'blockNumber' | 'atSeconds'> {
-  /** The requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
+  /**
+   * The request's description and conditions, as the JSON text that the buyer published.
+   * The caller must check it against `requirementHash`.
+   */
   readonly words: string;
 }
 
@@ -46,7 +49,7 @@ export interface OfferFilter {
   readonly datasetId?: Hex | undefined;
   /** Matches the offers for exclusive requests. */
   readonly isExclusive?: true | undefined;
-  /** Whether the offer delivers a period of a feed. */
+  /** Whether the offer delivers one period, such as an hour, of a feed (a machine's running readings). */
   readonly isDelivery?: boolean | undefined;
   readonly states?: readonly SaleState[] | undefined;
   readonly markets?: readonly Hex[] | undefined;
@@ -85,9 +88,11 @@ export interface Found<Item> {
 /** The items that newly indexed blocks have affected. The sets cover protocol versions 1 and 2. */
 export interface ChainChanges {
   readonly block: number;
-  /** True after the index was built, or the chain went back. Anything may have changed, and the other fields are empty. */
+  /** True after the index was built, or after the chain has lost blocks. Anything may have changed, and the other fields are empty. */
   readonly everything: boolean;
-  /** Whether the authorities have acted, for example by approving a new network file. */
+  /**
+   * Whether the authorities, the services of the companies that run the network, have acted, for example by approving a new network file.
+   */
   readonly authorities: boolean;
   readonly requests: ReadonlySet<Hex>;
   readonly offers: ReadonlySet<bigint>;

@@ -13,9 +13,12 @@ export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'g
 export interface ContractAddresses extends Readonly<Record<Exclude<ContractName, 'tradeMarket' | 'authorities'>, Hex>> {
   /** Absent in a network of version 1. */
   readonly tradeMarket?: Hex;
-  /** A network that began with version 1 has this contract only after its single key service (PKG) is split into several authorities. */
+  /**
+   * The contract through which the companies that run the network act together. A network of version 1 began with a single key service
+   * (PKG) instead. It gets this contract only when that service is split into several authorities, one for each company.
+   */
   readonly authorities?: Hex;
-  /** The `DataRecords` contract that the network used before its PKG was split. */
+  /** Splitting the PKG deploys a new `DataRecords` contract. This is the address of the previous one. */
   readonly earlierRecords?: Hex;
 }
 

@@ -3,7 +3,7 @@
  * The steps are: compute the commitment (a hash of all readings), encrypt the data, upload it to the storage nodes (proxies), record it on
  * the chain, and fetch the dataset's private key from the key service (PKG). The first two steps work offline.
  * Invariants: the workflow encrypts exactly the data from which it computed the commitment. Each attempt to encrypt uses a fresh key.
- * A recorded header never changes.
+ * The header, which holds the dataset's encrypted key, never changes once it is recorded.
  */
 
 import type { AppError } from '../../base/app-error.ts';
@@ -75,15 +75,15 @@ const CHUNK_BYTES = 64 * 1024;
  */
 const UPLOADS_AT_ONCE = 2;
 
-/** Returns the identity under which a dataset is encrypted. */
+/** Returns the identity under which a dataset is encrypted. The encryption is identity-based, so this string serves as the public key. */
 export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 'owner' | 'datasetId' | 'holder'>): string {
   return identityOfDataset({ chainId: BigInt(network.chain.chainId), dataRecords: network.contracts.dataRecords }, record);
 }
 
 /**
  * Decodes the context of an encrypted dataset. The context holds public details of the dataset, and the dataset's header is valid only with
- * these details. If the dataset was encrypted before the PKG was split into several authorities, the context contains the address of the
- * old `DataRecords` contract.
+ * these details. A network gets a new `DataRecords` contract if its PKG is split among several companies. The context of a dataset that was
+ * encrypted before then still names the old contract.
  */
 export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {
   return decodeSourceContext(fromHex(context));

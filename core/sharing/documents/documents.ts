@@ -1,7 +1,7 @@
 /**
  * The interface through which workflows store their state as named JSON documents.
- * A home implements it with encrypted files. {@link singleDocument} and {@link documentFamily} bind a name from document-kinds.ts to its
- * schema once, so that no caller can pair a name with the wrong schema.
+ * A home, the folder with the keys and data of a member or service, implements it with encrypted files. {@link singleDocument} and
+ * {@link documentFamily} bind a name from document-kinds.ts to its schema once, so that no caller can pair a name with the wrong schema.
  */
 import type { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -47,7 +47,10 @@ export interface Documents {
   list(prefix: string): Promise<string[]>;
 }
 
-/** Whether the document exists. Its content is not read, so a damaged document counts as existing. An archived document does not count. */
+/**
+ * Whether the document exists. Its content is not read, so a damaged document counts as existing.
+ * A document that was moved to the archive of finished purchases does not count.
+ */
 export async function hasDocument(documents: Pick<Documents, 'list'>, { name }: Pick<StoredDocument, 'name'>): Promise<boolean> {
   return (await documents.list(name)).includes(name);
 }
@@ -71,8 +74,8 @@ export async function loadAll<Schema extends z.ZodType>(documents: Documents, fa
 }
 
 /**
- * Removes a record and the documents that depend on it.
- * The record is removed last, so after a crash the caller still finds the record, and repeats the whole removal.
+ * Removes a record and the documents that depend on it. `isUnused` also removes the dependents that document-kinds.ts marks as
+ * `removed-if-unused`. The record is removed last, so after a crash the caller still finds the record, and repeats the whole removal.
  */
 export async function removeRecord(documents: Documents, { name }: StoredDocument, { isUnused = false } = {}): Promise<void> {
   const family = kindOf(name) as Prefix;

@@ -59,13 +59,16 @@ const ownChain = z.strictObject({
   kind: z.literal('own'),
   /** The genesis document as canonical JSON. It is a text here, so that its size is checked before it is parsed. */
   genesis: z.string().max(GENESIS_LENGTH_MAX),
-  /** The transaction that ended each epoch before the trade's last step, oldest first. */
+  /** The transactions that changed the set of validators before the trade's last step, oldest first. */
   validatorChanges: listOf(certifiedTransaction, VALIDATOR_CHANGES_MAX),
   steps: stepsOf(certifiedTransaction.extend({ receiptProof: trieNodes })),
 });
 export type OwnChainEvidence = z.infer<typeof ownChain>;
 
-/** An external chain has no certificates that we could check, so the evidence has only the signed transactions. */
+/**
+ * An external chain, which Vouchsafe does not run, has no validators' signatures that we could check.
+ * Its evidence therefore has only the signed transactions.
+ */
 const externalChain = z.strictObject({ kind: z.literal('external'), steps: stepsOf(hexUpTo(transactionBytesMax)) });
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);

@@ -1,7 +1,7 @@
 /**
- * An evidence file lets an auditor verify a finished trade offline.
- * This file writes the sentences that the auditor sees afterwards: how the trade ended, what was checked, and what the evidence does not
- * prove. The sentences assume success, so call these functions only after every check has passed.
+ * An evidence file lets an auditor verify a finished trade offline. This file writes the sentences that the auditor sees afterwards: how
+ * the trade ended, what was checked, and what the evidence does not prove. The sentences assume success, so call these functions only after
+ * every check has passed. Sealed data is end-to-end encrypted, so the authorities that decide unconfirmed sales cannot read it.
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { roundingNote } from '../../dataset/table/rounding.ts';

@@ -2,6 +2,7 @@
  * The second stage of verifying an evidence file, with which an auditor checks a trade offline. transactions.ts has checked each of the
  * five transactions by itself (request, record, offer, purchase and ending). This file checks that together they form one trade.
  * It computes each id from the calls, as the contracts do, so a transaction of another trade never fits.
+ * In the calls, `words` is the published JSON description of a request or an offer, and `answer` is the hash of the offered columns.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { storageQuorum } from '../../base/quorums.ts';
@@ -51,12 +52,12 @@ export interface RecordedTrade {
   readonly terms: RequestTerms;
   readonly requirement: Requirement;
   readonly mapping: ColumnMapping;
-  /** The offer's description as JSON. No proof covers its fields apart from the mapping. */
+  /** The offer's description as JSON. No proof covers its fields apart from the mapping, which names the offered columns. */
   readonly offerDescription: string;
   readonly isSealed: boolean;
   /** The numbers of the storage nodes that have signed a promise to deliver. */
   readonly storageNodes: readonly number[];
-  /** Null on an external chain. */
+  /** Null on an external chain (one that Vouchsafe does not run), where the evidence cannot show the outcome. */
   readonly outcome: FinalOutcome | null;
   readonly isConfirmedByBuyer: boolean;
   readonly proofs: readonly TradeProof[];
@@ -97,7 +98,8 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
   const signers = offer.receipts.length > market.proxies.length ? [] : receiptSigners(offer, chainId, market);
   demand(signers.length >= storageQuorum(market.threshold), say`too few storage nodes have promised to deliver the data`);
 
-  // An unsold offer can be made again under the same id, with other columns or terms. `described` says which version was bought.
+  // An unsold offer can be made again under the same id, with other columns or terms. The purchase therefore carries `described`, a hash of
+  // the offer's columns and description, which identifies the version that was bought.
   const purchase = successfulCall(steps.purchase, 'buy', [market.address], codec);
   const isThisVersion = purchase.described === describedHash(offer.statement.answer, offer.words);
   demand(purchase.offerId === offerId && steps.purchase.sender === buyer && isThisVersion, say`the buyer has bought another offer`);

@@ -1,7 +1,7 @@
 /**
  * The first stage of verifying an evidence file, with which an auditor checks a trade offline. For each of the trade's five transactions,
  * this file finds out who signed it, and checks that the validators made its block final. Trust starts at the genesis hash in the auditor's
- * network file, and follows each change of the validators from there. trade.ts is the second stage.
+ * network file (the signed description of the network), and follows each change of the validators from there. trade.ts is the second stage.
  */
 import { Transaction } from 'ethers/transaction';
 import { isAppError } from '../../base/app-error.ts';
@@ -44,7 +44,8 @@ export interface CheckedTransaction {
  * @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK`
  */
 export function checkTransactions(chain: Evidence['chain'], network: Network, verifier: ChainVerifier | null): Steps<CheckedTransaction> {
-  // The network file decides whether certificates are needed. Otherwise a forger would simply leave them out.
+  // The auditor's network file, not the evidence, decides whether the blocks need certificates (the validators' signatures).
+  // Otherwise a forger would simply omit the certificates.
   if (chain.kind === 'external' && verifier === null) return mapSteps(chain.steps, (raw) => ({ ...signedCall(raw, network), block: null }));
   if (chain.kind === 'external' || verifier === null || genesisHash(genesisIn(chain)) !== network.chain.genesisHash)
     throw evidenceOfOtherNetwork(network.name);

@@ -35,7 +35,7 @@ export const mandateSchema = z.strictObject({ delegate: hexOfLength(20), signatu
 const fleetSchema = z.object({
   /** The secret that opens the mailbox at the storage nodes, through which maker and customer exchange messages. */
   key: hexOfLength(32),
-  /** The account of the home that holds the fleet. */
+  /** The maker's account, under which it collects the fleet. */
   maker: hexOfLength(20),
   /** The maker's public key, with which the customer encrypts its messages. */
   boxKey: hexOfLength(32),

@@ -1,8 +1,8 @@
 /**
- * A machine maker and each customer who supplies its fleet exchange messages, called letters, through a mailbox at the storage nodes
- * (docs/spec/invited-fleets.md). The customer's letter lists its machines, and the maker's letter says which of them have joined.
- * Each letter holds its author's whole state, and not just a change. This file defines the letters and encrypts them.
- * The mailbox proves who has written them.
+ * A machine maker and each customer who sends readings to its fleet (the maker's table of many machines) exchange messages, called letters,
+ * through a mailbox at the storage nodes (docs/spec/invited-fleets.md). The customer's letter lists its machines, and the maker's letter
+ * says which of them have joined. Each letter holds its author's whole state, and not just a change. This file defines the letters and
+ * encrypts them. The mailbox proves who has written them.
  */
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
@@ -84,6 +84,7 @@ function labelOf(invitation: InvitationKey, author: Hex): BoxLabel {
   return { purpose: 'fleet-letter', context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(author)) };
 }
 
+/** Derives the key for the maker's letters. Everybody who holds the invitation can derive it. */
 const holdersKey = ({ key }: InvitationKey) => messageKeyFrom(derived(fromHex(key), 'fleet-holders'));
 
 async function open<Letter>(key: MessageKey, label: BoxLabel, box: Uint8Array, schema: z.ZodType<Letter>): Promise<Letter | null> {

@@ -1,5 +1,6 @@
 /**
- * A machine maker invites customers to send their machines' readings to its fleet, and both sides then exchange messages, called letters.
+ * A machine maker invites customers to send their machines' readings to its fleet, one table for many machines.
+ * Each machine sends a feed, which a signed listing describes. Both sides then exchange messages, called letters.
  * These pure functions decide which account counts as the invited customer, which of its machines may join, and what the maker can change
  * later. They are the rules I1 to I7 in docs/spec/invited-fleets.md.
  */
@@ -38,7 +39,7 @@ export interface MachineSlot {
   readonly name: string;
   /** The listings of its feeds, oldest first. */
   readonly listings: readonly Hex[];
-  /** Whether the maker has removed it. */
+  /** Whether the maker has removed the machine from the fleet. */
   readonly isRemoved: boolean;
   /** Whether its newest feed still runs. */
   readonly isHeld: boolean;

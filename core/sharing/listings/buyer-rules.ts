@@ -29,7 +29,7 @@ import { ORDER_SECONDS_MAX } from './order.ts';
 import type { PeriodSet } from './period-set.ts';
 import { periodRange } from './periods.ts';
 
-/** A subscription as the buyer's home has it. */
+/** A subscription as it is stored in the buyer's home, the folder with its keys and data. */
 export interface Subscribed extends DeadlinePromise {
   /** The hash of the columns that its offers must claim. */
   readonly columns: Hex;
@@ -53,7 +53,7 @@ export interface SubscriptionSnapshot {
   readonly books: FeedBooks;
   /** The purchases that have passed their check in this home, or that the buyer has acknowledged. */
   readonly cleared: { has(offerId: string): boolean };
-  /** The newest market. */
+  /** The address of the newest market contract. */
   readonly market: Hex;
   /** The time of the newest final block. A wrong clock of this computer cannot move it. */
   readonly blockSeconds: number;
@@ -121,7 +121,7 @@ export function blockingPurchases({ subscribed, books, cleared }: SubscriptionSn
 export function periodsLeft(snapshot: SubscriptionSnapshot): number {
   const { subscriptionId, price, isFree } = snapshot.subscribed;
   if (isFree) return Number.POSITIVE_INFINITY;
-  // Limits from a time when the feed was free have no budget, and allow no purchase at a price.
+  // A subscription that began while the feed was free has no budget. If the feed now has a price, the subscription can buy nothing.
   const budget = limitsOf(snapshot).budget ?? 0n;
   return Math.max(0, Number((budget - snapshot.books.chargedWei(subscriptionId) + uncountedWei(snapshot)) / price));
 }
@@ -224,10 +224,12 @@ export function openOffers({ subscribed, books, nowSeconds }: SubscriptionSnapsh
 }
 
 export interface RequestTimes {
-  /** How long a request lasts. The owner accepts `longest`, and the difference is a margin for the clocks. */
+  /**
+   * `life` is how long a new request lasts. `longest` is the most that the owner accepts. The difference allows for clocks that disagree.
+   */
   readonly life: number;
   readonly longest: number;
-  /** How long before its deadline a request gets its successor. */
+  /** How long before a request's deadline the next request is published. */
   readonly ahead: number;
   /** How long after the last period the owner can still deliver. */
   readonly late: number;
@@ -291,7 +293,7 @@ export function requestStep(snapshot: SubscriptionSnapshot, times: RequestTimes 
   return publishIf(newest.market !== market || isTooLong || nowSeconds > newest.deadline - (isLast ? 0 : times.ahead));
 }
 
-/** Returns why an offer for an ordered dataset must not be bought, or null. */
+/** Returns why an offer for an ordered dataset must not be bought, or null. `words` is the offer's published JSON description. */
 export function refusalOfOrdered(
   offer: { readonly owner: Hex; readonly datasetId: Hex; readonly words: string },
   {

@@ -78,7 +78,7 @@ export function isOffAt(calendar: Calendar, ms: number): boolean {
   return isOff(calendar, { fromMs: ms, toMs: ms + 1 });
 }
 
-/** Whether a machine that runs exactly in its hours gives this period the promised completeness. */
+/** Whether this period can reach the promised completeness if the machine runs exactly during its working hours. */
 export function canComplete({ calendar, cadence, promise }: Timetable, period: number): boolean {
   const range = periodRange(cadence, period);
   const times = [...workingTimes(calendar, range)];
@@ -92,8 +92,9 @@ export function canComplete({ calendar, cadence, promise }: Timetable, period: n
 }
 
 /**
- * Whether users should be notified if this period is not sold.
- * A period that a shift covers too little of is not expected, unless neither neighbouring period can be complete either.
+ * Whether a delivery is expected for this period, so that users should be notified if it is missing.
+ * A period with too little working time to be complete is normally not expected.
+ * It is expected if neither neighbouring period can be complete either, because the whole shift could otherwise go missing unnoticed.
  */
 export function isExpected(timetable: Timetable, period: number): boolean {
   if (canComplete(timetable, period)) return true;

@@ -88,7 +88,8 @@ export async function coverageOfPeriod(table: Table, promised: PeriodPromise, pe
   const intervals: (number | null)[] = [];
   for (let position = 1; position < table.columns.length; position++) {
     const times = await valueTimes(table, position, rows);
-    // Skip a column that is listed as absent only if it is really empty, because a later version of the listing can give it a sensor.
+    // The listing marks a column without a sensor as absent.
+    // A later version of the listing can give it a sensor, so we skip the column only if it is really empty.
     if (times.length === 0 && promised.absent?.includes(table.columns[position]?.title ?? '')) {
       series.push({ ...describe(position, times, null), coverage: null });
       continue;
@@ -135,7 +136,9 @@ export function boundIn(slot: RequirementSlot | undefined, fact: string, side: '
   return claim && boundOf(claim);
 }
 
-/** Returns the time of each row in milliseconds since `fromMs`. Within a period, a double keeps the nanoseconds. */
+/**
+ * Returns the time of each row in milliseconds since `fromMs`. Relative times are small enough for a double to keep nanosecond precision.
+ */
 export async function rowTimes(table: Table, fromMs: number): Promise<Float64Array> {
   const second = powerOfTen(table.columns[0]?.decimals ?? 0);
   const origin = BigInt(fromMs) * second;

@@ -21,7 +21,10 @@ export const DELIVERY_RULE = 'delivery:1';
  * The reason that is given if the table does not match the claim (step 4 of the judge's check). Stored purchases contain this exact text.
  */
 export const FALSE_DELIVERY = 'the table differs from the period or the columns of the offer';
-/** The room for `units`, as JSON. The rest of an offer's description needs the remaining bytes. */
+/**
+ * The size limit of the claim's field `units`, as JSON.
+ * An offer's description is limited in size, and its other fields need the remaining bytes.
+ */
 const UNITS_BYTES_MAX = 2000;
 
 export const deliverySchema = z.object({

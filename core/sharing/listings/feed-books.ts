@@ -36,7 +36,7 @@ export interface FeedRequest {
   readonly publishedAt: number;
   readonly deadline: number;
   readonly isClosed: boolean;
-  /** Null if this program cannot read them. */
+  /** The subscription's limits as this request states them, or null if this program cannot read them. */
   readonly limits: Limits | null;
 }
 
@@ -62,7 +62,7 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly offerId: string;
   readonly subscriptionId: Hex;
   readonly period: number;
-  /** Set if the home has archived the delivery. Reading `offerId` then costs a lookup. */
+  /** Set if the buyer's program has moved the finished purchase to its local archive. Reading `offerId` then costs a lookup. */
   readonly isArchived?: true;
   /** Set for a {@link KeptPeriod}. The chain may lack its offer and its request. Its price is zero, because nothing is paid. */
   readonly kept?: 'free' | 'unpaid';

@@ -81,7 +81,10 @@ export const listingSchema = z
     vouched: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     everyReading: z.boolean(),
     conditions: requirementSchemaFor(text),
-    /** Set if a feed promises a coverage, in percent. It explains the counts in `conditions`, with one interval for each series. */
+    /**
+     * Set if a feed promises a coverage, the percentage of expected readings.
+     * It shows how the counts in `conditions` were derived, and has the sampling interval of each series (one sensor's readings).
+     */
     sampling: z
       .object({ coverage: z.number().min(1).max(100), intervalsMs: z.array(z.number().min(1e-6).nullable()), minRows: z.int().min(1) })
       .exactOptional(),
@@ -135,7 +138,10 @@ export function needsApproval(listing: Listing): boolean {
   return listing.admits === 'approved' || listing.needsApproval === true;
 }
 
-/** Returns the titles of the columns that keep their position, empty and unchecked. */
+/**
+ * Returns the titles of the columns for which the machine has no sensor.
+ * They keep their position in the table, but are empty and unchecked.
+ */
 export function absentColumns({ columns, absent = [] }: Pick<Listing, 'columns' | 'absent'>): string[] {
   return absent.filter((title) => columns.some((column) => column.title === title));
 }
@@ -169,8 +175,8 @@ export function inheritedSkipped(...lists: readonly Listing['skipped'][]): Pick<
 }
 
 /**
- * One version of a listing as a storage node keeps it. `words` is the listing's JSON.
- * For an unlisted listing, it is encrypted and in hexadecimal.
+ * One version of a listing as a storage node keeps it. `words` is the listing's JSON. For an unlisted listing, it is encrypted and in
+ * hexadecimal. `sealed` marks that encryption, and is not the same as `sealedData`, which concerns the sold data.
  */
 export const signedListingSchema = z.strictObject({
   listingId: hexOfLength(32),
@@ -206,9 +212,9 @@ export function derived(key: Uint8Array, purpose: string, ...subjects: readonly 
 }
 
 /**
- * Returns the secret in the link of an unlisted listing. It is derived from the owner's key, so a restored home has the same link.
- * A listing for partners uses a different derivation, so that an older program cannot restore it.
- * That program would admit everybody who has the link.
+ * Returns the secret in the link of an unlisted listing. It is derived from the owner's key, so an owner who restores its keys gets the
+ * same link. Older releases do not know listings for partners, and would admit everybody who has the link. Such a listing therefore uses a
+ * different derivation, so those releases cannot restore it.
  */
 export function secretOf({ privateKey }: ChainAccount, listingId: Hex, partnersOnly = false): Hex {
   return toHex(derived(privateKey, partnersOnly ? 'partner-secret' : 'secret', listingId));

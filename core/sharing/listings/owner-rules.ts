@@ -172,7 +172,7 @@ export function roomForDeposits(deposit: bigint, locked: bigint, limit: bigint):
   return locked >= limit ? 0 : Number((limit - locked) / deposit);
 }
 
-/** An open offer keeps its deposit for this long, even if another buyer needs the room. */
+/** An open offer is not withdrawn for this long, even if its deposit is needed for an offer to another buyer. */
 const HELD_SECONDS = 3600;
 /**
  * After leaving an offer unsold, a buyer who has never paid must wait this long before other offers are withdrawn in its favour.

@@ -86,7 +86,7 @@ function startOf({ periodSeconds, zone: name }: Periods, period: number): number
 const ZONES_KEPT = 64;
 const zones = new Map<string, Zone | null>();
 
-/** Looking up a zone is slow, so the results are kept. */
+/** Returns the time zone with this name, or null. The results are cached, because looking up a zone is slow. */
 export function zoneNamed(name: string): Zone | null {
   if (!zones.has(name)) {
     if (zones.size >= ZONES_KEPT) zones.clear();
@@ -98,13 +98,16 @@ export function zoneNamed(name: string): Zone | null {
 /** What is known about a period that has readings and is still open. A period without readings never closes. */
 export interface OpenPeriod {
   readonly toMs: number;
-  /** When its last reading arrived. If the program began to listen later, that time counts. */
+  /** When the period's last reading arrived, or when the program began to listen if that was later. */
   readonly quietSinceMs: number;
   /** Whether a reading of a later period has arrived. */
   readonly hasLater: boolean;
 }
 
-/** Returns the time at which a period closes, unless another reading arrives before. */
+/**
+ * Returns the time at which a period closes, unless another reading arrives before. The period must have ended, and have had no new reading
+ * for `graceMs`. If no reading of a later period has arrived, it also stays open until `waitMs` after its end.
+ */
 export function closingTime({ toMs, quietSinceMs, hasLater }: OpenPeriod, rule: { graceMs: number; waitMs: number }): number {
   return Math.max(toMs + (hasLater ? 0 : rule.waitMs), quietSinceMs + rule.graceMs);
 }

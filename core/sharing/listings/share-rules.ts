@@ -21,14 +21,14 @@ export const shareSchema = z.strictObject({
   shareId: hexOfLength(8),
   with: z.string().max(80),
   createdAtMs: z.int(),
-  /** The listing's version at that time. */
+  /** The version that the listing (the signed description of the shared data) had when the share was created. */
   firstVersion: z.int(),
   /** `fromMs` is included, and `untilMs` is not. */
   fromMs: z.int().nullable(),
   untilMs: z.int().nullable(),
   /**
-   * The partner whom the owner has confirmed. The home's `epoch` changes with a restore, which makes earlier confirmations invalid.
-   * `isVouched` marks the partner of a sealed (end-to-end encrypted) share who was confirmed only by name.
+   * The partner whom the owner has confirmed. `epoch` is a random value that changes whenever the owner restores a backup, which makes
+   * earlier confirmations invalid. `isVouched` marks the partner of a sealed (end-to-end encrypted) share who was confirmed only by name.
    */
   confirmed: z.strictObject({ partner: hexOfLength(20), epoch: z.string(), isVouched: z.literal(true).exactOptional() }).nullable(),
 });
@@ -149,7 +149,7 @@ export function brokenShareRule(claimed: Claimed | undefined, newest: Ends, epoc
   return Object.entries(shareRules).find(([, holds]) => !holds(claimed, newest, epoch))?.[0] ?? null;
 }
 
-/** Narrows the `asked` periods to those that lie wholly within the share's time range (rule S6). */
+/** Narrows the `requested` periods to those that lie wholly within the share's time range (rule S6). */
 export function sharedPeriods(cadence: Cadence, { fromMs, untilMs }: Bounds, asked: { readonly first: number; readonly last: number }) {
   return {
     first: fromMs === null ? asked.first : Math.max(asked.first, periodAt(cadence, fromMs - 1) + 1),

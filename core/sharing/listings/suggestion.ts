@@ -1,6 +1,7 @@
 /**
  * An owner who lists data for sale promises conditions, such as a range of values. This file suggests such conditions from the data.
  * Conditions are public, so the suggestions use round numbers that reveal little about single readings.
+ * A set of conditions has one slot for each column. A slot's claims are bounds on the column's statistics, which are called facts.
  */
 
 import { DAY_MS } from '../../base/durations.ts';
@@ -50,7 +51,7 @@ function slotOf({ title, kind, unit }: NamedColumn, claims: Claim[]): Requiremen
   return kind === 'number' ? { asks: title, kind, unit, claims } : { asks: title, kind, claims };
 }
 
-/** Returns the conditions that reveal least: one column, if possible the time, has a value. */
+/** Returns the conditions that reveal the least: they say only that one column, preferably the time, has at least one value. */
 export function leastConditions(columns: readonly NamedColumn[]): Requirement {
   const ranked = ['time', 'number', 'text'].flatMap((kind) => columns.filter((column) => column.kind === kind));
   return { version: 2, slots: ranked.slice(0, 1).map((column) => slotOf(column, [{ fact: 'values', atLeast: '1' }])), keywords: [] };

@@ -13,7 +13,7 @@ import { neededValues, rowTimes } from './coverage.ts';
 import { type PeriodRange, periodRange } from './periods.ts';
 import type { Template, TemplateColumn } from './template.ts';
 
-/** The first expectation that a period violates. The home stores the figures and not a message, so that the wording can change later. */
+/** The first expectation that a period violates. We store the figures and not a message, so that the wording can change later. */
 export const missSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('range'),
@@ -48,8 +48,9 @@ interface Measured {
 }
 
 /**
- * Returns null if the period meets the template. A value outside its range comes first, because it matters more than missing readings.
- * No values are demanded of the `absent` columns, or of an optional column that the period is too old to have.
+ * Returns the period's first violation of the template, or null if there is none.
+ * A value outside its range is reported first, because it matters more than missing readings.
+ * Optional columns need no values if the machine has no sensor for them (`absent`), or if they were added after this period.
  */
 export async function checkTemplate(table: Table, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {
   const { between, minRows, coverage, maxGapSeconds } = template.promise;

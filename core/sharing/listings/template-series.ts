@@ -19,7 +19,10 @@ type Stated = Pick<Series, 'name' | 'kind' | 'unit'>;
 
 /** What the owner has said about a series. */
 export interface SeriesAnswers {
-  /** The unit of the series. It applies if the source's unit is missing or ambiguous, and never overrides the source. */
+  /**
+   * The unit that the owner has entered.
+   * It applies only if the unit reported by the source (the connection to the machine) is missing or ambiguous.
+   */
   readonly unit?: string | undefined;
   /** Whether the series is a temperature difference. */
   readonly isDifference?: boolean | undefined;
@@ -137,7 +140,8 @@ export function suggestedSeries<Item extends Stated>(columns: readonly TemplateC
 }
 
 /**
- * Carries one machine's matching over to the next: after `press1 temp`, it suggests `press2 temp` for the machine `press2`.
+ * Suggests series for a new machine by analogy with an earlier machine.
+ * For example, if that machine used `press1 temp`, it suggests `press2 temp` for the machine `press2`.
  * `model` has the earlier machine's series for each column. `unused` has the series that no machine has yet.
  */
 export function seriesLike<Item extends Stated>(

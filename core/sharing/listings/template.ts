@@ -1,7 +1,8 @@
 /**
- * A fleet collects the feeds of many similar machines in one table. Its template says what each feed must have: the columns and their
- * units, the length of a period, and promises such as ranges of values (docs/spec/fleets.md). This file reads and writes templates, and
- * checks whether a feed's listing fits one. A template file comes from another member, so it is untrusted input.
+ * A fleet collects the readings of many similar machines in one table. Each machine sends them as a feed, one period (such as an hour) at a
+ * time. The fleet's template says what each feed must have: the columns and their units, the length of a period, and promises such as
+ * ranges of values (docs/spec/fleets.md). This file reads and writes templates, and checks whether a feed's listing (its published
+ * description) fits a template. A template file comes from another member, so it is untrusted input.
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -25,7 +26,9 @@ import { type Cadence, cadenceSchema, shortestPeriodMs } from './periods.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
 export const TEMPLATE_FORMAT = 'vouchsafe-template-1';
-/** Only a template with an optional column has this format, which 0.3.0 cannot read. */
+/**
+ * The format of a template that has an optional column. Vouchsafe 0.3.0 cannot read this format, so all other templates keep the first one.
+ */
 const OPTIONAL_FORMAT = 'vouchsafe-template-2';
 export const isTemplateFormat = (format: unknown): boolean => format === TEMPLATE_FORMAT || format === OPTIONAL_FORMAT;
 

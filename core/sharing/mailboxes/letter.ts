@@ -26,7 +26,10 @@ export interface Mailbox {
   readonly secret: Hex;
 }
 
-/** What storage nodes know of a mailbox. */
+/**
+ * What storage nodes know of a mailbox.
+ * `writeKey` is a public key derived from the secret, with which they check that a writer knows the secret.
+ */
 export interface MailboxAddress {
   readonly opener: Hex;
   readonly writeKey: Hex;

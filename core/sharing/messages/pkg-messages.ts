@@ -25,7 +25,7 @@ export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
 const identityKeyBytesMax = 256;
 
-/** Returns a schema for one line of user input. The schema refuses invisible characters that no script needs. */
+/** Returns a schema for one line of user input. The schema refuses invisible characters that no writing system needs. */
 const personText = (lengthMax: number) => z.string().min(1).max(lengthMax).refine(isVisibleName, 'must be one line of visible characters');
 
 /** An operator's explanation of a decision. May be empty. */
@@ -105,7 +105,10 @@ export const enrolmentsRequestSchema = z.strictObject({
     .array(pseudonymSchema.extend({ possession: hexOfLength(65) }))
     .min(1)
     .max(enrolmentBatchMax),
-  /** The expiry date that all authorities should sign. The client sets this field on a retry, if the authorities chose different dates. */
+  /**
+   * If several companies run the PKG, their services (the authorities) must sign the same expiry date.
+   * The client sets this field on a retry, if they chose different dates.
+   */
   expiry: z.int().positive().optional(),
 });
 
@@ -152,7 +155,10 @@ export function applicationUnknown(applicationId: Hex): AppError {
   });
 }
 
-/** Returns the error for an outdated client. Such a client asks only one PKG, although the network has several authorities. */
+/**
+ * A network's PKG can be split among several companies, each of which runs a part called an authority.
+ * Returns the error for an outdated client that still asks only a single PKG.
+ */
 export function updateNeeded(): AppError {
   return new AppError('PKG_UPDATE_NEEDED', {
     what: 'Your version of Vouchsafe is too old for this network. Several companies now run the key service together, and your version asks only one of them.',

@@ -27,9 +27,9 @@ const fragmentBytesMax = 4 * 1024;
 export const uploadChunkBytesMax = 8 * 2 ** 20;
 
 /**
- * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s.
- * The transfer time is capped at a day. Even if two proxies stall, the judge can therefore still meet the sale's deadline.
- * The result is rounded, because timers need whole milliseconds.
+ * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s. The transfer time is capped at a
+ * day. Even if two proxies stall, the judge, who checks an unconfirmed sale, can therefore still meet the sale's deadline. The result is
+ * rounded, because timers need whole milliseconds.
  */
 export const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
 

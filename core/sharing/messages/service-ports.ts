@@ -97,7 +97,11 @@ export interface PkgPort {
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey>;
 }
 
-/** A client that calls one proxy on behalf of one pseudonym. A proxy may lie, so the caller must verify even signed answers. */
+/**
+ * A client that calls one proxy on behalf of one pseudonym (a member's account).
+ * A header holds a dataset's encrypted key, a grant lets the proxies re-encrypt that key for a buyer, and a fragment is one proxy's part of
+ * the result. A proxy may lie, so the caller must verify even signed answers.
+ */
 export interface ProxyPort {
   /** Uploads a file, or resumes an interrupted upload. The call is harmless if the proxy already has the file. */
   uploadCiphertext(file: TransferOptions & { readonly path: string; readonly sha256: Hex; readonly bytes: number }): Promise<void>;

@@ -1,7 +1,7 @@
 /**
  * The records and messages of a ceremony, in which members together make the keys that create and check the network's zero-knowledge
- * proofs. The members take turns to contribute randomness, and one authority, the host, keeps the files.
- * Phase 1 produces the general Powers of Tau file, and phase 2 a proving key for each circuit (docs/spec/proving.md).
+ * proofs. The members take turns to contribute randomness, and the service (authority) of one operating company, called the host, keeps the
+ * files. Phase 1 produces the general Powers of Tau file, and phase 2 a proving key for each circuit (docs/spec/proving.md).
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
@@ -11,7 +11,10 @@ import type { Sentence } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { hexOfLength, hexUpTo } from '../membership/enrolment.ts';
 
-/** The maximum number of contributions per phase. A limit is needed because the network file lists every contribution. */
+/**
+ * The maximum number of contributions per phase.
+ * A limit is needed because the network file, the signed description of the network, lists every contribution.
+ */
 export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
 /**

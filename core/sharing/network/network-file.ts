@@ -122,7 +122,7 @@ const authority = z.object({
     .max(4096)
     .regex(/^-----BEGIN CERTIFICATE-----\n[0-9A-Za-z+/=\n]+-----END CERTIFICATE-----\n$/),
 });
-/** A network's private certificate authority. */
+/** A network's private TLS certificate authority. It is unrelated to the authorities that form the key service. */
 export type NetworkAuthority = z.infer<typeof authority>;
 
 /**
@@ -156,7 +156,7 @@ export type AuthorityCard = z.infer<typeof authorityCard>;
 
 const authorities = z.object({ contract: hexOf(20), members: z.array(authorityCard).min(1).max(authoritiesMax) });
 
-/** A company's node: where it is, and which services belong to it. */
+/** A node is the server on which one company runs its services. This entry has its address, and the keys of those services. */
 export const networkNode = z.object({
   name: authorityCard.shape.name,
   /** The account of the company's authority. It identifies the node. */
@@ -172,13 +172,19 @@ export const networkNode = z.object({
 });
 export type NetworkNode = z.infer<typeof networkNode>;
 
-/** During a change, the list holds both the joining and the leaving companies. */
+/**
+ * The nodes of the companies.
+ * The limit is doubled, because the list holds both the joining and the leaving companies while the set of companies changes.
+ */
 const nodes = z
   .array(networkNode)
   .max(2 * authoritiesMax)
   .refine((list) => new Set(list.map(({ account }) => account)).size === list.length, 'each node must have a different account');
 
-/** The contracts that a network used before its PKG was split into several authorities. */
+/**
+ * A network of version 1 began with a single PKG. Splitting that PKG into several authorities deploys new contracts.
+ * This entry holds the contracts from before the split.
+ */
 const earlier = z.object({
   entityRegistry: hexOf(20),
   dataRecords: hexOf(20),

@@ -1,6 +1,7 @@
 /**
- * In a ceremony, the companies that run a network make new proving keys together, so that none of them alone can forge proofs.
- * Each company's node contributes in up to two phases, and recognises its contributions by their codes (short hashes).
+ * In a ceremony, the companies that run a network together make new keys for the zero-knowledge proofs, so that none of them alone can
+ * forge proofs. Each company's server (its node) adds secret randomness in two phases, and recognises its contributions by their codes
+ * (short hashes). Phase 1 is also called Powers of Tau, and a public file can replace it. One node, the host, collects the contributions.
  * This file has the messages between the nodes, the checks that every node has contributed, and the progress texts (docs/spec/proving.md,
  * "A ceremony among nodes").
  */
@@ -47,14 +48,14 @@ export type CeremonyResponse = z.infer<typeof ceremonyResponseSchema>;
 export const givenUpSchema = z.object({ wasOpen: z.boolean() });
 
 /**
- * The body of `POST /v3/ceremony/report`, with which an authority asks another for its state.
- * `plan` is the id of the proposal, or null if an operator began the ceremony without one.
+ * The body of `POST /v3/ceremony/report`, with which one node asks another for its state.
+ * `plan` is the id of the proposal to hold the ceremony, or null if an operator began the ceremony without a proposal.
  */
 export const reportRequestSchema = z.object({ plan: hexOfLength(32).nullable(), isInvited: z.boolean() });
 export type ReportRequest = z.infer<typeof reportRequestSchema>;
 export const reportSchema = z.object({
   codes: z.array(ownCodeSchema).max(OWN_CODES_MAX),
-  /** The plans that were given up. */
+  /** The ids of the proposals whose ceremony was abandoned. */
   givenUp: z.array(hexOfLength(32)).max(128),
   hosted: hostedSchema.nullable(),
   /** The companies whose signature the host is waiting for. */
@@ -65,7 +66,7 @@ export const reportSchema = z.object({
 });
 export type Report = z.infer<typeof reportSchema>;
 
-/** What an authority knows of one company's node. */
+/** What this node knows of one company's node. */
 export interface NodeState {
   readonly name: string;
   readonly account: Hex;
@@ -77,6 +78,7 @@ export interface NodeState {
 
 type Contributions = Pick<Ceremony, 'contributors'>;
 
+/** Whether the ceremony lists a contribution to `phase` that has one of these `codes`. */
 export function listsCode({ contributors }: Contributions, phase: 1 | 2, codes: readonly OwnCode[]): boolean {
   return contributors.some((entry) => entry.phase === phase && codes.some((own) => own.phase === phase && own.code === entry.code));
 }

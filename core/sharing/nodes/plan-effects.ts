@@ -1,9 +1,10 @@
 /**
- * A plan is a proposal to add, move or remove the companies' nodes in a network.
+ * Each company that operates a network runs a node, which consists of validators, storage nodes and an authority (its part of the key
+ * service). A plan is a proposal to add, move or remove such nodes.
  * It holds the network's state at the start, and a card (the signed addresses and keys) for each new or changed node.
- * This file validates a plan, and computes all its effects on the network file, the validators, the market and the authorities.
- * The text that operators approve, the code that runs the plan, and the check before each signature all use this one result.
- * The keys of a company without a card come from the state at the start, so the proposer cannot exchange them.
+ * This file validates a plan, and computes all its effects on the validators, the authorities, the market contract and the network file,
+ * which lists all services. The text that operators approve, the code that runs the plan, and the check before each signature all use this
+ * one result. The keys of a company without a card come from the state at the start, so the proposer cannot exchange them.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { bareHost, hostAndPort } from '../../base/hosts.ts';
@@ -60,7 +61,7 @@ interface Company {
   readonly card: NodeCard | undefined;
 }
 
-/** Returns a file's content with all fields, also those of later versions. @throws AppError `PLAN_INVALID`, `NETWORK_FILE_*` */
+/** Returns a network file's content, including fields that only later versions know. @throws AppError `PLAN_INVALID`, `NETWORK_FILE_*` */
 export function sharedContentOf(file: string): SharedContent {
   const { authorities, chain } = readNetworkFile(file).network;
   if (authorities === undefined)
@@ -133,7 +134,10 @@ function loneEffects(plan: Plan, start: SharedContent): PlanEffects {
   return { plan, start, listed, payees: [], validatorLists, market: null, settled, authorities, changesShares: plan.renewsShares };
 }
 
-/** Lists the only company's node. Its endpoint comes first, so a newcomer does not wait for old ports that its firewall blocks. */
+/**
+ * Adds the only company's node to the network file.
+ * The node's chain endpoint comes first, so a new member does not wait for earlier endpoints on ports that its firewall blocks.
+ */
 export function listedAlone(content: SharedContent, card: NodeCard): SharedContent {
   const listed = withCard(content, card);
   const rpcUrls = [...new Set([nodeUrls(card.url).chain, ...listed.chain.rpcUrls])];
@@ -153,10 +157,11 @@ function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
 }
 
 /**
- * Whether the plan removes the last chain endpoint that older releases can verify. Those releases do not know the nodes' own certificates.
+ * Whether the plan would cut off members who run an older release.
+ * Those releases do not know the nodes' own TLS certificates, so they need a chain endpoint that they can verify without them.
  */
 export function locksOutOlderMembers({ start, settled, authorities }: PlanEffects): boolean {
-  // A closed network already requires a newer release, so nobody is locked out.
+  // A closed network, whose chain outsiders cannot read, already requires a newer release. So the plan locks nobody out.
   if (start.closed) return false;
   const before = unpinnedEndpoints(start);
   const keepsIssuer = (url: string) => isSameIssuer(start.authority, settled.authority) || hostOf(url) !== start.authority?.host;
@@ -169,7 +174,9 @@ export function withAccount<Entry extends { readonly account: Hex }>(entries: re
   return entries.find(({ account }) => account === wanted);
 }
 
-/** Returns the authorities, and the nodes without one. An unfinished plan can leave such a node behind. */
+/**
+ * Returns one entry for each company: its authority, or its node if it has no authority. An unfinished plan can leave such a node behind.
+ */
 export function companiesIn({ authorities: { members }, nodes = [] }: SharedContent): (AuthorityCard | NetworkNode)[] {
   return [...members, ...nodes.filter(({ account }) => withAccount(members, account) === undefined)];
 }
@@ -182,6 +189,7 @@ function requireKnownCompanies({ proposer, cards, leaving }: Plan, start: Shared
     throw planInvalid(say`The change names a company twice, or removes an unknown one.`);
 }
 
+/** Returns the network file's content with the card's node added or updated. */
 function withCard(content: SharedContent, card: NodeCard): SharedContent {
   const { account, requestKey, messageKey } = card.authority;
   const known = withAccount(content.authorities.members, account);
@@ -235,7 +243,7 @@ function nextMarket(markets: readonly TradeMarket[], companies: readonly Company
     const storage = node.storage.slice(0, nodeStorageMax).flatMap((key) => known.find(({ signingKey }) => signingKey === key) ?? []);
     return { name: node.name, storage, inUse: node.storage.filter(isInUse).length };
   });
-  // A small network takes two storage nodes from the first companies. Prefer those that run two already.
+  // In a small network, the first companies in this list provide two storage nodes each. Prefer the companies that already run two.
   offers.sort((left, right) => right.storage.length - left.storage.length || right.inUse - left.inUse);
   const layout = storageLayout(offers.map((offer) => Array.from({ length: nodeStorageMax }, (_, position) => ({ offer, position }))));
   const proxies = layout.nodes.map(({ offer, position }, proxyPosition) => {
@@ -247,7 +255,8 @@ function nextMarket(markets: readonly TradeMarket[], companies: readonly Company
   if (!isDistinct(proxiesOfAll([...markets, { proxies }]).map(({ account }) => account)))
     throw planInvalid(say`A node has a key of another node.`);
   if (markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
-  // A threshold that the operators have raised stays, as far as the storage nodes allow it.
+  // The threshold is the number of storage nodes that a delivery needs.
+  // If the operators have raised it, keep it as high as the new number of storage nodes allows.
   const threshold = Math.max(layout.threshold, Math.min(newest.threshold, Math.ceil(proxies.length / 2)));
   return { ...newest, address: noContract, threshold, proxies };
 }

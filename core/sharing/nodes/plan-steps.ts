@@ -1,8 +1,9 @@
 /**
- * A plan is a change to a network's nodes, such as adding a company, which the companies approve once.
- * This file finds a plan's next step: list the new nodes, pay them coins for fees, change the validators, publish the settled network file,
- * or change the authorities. The step follows from the network's verified state alone, so any company's authority can resume the plan.
- * The authorities change last, so the majority that approved the plan can sign all its steps.
+ * Several companies can operate a network, each with its own server (node) and its part of the key service (authority). A plan is a change
+ * to these nodes, such as adding a company, which the companies approve once. This file finds a plan's next step: add the new nodes to the
+ * network file (`list`), pay them coins for fees (`pay`), change the validators (`order`), publish the resulting network file (`settle`),
+ * or change the authorities. The step follows from the network's verified state alone, so any company's authority can resume the plan. The
+ * authorities change last, so the majority that approved the plan can sign all its steps.
  */
 import canonicalize from 'canonicalize';
 import type { Hex } from '../../base/bytes.ts';
@@ -26,7 +27,7 @@ export interface FileStep {
   readonly kind: 'list' | 'settle';
   /** The next network file. */
   readonly content: SharedContent;
-  /** If true, the last market of `content` needs an address. */
+  /** If true, the last market contract in `content` is new, and its address must still be filled in. */
   readonly addsMarket: boolean;
 }
 

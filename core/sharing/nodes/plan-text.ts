@@ -1,6 +1,7 @@
 /**
- * A plan is a proposed change to a network's nodes, such as adding a company.
- * This file writes the description that each company's operator reads before approving, and the progress text for each step.
+ * Each company that operates a network runs its services on a server, its node.
+ * A plan is a proposed change to these nodes, such as adding a company, and holds a card (signed addresses and keys) for each new or
+ * changed node. This file writes the description that each company's operator reads before approving, and the progress text for each step.
  * The description compares the network before and after the plan. It must name every effect, because one approval covers all steps.
  */
 

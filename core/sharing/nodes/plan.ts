@@ -1,7 +1,8 @@
 /**
- * Each company that operates a network runs a node. A plan is a proposal to add, move or remove nodes, which a company approves only once,
- * however many steps the change takes (docs/spec/nodes.md). This file defines plans and their HTTP bodies. A plan holds only the network's
- * state at the start and the wanted change, and each company's authority derives the steps itself.
+ * Each company that operates a network runs a server, its node. The node's authority is the service that signs for the company and holds a
+ * share of the network's secret key. A plan is a proposal to add, move or remove nodes, which a company approves only once, however many
+ * steps the change takes (docs/spec/nodes.md). This file defines plans and their HTTP bodies. A plan holds only the network's state at the
+ * start and the wanted change, and each authority derives the steps itself.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -95,8 +96,8 @@ export function lastSecondOf({ until }: Plan): number {
 }
 
 /**
- * Returns the text `support`, which accompanies a request to sign one step's contract call.
- * It names the plan, so that no authority shows the step to its operator as a separate proposal.
+ * Some steps of a plan are contract calls, which the authorities ask each other to sign. Returns the text for the field `support` of such a
+ * request. The text names the plan, so that no authority shows the step to its operator as a separate proposal.
  */
 export function stepSupport(id: Hex, file = ''): string {
   return `plan ${id}\n${file}`;

@@ -15,7 +15,7 @@ import {
 
 type Group = readonly ListedValidator[];
 
-/** A present group, compared with the target group that it becomes. */
+/** A present group (with the index `group`), compared with the target group that it becomes (`wanted`). */
 interface Difference {
   readonly group: number;
   readonly wanted: Group;
@@ -44,12 +44,17 @@ export function validatorSteps(present: ValidatorList, target: ValidatorList): V
   }
 }
 
+/**
+ * Returns a step that updates a validator which is in both lists, but with different details such as its address.
+ * Returns null if there is none.
+ */
 function addressChange(present: ValidatorList, target: ValidatorList): ValidatorChange | null {
   const listed = new Map(present.flat().map((validator) => [validator.key, validator]));
   const by = target.flat().find((validator) => listed.has(validator.key) && !isSameValidator(validator, listed.get(validator.key)));
   return by === undefined ? null : { kind: 'replace', key: by.key, by };
 }
 
+/** Returns the next step that changes which validators belong to which group. Returns null if the groups match the target. */
 function seatChange(present: ValidatorList, target: ValidatorList): ValidatorChange | null {
   const differences = differencesOf(present, target);
   const [standIn] = without(target.flat(), present.flat());

@@ -12,7 +12,10 @@ import { type Aead, aeadTagBytes } from '../../crypto/aead.ts';
 import { chunkCount, FileOpener, FileSealer, fileRefused } from '../../crypto/file-stream.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 
-/** The first bytes of a sealed payload. An older program reads them as a payload of the unknown version 3. */
+/**
+ * The first bytes of a sealed payload.
+ * They imitate the header of an ordinary payload with the version 3, so a release without sealing reports an unknown version.
+ */
 const MARK = concatBytes(utf8('VOUCHSAFEPAYLOAD'), toBigEndian(3n, 2));
 export const SEAL_SALT_BYTES = 32;
 const HEADER_BYTES = MARK.length + SEAL_SALT_BYTES;
@@ -20,7 +23,10 @@ const CHUNK_BYTES = 64 * 1024;
 /** The fixed size of the owner's signed statement (origin.ts). It is padded with spaces, so that its length reveals nothing. */
 const ORIGIN_BYTES = 1024;
 const LENGTH_BYTES = 8;
-/** Small payloads are padded to this size. Otherwise the compressed size of a short period would show whether the machine was idle. */
+/**
+ * Small payloads are padded to this size.
+ * A payload may hold a machine's readings of a short period, and its compressed size would otherwise show whether the machine was idle.
+ */
 const PADDED_BYTES_MIN = 8 * 1024;
 
 /** A payload as a stream. The stream may overwrite a piece when the next one is requested. */
@@ -57,7 +63,7 @@ export interface Sealing {
   readonly innerKey: Uint8Array;
   /** Must be new for each call of {@link sealPayload}. */
   readonly salt: Uint8Array;
-  /** The text of `signOrigin`, and the address that has signed it. */
+  /** The owner's signed statement from `signOrigin`. `owner` is the address that has signed it. */
   readonly origin: string;
   readonly owner: Hex;
 }

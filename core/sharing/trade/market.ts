@@ -1,6 +1,7 @@
 /**
- * The market is the smart contract that holds requests, offers and their money (contracts/interfaces/ITradeMarket.sol).
- * This file has the types of its version 2, and the interface for reading it. Amounts are in wei, and times are in Unix seconds.
+ * The market is the smart contract in which buyers publish requests for data, owners answer with offers, and the money is held until a sale
+ * ends (contracts/interfaces/ITradeMarket.sol). This file has the types of the contract's version 2, and the interface for reading it.
+ * Amounts are in wei, and times are in Unix seconds.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -64,7 +65,7 @@ export interface DatasetUse {
 /** Reads a market at the newest final block. A method returns null if the item does not exist. @throws AppError `CHAIN_UNREACHABLE` */
 export interface TradeReader {
   request(requestId: Hex): Promise<TradeRequest | null>;
-  /** Returns the requirement's JSON as the buyer published it. The caller must check it against `requirementHash`. */
+  /** Returns the request's conditions as the JSON that the buyer published. The caller must check it against `requirementHash`. */
   requestDescription(requestId: Hex): Promise<string>;
   /** Returns the ids of the matching requests, oldest first. */
   requestIds(filter?: { readonly buyer?: Hex }): Promise<Hex[]>;

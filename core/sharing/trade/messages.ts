@@ -1,7 +1,7 @@
 /**
- * The HTTP bodies that a trade of protocol version 2 exchanges with the storage nodes (proxies) and the key service (PKG).
- * This file also signs and checks receipts.
- * A receipt is a proxy's promise to deliver an offer's data, and the market accepts an offer only with enough of them (docs/spec/trade.md).
+ * The HTTP bodies that a trade of protocol version 2 exchanges with the storage nodes (proxies) and the key service (PKG). The key service
+ * also acts as the judge, which checks a sale's data if the buyer does not confirm it. This file also signs and checks receipts. A receipt
+ * is a proxy's promise to deliver an offer's data, and the market contract accepts an offer only with enough of them (docs/spec/trade.md).
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { TypedDataEncoder } from 'ethers/hash';
@@ -50,10 +50,13 @@ export const saleGrantSchema = z.strictObject({
   shareBox: hexUpTo(512),
 });
 
-/** The proxy's signed confirmation that it has stored its share, the header and the encrypted file. The contract verifies the signature. */
+/**
+ * The proxy's signed confirmation that it has stored its key share, the encrypted file, and the header with the file's encrypted key.
+ * The contract verifies the signature.
+ */
 export const receiptSchema = z.object({ version, receipt: hexOfLength(65) });
 
-/** The body of `POST /v2/fragments` on a proxy, signed by the buyer. */
+/** The body of `POST /v2/fragments`, with which the buyer asks a proxy for its fragment of the dataset's key. The buyer signs it. */
 export const saleFragmentSchema = z.strictObject({ version, offerId });
 
 /** The body of `POST /v2/judgements` on the PKG, signed by the operator. */
@@ -77,7 +80,9 @@ export const judgementResponseSchema = z.object({
 });
 export type JudgementResponse = z.infer<typeof judgementResponseSchema>;
 
-/** The body of `POST /v2/comparisons` on the PKG, signed by the operator. */
+/**
+ * The body of `POST /v2/comparisons`, with which the operator asks the PKG to compare the readings of two datasets. The operator signs it.
+ */
 export const comparisonRequestSchema = z.strictObject({ version, datasets: z.tuple([hexOfLength(32), hexOfLength(32)]) });
 export const comparisonResponseSchema = z.object({
   version,

@@ -13,7 +13,7 @@ import { listedIn, type StatedRounding } from './stated-rounding.ts';
 export interface OfferNotes {
   /** The reasons why the proof may not mean what the buyer requested. */
   readonly doubts: Sentence[];
-  /** What the owner's import counted as missing. */
+  /** Notes on outliers that the owner's import treated as missing values. */
   readonly outliers: Sentence[];
   /** What the owner's import rounded. */
   readonly rounding: Sentence[];
@@ -22,6 +22,11 @@ export interface OfferNotes {
   readonly isCoarse: boolean;
 }
 
+/**
+ * Returns the warnings for one offer. `slots` are the requested columns, and `mapping` has the offered column for each of them.
+ * `statement` is what the owner declares about rounding.
+ * It is null if the offer declares nothing, and `sealed` if the offer is end-to-end encrypted and hides these details.
+ */
 export function offerNotes(
   { slots }: Requirement,
   mapping: ColumnMapping,

@@ -45,11 +45,14 @@ const facts = z.strictObject({
   positions: z.array(z.int().min(0)).min(1).max(8),
   preview: previewLevel.exactOptional(),
   /**
-   * Set if the program cannot tell whether the data overlaps an exclusive trade, and the owner has confirmed that it does not.
-   * The confirmation applies only to this draft.
+   * An exclusive trade forbids selling the same data to others. This flag is set if the program cannot tell whether the data overlaps such
+   * a trade, and the owner has confirmed that it does not. The confirmation applies only to this draft.
    */
   acceptsOverlap: z.literal(true).exactOptional(),
-  /** Set if the program answers a request for a listing. The offer then has the terms of the version that the request names. */
+  /**
+   * Set if the offer answers a request for a listing, which is data that the owner has put up at a fixed price.
+   * The offer then has the terms of use of the listing's version that the request names.
+   */
   listed: z
     .strictObject({
       listingId: hexOfLength(32),
@@ -68,6 +71,7 @@ const facts = z.strictObject({
     })
     .exactOptional(),
 });
+/** The fields of an offer whose proof exists. `words` is the offer's JSON description, which is published on the chain. */
 const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
 const granted = proved.extend({
   context: hexUpTo(2048),

@@ -74,8 +74,8 @@ export function isKept(work: BoughtWork): boolean {
 export const boughtDocument = documentFamily('bought-', boughtWorkSchema);
 
 /**
- * Decides whether an automatic purchase, such as a subscription's, may be signed.
- * It acts as the outbox's {@link Guard} for the offer whose description has the hash `described`.
+ * Decides whether the transaction of an automatic purchase, such as a subscription's, may be signed. It works like a {@link Guard}: it
+ * throws to refuse, and otherwise returns the nonce to sign with. `described` is the hash of the offer's description.
  */
 export type BuyingRule = (described: Hex) => ReturnType<Guard>;
 
@@ -305,8 +305,9 @@ export function offerChanged(cause?: unknown): AppError {
 }
 
 /**
- * Recovers the key that decrypts the data. First tries to combine the fragments of t proxies.
- * If that fails, asks the authorities for the dataset's identity key, and decrypts the header directly. The key is null if both ways fail.
+ * Recovers the key that decrypts the data. First tries to combine the fragments of enough proxies.
+ * If that fails, asks the key service (`pkg`, which the authorities run) for the dataset's own private key, and decrypts the header
+ * directly. The key is null if both ways fail.
  */
 async function openHeader(
   tools: TradeTools,

@@ -1,6 +1,7 @@
 /**
- * The workflow of a buyer's request: draft, prove, publish. Publishing a request locks no money.
- * The proof shows that the conditions can be met. For this proof, the buyer's program invents example columns that meet the conditions.
+ * The workflow of a buyer's request for data: draft it, prove it, and publish it in the market contract. The request's conditions are
+ * called its requirement. The zero-knowledge proof shows that these conditions can be met, so the buyer's program invents example columns
+ * that meet them. Publishing a request locks no money.
  */
 
 import { z } from 'zod';
@@ -112,7 +113,10 @@ export function requestMachine(
   };
 }
 
-/** Converts a proved statement to the `Statement` struct of contracts/interfaces/ITradeMarket.sol. */
+/**
+ * Converts a proved statement to the `Statement` struct of contracts/interfaces/ITradeMarket.sol.
+ * `answer` is the hash of the columns' positions and descriptions, and `summaries` are the hashes that identify the columns.
+ */
 export function contractStatement({ publicSignals, proof }: ProvedStatement) {
   return { answer: publicSignals[5] as string, summaries: publicSignals.slice(6, 14), proof };
 }

@@ -1,8 +1,9 @@
 /**
- * The outbox stores each signed transaction before sending it. The name of the workflow step identifies the stored transaction.
- * After a crash, the step resends the same bytes instead of signing again. The document is removed when the transaction has ended.
- * Invariant: a step has at most one pending nonce. It gets a new nonce only if its transaction reverted,
- * another transaction used the nonce, or the caller repeats the step deliberately.
+ * The outbox makes it safe to repeat a workflow step that sends a blockchain transaction. It stores each signed transaction under the
+ * step's name before sending it. After a crash, the step resends the same bytes instead of signing again. The stored transaction is removed
+ * when it has succeeded or failed.
+ * Invariant: a step has at most one pending nonce.
+ * It gets a new nonce only if its transaction reverted, another transaction used the nonce, or the caller repeats the step deliberately.
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
@@ -48,7 +49,10 @@ interface Account {
  */
 export type Guard = () => Promise<number>;
 
-/** Each home directory has one outbox. For each account, the outbox sends one transaction at a time. */
+/**
+ * Each home (the folder with a member's or service's keys and data) has one outbox.
+ * For each account, the outbox sends one transaction at a time.
+ */
 export class Outbox {
   readonly #documents: Documents;
   readonly #sender: TransactionSender;
@@ -105,7 +109,7 @@ export class Outbox {
 
   /** Returns whether step `name` has a pending transaction, or a final one that the outbox remembers. */
   async has(name: string): Promise<boolean> {
-    // Read in this order, because a transaction is remembered before its document is removed.
+    // Read in this order, because a step is added to the finished steps before its stored transaction is removed.
     return Boolean(await this.#load(name)) || (await this.finished()).some((step) => step.name === name);
   }
 
@@ -142,7 +146,7 @@ export class Outbox {
         if (done !== undefined) return { hash: done.hash, blockNumber: done.blockNumber, gasUsed: BigInt(done.gasUsed) };
         const stored = (await this.pendingTransactions()).filter(({ from }) => from === account.address);
         const next = await this.#sender.nextNonce(account.address, stored);
-        // A guard must see the effects of everything that this home has signed.
+        // With a guard, first complete all pending transactions of the account, because the guard must see their effects.
         await this.#finishBelow(guard === undefined ? next : Number.POSITIVE_INFINITY, account, signal);
         transaction = await this.#sender.prepare(call, account.privateKey, guard === undefined ? next : await guard(), gasMin);
         // A stored transaction is always sent, so this is the last moment to cancel.

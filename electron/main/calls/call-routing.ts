@@ -2,8 +2,8 @@
  * Routes each call from the app's window to its handler, which runs in the main process or in a service process.
  * The request and the response are validated against ipc-contract.ts.
  * A window refers to a file by a token, which this module replaces with the file's path. Slow calls run as tasks that show their progress.
- * A profile can have two service processes, each with its own home: the vault holds the profile's keys, and the delegate runs its sources,
- * feeds and subscriptions in the background.
+ * A user's profile can have two service processes, each with its own data folder, called its home. The vault holds the profile's keys.
+ * The delegate collects, sells and buys machine readings in the background.
  */
 
 import { RateLimiter } from '../../../core/adapters/http/server/rate-limiter.ts';
@@ -64,7 +64,8 @@ export interface RoutingPorts {
    */
   askBothHomes?(name: ChannelName, request: Record<string, unknown>, context: CallContext): Promise<unknown> | undefined;
   /**
-   * Runs `handle`. If the call can share readings, the vault and the delegate also exchange what each of them has shared (outlet-calls.ts).
+   * Runs `handle`. If the call can send readings to another member, the vault and the delegate also exchange their outlets, the records of
+   * which readings each has already sent (outlet-calls.ts).
    */
   withOutlets?(name: ChannelName, request: Record<string, unknown>, handle: () => Promise<unknown>): Promise<unknown>;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
@@ -200,7 +201,10 @@ export class CallRouting {
     return response === undefined ? {} : response;
   }
 
-  /** Returns the file name for the save dialog. An original file keeps its name. */
+  /**
+   * Returns the file name that the save dialog suggests.
+   * For an imported or purchased file, the suggestion is based on the name that the file originally had.
+   */
   async #suggestionFor(
     name: ChannelName,
     fallback: string,
@@ -237,7 +241,7 @@ function findTaskItem(channel: ChannelName, request: Record<string, unknown>): A
   const found = subjects.find(([prefix, field]) => channel.startsWith(prefix) && typeof request[field] === 'string');
   if (found === undefined) return null;
   const [, field, kind, side] = found;
-  // Both owners and buyers use `offer.step`.
+  // Both owners and buyers call `offer.step`, so the user's role follows from the step.
   return { kind, id: request[field] as string, side: channel === 'offer.step' ? sideOfStep(request.step as TradeStep) : side };
 }
 

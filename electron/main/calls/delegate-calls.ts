@@ -1,8 +1,9 @@
 /**
- * Passes the window's calls about sources, feeds and subscriptions to the active profile's delegate.
- * The delegate is a background process with its own home and coins, separate from the vault, which holds the profile's keys.
- * This module completes each call with paths from dialogs and a bucket's secret key, and gives the delegate the coins that it will need for
- * the call. For `source.import`, it also carries the table from the delegate to the vault, in memory.
+ * Passes the window's calls about sources (connections to machines), feeds (readings sold period by period) and subscriptions to the active
+ * profile's delegate.
+ * The delegate is a background process with its own data folder and coins, separate from the vault, which holds the profile's keys.
+ * This module completes each call with paths from dialogs and, for cloud storage, the bucket's secret key. It also gives the delegate the
+ * coins that the call needs. For `source.import`, it carries the table from the delegate to the vault, in memory.
  */
 
 import { AppError } from '../../../core/base/app-error.ts';
@@ -58,11 +59,12 @@ export async function askDelegate(
     const table = await ports.ask(delegate, 'tableOfStretch', request, context);
     return ports.ask(await ports.vaultOf(profile), 'addStretch', { request, table }, context);
   }
-  // A folder's files are read with the presets that the user has saved in the profile.
+  // A source without a URL reads files from a folder.
+  // For that, the delegate needs the user's saved import settings (presets), which the vault stores.
   if (name === 'source.add' && request.url === null)
     await ports.ask(delegate, 'savePresets', await ports.ask(await ports.vaultOf(profile), 'presets', {}, context), context);
-  // A subscription must not pay again for periods that an earlier delegate of this profile has bought.
-  // Only the vault knows those delegates.
+  // A delegate can be replaced by a new one.
+  // Its subscription must not pay again for periods that an earlier delegate has bought, and only the vault knows the earlier delegates.
   if (name === 'subscription.add')
     complete.otherBuyers = await ports.ask(await ports.vaultOf(profile), 'subscription.buyers', { listing: request.listing }, context);
   const work = () => ports.ask(delegate, name, complete, context);

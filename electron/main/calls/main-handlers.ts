@@ -157,6 +157,7 @@ function appHandlers(parts: HandlerParts): MainHandlers {
   };
 }
 
+/** Handles the calls about `vouchsafe:` links and invitation files that the user has opened or wants to save. */
 function linkHandlers(parts: HandlerParts): MainHandlers {
   const { links, invitations, installation, profiles, files, lock, dialogs } = parts;
   return {
@@ -337,6 +338,7 @@ function networkHandlers(parts: HandlerParts): MainHandlers {
   };
 }
 
+/** Handles the calls about a hosted network's scheduled backups, and about its downtime during the last day. */
 function unattendedHandlers({ networks, backups, dialogs }: HandlerParts): MainHandlers {
   return {
     'ownNetwork.schedule': ({ networkId }) => scheduleView(networks.homeOf(networkId), Date.now()),

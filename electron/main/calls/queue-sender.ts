@@ -1,7 +1,8 @@
 /**
- * Sends the shares and listings that a user has queued while the network was unreachable (docs/spec/queue.md).
- * The queue is stored by the vault, the process that holds the profile's keys, which reports when the network is back.
- * The main process does the sending, because an entry may also need the profile's background process, the delegate.
+ * Sends the shares (data for one invited partner) and listings (datasets for sale) that a user has queued while the network was unreachable
+ * (docs/spec/queue.md). The queue is stored by the vault, the process that holds the profile's keys, which reports when the network is
+ * back. The main process does the sending, because an entry may also need the profile's background process, the delegate. In the code,
+ * `homes` gives access to both processes.
  */
 import { z } from 'zod';
 import type { ErrorCode } from '../../../core/base/error-codes/index.ts';
@@ -17,7 +18,7 @@ import { addListing, type HomePorts, homesOf, inHomeOfShare, ownListings, type S
 
 type QueueEntry = NonNullable<ResponseOf<'queue.take'>>;
 
-/** Taking and settling an entry must finish even if the user cancels its task. */
+/** Taking an entry from the queue and recording its outcome (settling it) must finish even if the user cancels the task. */
 const uncancellable: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
 /**
  * Error codes which mean that the app was locked or a process ended in the middle of an attempt.
@@ -52,7 +53,10 @@ export class QueueSender {
     }
   }
 
-  /** Tries to send one entry, as a task that shows its progress. The user can cancel that task until the listing is signed. */
+  /**
+   * Tries to send one entry, as a task that shows its progress. The user can cancel that task until the listing is signed.
+   * `isRepeated` means that an earlier attempt was interrupted, and may already have signed it.
+   */
   async #attempt(profile: string, { decision, title, isRepeated }: QueueEntry): Promise<SaleOutcome> {
     const kind = `${decision.kind}.add` as const;
     const work = async (context: CallContext) => {
@@ -81,12 +85,17 @@ async function sendShare(homes: SellingHomes, { plan, admits: _, with: partner, 
   // `plan` is the summary of the share that the user agreed to. Check that it still holds before the delegate gets any data or coins.
   const planner = choice.datasetId === undefined ? homes.delegate : homes.vault;
   requireAgreedPlan(plan, await planner('share.plan', choice));
-  // A dataset never changes. A source can get new series at any moment, so its share is checked again as it is made.
+  // A dataset never changes, so one check is enough.
+  // A machine's source can get new sensors at any moment, so we pass on the agreed plan, and `share.make` checks it again.
   const request = { ...choice, with: partner, ...(choice.datasetId === undefined && { agreed: plan }) };
   const { shareId } = await inHomeOfShare(homes, choice, (home) => home('share.make', request));
   return { state: 'sent', shareId };
 }
 
+/**
+ * Publishes a queued listing, unless an interrupted attempt has already done so.
+ * Throws if the dataset's current listing is not the one that the user meant to replace.
+ */
 async function sendListing(homes: SellingHomes, queued: QueuedListing, isRepeated: boolean): Promise<SaleOutcome> {
   const { replaces, ...request } = queued;
   const running = (await ownListings(homes, { datasetId: request.datasetId })).items[0]?.priced;

@@ -1,7 +1,9 @@
 /**
- * Handles the window's calls about listings, shares, trades and deletions that involve both homes of a profile. The vault holds the
- * profile's keys and datasets, and stops when the app locks. The delegate can keep selling while the app is locked, from its own copy of a
- * dataset. This module sends each call to the right home, or merges the responses of both, so the user sees one dataset and never its copy.
+ * Handles the window's calls that involve both processes of a user's profile. Each process has its own data folder, its home, so the code
+ * calls the pair `homes`. The vault holds the profile's keys and datasets, and stops when the app locks. The delegate can keep selling
+ * while the app is locked, from its own copy of a dataset.
+ * The calls concern listings (datasets for sale), shares (data for one invited partner), trades and deletions.
+ * This module sends each call to the right process, or merges the responses of both, so the user sees one dataset and never its copy.
  */
 import type { DeletionView } from '../../../core/operations/deletions.ts';
 import { pageOf } from '../../../core/operations/page.ts';
@@ -49,7 +51,8 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     return endInDelegate(homes, 'listing.end', request);
   },
   'person.names': ({ delegates, profile, vault, delegate, log }) => {
-    // Exchange the names in the background, so the response does not wait for a delegate that is starting or has failed.
+    // The vault and the delegate each store names for other members.
+    // Synchronise them in the background, so the response does not wait for a delegate that is starting or has failed.
     if (delegates.has(profile)) exchangeNames(vault, delegate).catch((error) => log(`no names exchanged: ${viewOfError(error).code}`));
     return vault('person.names', {});
   },
@@ -192,8 +195,8 @@ export function inHomeOfShare<Result>(homes: SellingHomes, choice: ShareChoice, 
 }
 
 /**
- * Saves a share's invitation file again. If the invitation admits a newcomer to the network, the file gets a new admission, because the
- * secret of the earlier one was not stored. The earlier admission stays valid, because its file may already have been sent.
+ * Saves a share's invitation file again. An invitation can carry an admission, a secret that lets a newcomer join the network. That secret
+ * is not stored, so the new file gets a new admission. The earlier admission stays valid, because its file may already have been sent.
  */
 async function saveShare(homes: Homes, request: WindowRequest<'share.save'>): Promise<unknown> {
   const { saved, profile } = homes;
@@ -208,6 +211,7 @@ async function saveShare(homes: Homes, request: WindowRequest<'share.save'>): Pr
   return file;
 }
 
+/** Cleans up after a share is confirmed or ended: withdraws its unused admissions, and removes it from the offline queue. */
 async function closeInvitation(homes: Homes, share: ShareView): Promise<ShareView> {
   await homes.saved.close(homes.profile, share.shareId);
   await removeFromQueue(homes, share.shareId);
@@ -227,6 +231,7 @@ async function removeFromQueue(homes: Homes, shareId: string): Promise<void> {
   if (entry !== undefined) await homes.vault('queue.settle', { id: entry.id, outcome: { state: 'done' } });
 }
 
+/** Runs a call that ends something in the delegate, and then takes back the coins that the delegate does not need any more. */
 function endInDelegate<Name extends OperationName>({ delegates, delegate, profile }: Homes, name: Name, request: RequestOf<Name>) {
   return delegate(name, request).finally(() => delegates.release(profile));
 }
@@ -253,6 +258,7 @@ async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>)
   return { ...whole, parts: ofParts };
 }
 
+/** Merges the deletion progress of the delegate's copies into that of the original datasets. */
 async function withCopies({ ask, delegates, profile, context }: Homes, own: readonly DeletionView[]): Promise<DeletionView[]> {
   const all = (await ask(await delegates.of(profile), 'copyDeletions', {}, context)) as DeletionView[];
   const ofCopies = Map.groupBy(all, ({ datasetId }) => datasetId);

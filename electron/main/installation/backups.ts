@@ -1,6 +1,7 @@
 /**
- * Saves and restores backups. A backup is one file that holds a profile or a local network, and has its own passphrase.
- * Services keep running during a backup.
+ * Saves and restores backups in the desktop app. A backup is one file with its own passphrase.
+ * It holds the home (the folder of keys and data) of a user's profile, or of a network that this app hosts.
+ * This class asks the user for the file and the passphrase, and a short-lived process does the work. Services keep running during a backup.
  */
 
 import { rm } from 'node:fs/promises';
@@ -146,7 +147,8 @@ export class Backups {
       throw error;
     }
     if (this.#ports.delegates.has(profileId)) await this.#ports.delegates.of(profileId);
-    // The backup read the profile's home and the delegate's home at different moments, so they may disagree about copied datasets.
+    // The delegate sells from copies of the profile's datasets.
+    // The backup read the two homes at different moments, so they may disagree about which copies exist.
     await this.#ports.copies.reconcile(profileId);
     return { profileId };
   }

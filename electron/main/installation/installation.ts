@@ -27,8 +27,8 @@ const profileRecord = profileView.extend({
   watchesFolder: z.boolean().default(false),
   delegate: profileView.shape.delegate.default(null),
   /**
-   * Set only for the owner's profile of "Try with sample data".
-   * Its sample listing and machine are `wanted` at first, and are `made` when the user first looks for them.
+   * Set only for the owner's profile of "Try with sample data". Its sample listing and machine are created only when the user first looks
+   * for them. The value is `wanted` until then, and `made` afterwards.
    */
   sampleMachine: z.enum(['wanted', 'made']).nullable().default(null),
 });
@@ -37,8 +37,8 @@ const networkRecord = ownNetworkView.omit({ state: true, isNode: true }).extend(
   /** Older installation files lack this field. */
   stage: ownNetworkView.shape.stage.default('ready'),
   /**
-   * The arguments for creating this network, if an older release that had no nodes began to create it.
-   * They are kept until the network is complete. `tls` holds file paths, not the window's file tokens (file-tokens.ts).
+   * Older releases saved a network's creation arguments here until the network was complete. If the field is present, that creation was
+   * interrupted, and starting the network finishes it. `tls` holds file paths, not the window's file tokens (file-tokens.ts).
    */
   plan: contract['ownNetwork.create'].request
     .extend({ tls: z.strictObject({ certificate: z.string(), privateKey: z.string() }).exactOptional() })
@@ -55,7 +55,7 @@ const validatorRecord = joinedValidatorView.omit({ state: true, error: true, sta
 });
 export type ValidatorRecord = z.infer<typeof validatorRecord>;
 
-/** Describes an invitation file that the user has saved for a share. No field is secret. */
+/** Describes an invitation file that the user has saved in order to share data with a partner. No field is secret. */
 const savedInvitationRecord = z.strictObject({ shareId: z.string(), networkCode: z.string(), admissionId: z.string().nullable() });
 export const SAVED_INVITATIONS_MAX = 1000;
 

@@ -1,7 +1,9 @@
 /**
- * Handles an invitation file from the moment the user opens it until a profile accepts it. An invitation is to a network, a share or a
- * fleet, and may carry an admission, the operator's approval in advance. An accepted invitation goes to the vault, the process with the
- * profile's keys. Invitations to feeds and fleets then move on to the delegate, the profile's background process.
+ * Handles an invitation file from the moment the user opens it until a profile accepts it.
+ * The file invites the user to join a network, to receive a partner's data (a share), or to send readings to a machine maker's table (a
+ * fleet). It may carry an admission, the network operator's approval in advance.
+ * An accepted invitation goes to the vault, the process with the profile's keys.
+ * Invitations to fleets and to continuous readings (feeds) then move on to the delegate, the profile's background process.
  * Invariant: an invitation's secrets, such as the admission and a fleet's key, reach neither a window nor a log.
  */
 
@@ -82,7 +84,8 @@ export class Invitations {
   }
 
   /**
-   * Checks the maker's code that the user typed for a fleet invitation, and stores it if it matches.
+   * Checks the maker's code that the user typed, and stores it if it matches.
+   * The user gets this code by phone, and it shows that a fleet invitation really comes from the maker.
    * @throws AppError `INVITATION_CODE_DIFFERS`
    */
   async compareCode(id: string, code: string): Promise<void> {
@@ -166,6 +169,7 @@ export class Invitations {
     return { supplyId };
   }
 
+  /** Checks whether the feed in an invitation fits a fleet, without adding it. */
   async checkMachine(
     profile: string,
     invitation: string,
@@ -205,7 +209,7 @@ export class Invitations {
   }
 
   /**
-   * Returns the text of a fleet invitation, signed for one of the profile's gateways.
+   * Returns the text of a fleet invitation, signed for a gateway, an unattended computer that acts for the profile.
    * The gateway can accept it without the maker's code, and this does not count as a second use of the invitation.
    */
   async signedForGateway(profile: string, request: RequestOf<'supply.handOver'>): Promise<string> {
@@ -275,6 +279,7 @@ export class Invitations {
   }
 }
 
+/** Returns what the unsigned invitation claims about who can read the share. Sealed means that only its two sides can. */
 function claimedSeal(share: InvitedShare): ClaimedSeal {
   return { sealed: share.sealed === true, readers: claimedReaders(share) };
 }

@@ -1,7 +1,8 @@
 /**
- * Keeps track of the invitation files that the user saves for shares. If this app runs the network, a file can carry an admission, a secret
- * with which the partner joins without waiting for approval. This module creates those admissions, and withdraws the unused ones later.
- * Invariant: an admission's secret goes only from the operator's process to the home that writes the file.
+ * Keeps track of the invitation files that the user saves for shares. A share gives data to one invited partner.
+ * If this app runs the network, a file can carry an admission, a secret with which the partner joins without waiting for approval.
+ * This module creates those admissions, and withdraws the unused ones later.
+ * Invariant: an admission's secret goes only from the operator's process to the profile's process that writes the file.
  */
 import type { OperatorOperation, OperatorRequest, OperatorResponse } from '../../../core/operations/operator.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
@@ -23,8 +24,8 @@ interface SavedFile {
 }
 
 /**
- * Returns the network codes in a share's saved invitation files, newest first.
- * There can be several, because the code changes when the network file gets a new signer.
+ * Returns the network codes in a share's saved invitation files, newest first. A partner compares such a code to check that it is joining
+ * the right network. There can be several, because the code changes when the network file gets a new signer.
  */
 export function networkCodesOf({ state }: Ports['installation'], shareId: string): string[] {
   const files = state.savedInvitations.filter((file) => file.shareId === shareId);
@@ -43,7 +44,10 @@ export class SavedInvitations {
     return this.#admissionsOf(shareId).length > 0;
   }
 
-  /** Runs `write` with a new admission, if `invitee` is given and this installation runs the profile's network. */
+  /**
+   * Calls `write`, which saves the invitation file, and remembers that file. `write` gets a new admission if `invitee` is given and this
+   * installation runs the profile's network. If writing fails, the admission is withdrawn.
+   */
   async save<Saved extends SavedFile>(
     profile: string,
     invitee: string | null,

@@ -1,6 +1,8 @@
 /**
- * Locks and unlocks the installation (docs/spec/app.md, "Locking"). The sealing key encrypts the installation's secrets.
- * The main process holds that key only while the app is unlocked or starts unattended. It passes the key to each service that it starts.
+ * Locks and unlocks the desktop app (docs/spec/app.md, "Locking"). One key, the sealing key, encrypts all secrets of the installation.
+ * Unlocking decrypts that key with the system's keychain, a passphrase, or both, and locking erases it from memory.
+ * The main process holds the key only while the app is unlocked, or briefly to start background services without the user.
+ * It passes the key to each service that it starts.
  */
 
 import { AppError, isAppError } from '../../../core/base/app-error.ts';
@@ -26,7 +28,7 @@ export interface LockPorts {
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   /** Called once the key is available. */
   unlocked(): void;
-  /** Closes the secret window without an answer. */
+  /** Cancels any open prompt for a passphrase or another secret. */
   dismiss(): void;
   /** Stops all processes that hold the user's keys. The sealing key is already erased, so none of these processes can restart. */
   locking(): Promise<void>;

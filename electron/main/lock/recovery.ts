@@ -1,7 +1,7 @@
 /**
  * Recovers the sealing key, which encrypts all of the app's secrets, for a user who has lost the passphrase or the keychain
- * (docs/spec/app.md, "Recovery"). Homes store spare keys: encrypted copies of the sealing key that the recovery phrase or a backup can
- * open. A short-lived process tries to open them. This module writes nothing.
+ * (docs/spec/app.md, "Recovery"). Each profile and hosted network has a data folder, its home. A home stores spare keys: encrypted copies
+ * of the sealing key that the recovery phrase or a backup can open. A short-lived process tries to open them. This module writes nothing.
  */
 
 import { existsSync } from 'node:fs';

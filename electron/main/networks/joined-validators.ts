@@ -1,6 +1,7 @@
 /**
- * Validators that this installation adds to existing networks. Each has its own process, home and keys, and starts when the app is
- * unlocked. A new validator starts syncing the chain at once, but votes only after the network's operator has added it.
+ * Manages the validators that this app runs for existing networks. A validator stores the network's blockchain and votes on new blocks.
+ * Each has its own process and its own folder of keys and data (its home), and starts when the app is unlocked.
+ * A new validator starts syncing the chain at once, but votes only after the network's operator has added it.
  */
 import { join } from 'node:path';
 import { poll } from '../../../core/adapters/system/polling.ts';
@@ -39,7 +40,7 @@ export class JoinedValidators {
     this.#ports = ports;
   }
 
-  /** Lists the validators, with the status that each one reports. */
+  /** Lists the validators. `standing` is the status that a running validator reports, such as its block height. */
   views(): Promise<JoinedValidatorView[]> {
     const { installation, services } = this.#ports;
     return Promise.all(

@@ -1,6 +1,7 @@
 /**
- * Reads network files and validator files for the window. A network file's signature is verified before its content is used.
- * The module that verifies signatures is loaded on first use.
+ * Reads network files and validator files, and summarises them for the app's window. A network file is the signed JSON list of a network's
+ * services and contracts. A validator file holds the public keys and address of a validator that wants to join. A network file's signature
+ * is verified before its content is used. The module that verifies signatures is loaded on first use.
  */
 
 import { open } from 'node:fs/promises';
@@ -22,9 +23,8 @@ export async function networkOf(text: string) {
 }
 
 /**
- * Returns a key that identifies a network. The key combines the chain id, the genesis hash, and the hash of the PKG's public parameters.
- * These values are the same in every version of the network file.
- * @throws AppError `NETWORK_FILE_*`
+ * Returns a string that identifies a network. It combines the chain id, the genesis hash, and the hash of the public parameters of the
+ * network's key service (PKG). These values are the same in every version of the network file. @throws AppError `NETWORK_FILE_*`
  */
 export async function networkIdentity(text: string): Promise<string> {
   const { network } = await networkOf(text);

@@ -37,7 +37,9 @@ export interface NetworkPorts {
   /** Like `key`, returns the key that encrypts the app's secrets. Use it for services that may run while the app is locked. */
   serviceKey(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
-  /** Called after a version 1 network has been upgraded and its services have started with the new network file. */
+  /**
+   * Called after a network of protocol version 1 has been upgraded to version 2, and its services have started with the new network file.
+   */
   onUpgraded(id: string): void;
   /**
    * Reports a change in the result of {@link Networks.views}.
@@ -267,7 +269,8 @@ export class Networks {
       configuration: () => ({ home, key: this.#ports.serviceKey() }),
       peers: [],
       handlers: {
-        // The backup must not open a stopped validator's ledger, because the validator could then not restart.
+        // The backup needs a copy of the blockchain's database (the ledger), and may get it only from a running validator.
+        // If the backup opened a stopped validator's ledger, that validator could not restart.
         copyLedger: async ({ folder }: { readonly folder: string }) => {
           if (await this.copyLedger(id, folder)) return true;
           throw noValidatorRuns();
@@ -301,7 +304,10 @@ export class Networks {
     );
   }
 
-  /** Upgrades a version 1 network by adding a version 2 market. The chain must be running. Returns false if no upgrade was needed. */
+  /**
+   * Upgrades a network that was created with protocol version 1, by adding the market contract of version 2. The chain must be running.
+   * Returns false if no upgrade was needed.
+   */
   async #upgrade(id: string): Promise<boolean> {
     if (this.#record(id).stage === 'unjoined' || this.#conversions.has(id)) return false;
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
@@ -495,7 +501,8 @@ export class Networks {
     const { services, installation, appFolders } = this.#ports;
     const onEvent = (service: string, event: string, value: unknown) => {
       if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
-      // Earlier backups lack the authority's new share, so the app asks for a new backup.
+      // The authority has received a new key share, its piece of the network's secret.
+      // Earlier backups lack that piece, so the app asks for a new backup.
       if (event === 'share-received') installation.updateNetwork(id, { lastBackupAtMs: null });
       // A company that runs the network alone makes and approves every proposal itself, so it needs no notification.
       if (event === 'approval-needed' && holdsLoneNode(appFolders.network(id))) return;

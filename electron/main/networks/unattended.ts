@@ -36,6 +36,7 @@ const timeoutMs = 5000;
 
 const dayFile = (home: string) => join(home, 'last-day.json');
 
+/** Reads the last day's downtime record from the network's folder `home`. Returns an empty list if the record is missing or invalid. */
 export async function lastDayOf(home: string): Promise<DaySpans> {
   if (!existsSync(dayFile(home))) return [];
   const text = await readFile(dayFile(home), 'utf8');
@@ -65,9 +66,11 @@ export function watchNetworks(ports: WatchPorts): void {
   new ServiceScheduler(({ event }) => ports.log(event)).start().repeat('networks-not-watched', sampleMs, poll, { onFailure });
 }
 
+/** Lists a network's parts, each with the id and the state of its service. */
 function partsOf({ services, appFolders }: WatchPorts, { id, groups, proxies }: NetworkRecord) {
   const isNode = holdsNode(appFolders.network(id));
-  // A node's authority and storage are reached through its front process, so they count as down while the front is down.
+  // A hosted network can run as a node: a bundle of services behind one front process, which accepts their connections.
+  // The authority (`pkg`) and the storage nodes (`proxy`) then count as down while the front is down.
   const front = isNode ? services.stateOf(`front-${id}`) : 'running';
   const numbered = (kind: NetworkPart['kind'], length: number) => Array.from({ length }, (_, index) => ({ kind, number: index + 1 }));
   return [...numbered('validator', isNode ? 1 : groups.length), ...numbered('pkg', 1), ...numbered('proxy', isNode ? 1 : proxies)].map(
@@ -92,7 +95,7 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
   const parts = partsOf(ports, network);
   const nodes = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
   const home = ports.appFolders.network(network.id);
-  // All storage nodes of a company's node share one process, so ask that process about each of them by index.
+  // If the services are bundled as a node, all storage nodes run in one process, so ask that process about each of them by index.
   const requests = holdsNode(home) ? storageNumbersIn(home).map((index) => ({ index })) : [{}];
   const full = await Promise.all(nodes.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))));
   const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({

@@ -1,8 +1,8 @@
 /**
  * Lets a profile keep selling datasets while the app is locked (docs/spec/app.md, "Selling while locked").
  * Locking stops the vault, the process that holds the profile's keys and datasets.
- * The delegate, a background process with its own home, can keep running, so it gets a copy of each dataset that it should sell.
- * This module hands over and deletes those copies, and keeps the records of both homes consistent.
+ * The delegate, a background process with its own data folder (home), can keep running, so it gets a copy of each dataset that it should
+ * sell. This module hands over and deletes those copies, and keeps the records of both processes consistent.
  */
 import { createKeyedQueue } from '../../../core/base/task-queue.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
@@ -102,9 +102,11 @@ export class Copies {
   }
 
   /**
-   * Tells each home which readings the other has sent sealed or unsealed, so it can warn before the same readings are sent both ways. If
-   * neither home has a sealed share yet, only the planning of a share needs this exchange. A failure is only logged, and each home keeps
-   * its earlier information, so the vault's datasets stay usable without the delegate's process.
+   * Lets the vault and the delegate exchange their outlets, the records of which readings each has sent, and how.
+   * Readings are sent either sealed (only the partner can read them) or unsealed (the operator can too), and the user is warned before the
+   * same readings are sent both ways. If nothing is sealed yet, only the planning of a new share (`isForPlan`) needs this exchange.
+   * A failure is only logged, and each side keeps its earlier information, so the vault's datasets stay usable without the delegate's
+   * process.
    */
   async exchangeOutlets(profile: string, { isForPlan = false } = {}): Promise<void> {
     if (!this.#ports.delegates.has(profile)) return;

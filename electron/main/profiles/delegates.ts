@@ -1,7 +1,8 @@
 /**
- * Creates, starts and funds the profiles' delegates (docs/spec/app.md). A delegate is a background process with its own home and coins,
- * which runs a profile's sources, feeds and subscriptions. It is created when it is first needed, and gets its coins from the vault, the
- * process with the profile's keys. With the setting "Keep running while locked", a delegate continues after the app locks.
+ * Creates, starts and funds the profiles' delegates (docs/spec/app.md). A delegate is a background process that collects, sells and buys
+ * machine readings for a user's profile. It has its own data folder (its home) and its own coins. It is created when it is first needed,
+ * and gets its coins from the vault, the process with the profile's keys. With the setting "Keep running while locked", a delegate
+ * continues after the app locks.
  * Invariant: while the app is locked, the main process keeps no key except those that open the running delegates' homes.
  */
 
@@ -25,7 +26,7 @@ export interface DelegatePorts {
   readonly installation: Installation;
   readonly profiles: Pick<Profiles, 'startVault'>;
   readonly appFolders: UserFolders;
-  /** Returns a copy of the sealing key. @throws AppError `LOCKED` */
+  /** Returns a copy of the sealing key, which encrypts all of the app's secrets. @throws AppError `LOCKED` */
   key(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
   /** Called before an ended delegate's home is put aside. */
@@ -98,8 +99,9 @@ export class Delegates {
   }
 
   /**
-   * Runs `work`, which adds, changes or ends a feed or a subscription. The delegate first gets the coins for what the user has `entered`.
-   * Afterwards it returns the coins that it does not need. Call this only for a user's action, because it allows further top-ups.
+   * Runs `work`, which adds, changes or ends a feed or a subscription.
+   * `entered` is the price or budget that the user typed, and the delegate first gets the coins for it.
+   * Afterwards the delegate returns the coins that it does not need. Call this only for a user's action, because it allows further top-ups.
    */
   funded<Result>(profile: string, entered: Entered | null, work: () => Promise<Result>): Promise<Result> {
     return this.#funding(async () => {
@@ -193,9 +195,9 @@ export class Delegates {
   }
 
   /**
-   * Requests for the delegate the same public name that the profile's first pseudonym has, which is the account that funds it.
-   * A failure must not stop sources or feeds, so it is only logged.
-   * The settings then show that the name is missing, and the app retries when the user next enters a price or budget.
+   * Requests a public name for the delegate. It is the name of the profile's first pseudonym, the blockchain account that funds the
+   * delegate. A failure must not stop sources or feeds, so it is only logged. The settings then show that the name is missing, and the app
+   * retries when the user next enters a price or budget.
    */
   async #shareName(profile: string): Promise<void> {
     const { installation, profiles, log } = this.#ports;
@@ -271,6 +273,7 @@ export class Delegates {
   }
 }
 
+/** Rethrows an error. If the coins do not cover a sale's deposits, it replaces the advice with steps that fit the app. */
 function explainDeposits(error: unknown): never {
   if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
   throw new AppError('CHAIN_INSUFFICIENT_FUNDS', {

@@ -1,7 +1,9 @@
 /**
- * Manages profiles. Each profile has a folder, called its home. While the app is unlocked, each profile also has a vault: a process that
- * holds the profile's keys. If the network cannot enrol a new profile yet, the user can finish the enrolment later.
- * Invariant: the main process only forwards the recovery phrase between the vault and the secret window. It never stores the phrase.
+ * Creates, restores and starts the app's profiles. A profile is one network member's keys and data, stored in a folder called its home.
+ * While the app is unlocked, each profile also has a vault: a process that holds the profile's keys.
+ * If the network cannot enrol (register) a new profile yet, the user can finish the enrolment later.
+ * Invariant: the main process only forwards the recovery phrase between the vault and the separate window that shows secrets.
+ * It never stores the phrase.
  */
 
 import { randomInt } from 'node:crypto';
@@ -34,7 +36,7 @@ export const summaryResponse = z.object({
   address: address.nullable(),
   roles: z.array(roleName),
   enrolled: z.boolean(),
-  /** Null until the profile has applied to the PKG for membership. */
+  /** Null until the profile has applied to the network's key service for membership. */
   applicationId: applicationIdText.nullable(),
 });
 
@@ -364,7 +366,8 @@ export class Profiles {
       reportProgress('apply', 0.45);
       const { state } = await services.call<AdmissionView>(vault, 'identity.apply', { realName, contact, roles, admission });
       if (ownNetwork === null) {
-        // Without an admission, the operator must approve first. The vault then enrols by itself.
+        // An invitation can carry an admission, the operator's approval in advance.
+        // Without one, the application waits for the operator, and the vault enrols by itself once it is approved.
         if (state !== 'approved') return;
         reportProgress('enrol', 0.7);
         await services.call(vault, 'enrolFirst', {});

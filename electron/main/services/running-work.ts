@@ -44,11 +44,13 @@ export class Collecting {
     };
   }
 
+  /** Stores the latest counts that a profile's delegate has reported. Ignores a malformed report. */
   note(profile: string, value: unknown): void {
     const report = collectingReport.safeParse(value).data;
     if (report !== undefined) this.#reports.set(profile, report);
   }
 
+  /** Saves a vault's trade counts in the installation file, so the lock screen can show them while the vault is stopped. */
   noteVault(profile: string, value: unknown): void {
     const { installation } = this.#ports;
     const { waiting } = installation.state;
@@ -105,6 +107,7 @@ function tradesIn(reports: readonly TradeCounts[]): TradeCounts {
   return { listings: total('listings'), shares: total('shares'), orders: total('orders'), approvals: total('approvals') };
 }
 
+/** Adds up the reports. Returns null if they count no source, feed, subscription, listing or share. */
 function sumOf(reports: readonly CollectingCounts[]): CollectingCounts | null {
   const total = (field: keyof CollectingCounts) => reports.reduce((sum, report) => sum + report[field], 0);
   const sums = {

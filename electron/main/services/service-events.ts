@@ -36,8 +36,8 @@ interface Listeners {
 export function createEventDispatcher(listeners: Listeners) {
   const { installation, services, tasks, window, translate, openNotice } = listeners;
   const notices = { translate, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
-  // Limits notifications about members' requests to one a minute, because a company that joins a network receives the name requests of all
-  // members at once.
+  // Limits notifications about members' requests to one a minute.
+  // When a company becomes one of a network's operators, it receives all members' requests for confirmed names at once.
   const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
   const notifyOperator = (pkg: string, title: LocalizedText, limiter?: RateLimiter): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
@@ -100,8 +100,8 @@ function storeRoles(installation: Installation, profile: string, value: unknown)
  */
 const aboutDelegate = z.looseObject({ about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription', 'share', 'fleet']) }) });
 /**
- * A notice about a listing or share.
- * The window can open its dataset, because the delegate names the profile's original here, and not its own copy.
+ * A notice about a dataset that is sold or shared.
+ * The delegate works on a copy of that dataset, but the notice has the original's id, so the window can open it.
  */
 const aboutSale = z.looseObject({ about: aboutView.extend({ kind: z.enum(['dataset', 'share']) }) });
 const delegateTopics: Topic[] = ['sources', 'feeds', 'subscriptions', 'health', 'listings', 'shares', 'datasets'];

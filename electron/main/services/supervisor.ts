@@ -197,7 +197,7 @@ export class Services {
     const timer = setTimeout(late.resolve, finishMsMax);
     await Promise.race([Promise.allSettled(service.openCalls), late.promise]);
     clearTimeout(timer);
-    // `#ended` starts the new process, also if the old one has crashed meanwhile.
+    // When the process exits, `#ended` starts the new one. If the process has crashed during the wait, that has already happened.
     if (service.process === child) await this.#endProcess(service);
     await ready.promise;
   }

@@ -85,8 +85,8 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
         return viewers.use(folder, (viewer) => viewer[method](asked as never, { signal, onProgress: report, patienceMs: PATIENCE_MS }));
       },
       'readings.prove': async (value) => {
-        // This call hands over proofs that continue while the app is locked.
-        // So first drop the keys and cells of the tables that the user has viewed.
+        // When the app locks, this call gives unfinished proofs to this process, which then keeps running.
+        // A locked app must not keep viewed data in memory, so first drop the keys and cells of all open tables.
         await viewers.close('');
         return readings.peerHandlers['readings.prove'](value);
       },

@@ -21,8 +21,8 @@ import type { Call } from '../../../core/services/member/work/member-context.ts'
 import { outletHandlers } from '../outlet-handlers.ts';
 
 /**
- * The listing operations.
- * They normally run in the profile's vault, but the main process also sends them to the delegate for copied datasets.
+ * The operations on listings, which are datasets with a price. They normally run in the vault, the process with the profile's keys, but the
+ * main process also sends them to the delegate for copied datasets.
  */
 export const listingNames: readonly OperationName[] = [
   'listing.suggest',
@@ -34,6 +34,7 @@ export const listingNames: readonly OperationName[] = [
   'listing.limitDeposits',
 ];
 
+/** Runs `work` with the delegate's open home, the encrypted folder of its keys and data. */
 const inHome = <Result>(program: ReopeningProgram, work: (home: LocalHome) => Promise<Result>) =>
   program.use(({ member }) => work(member.openHome));
 
@@ -64,7 +65,8 @@ function withOriginalIds(response: unknown, sources: ReadonlyMap<unknown, string
 
 /**
  * Returns the item that the window opens for a notification about one of the delegate's datasets. For a copy, that is the original.
- * The window cannot open the dataset of a feed's period, so the kind then becomes `membership`.
+ * The delegate also makes a dataset for each period of readings that it sends.
+ * The window cannot open those, so their notifications get the general kind `membership`.
  */
 export async function aboutInProfile(program: ReopeningProgram, about: AboutView): Promise<AboutView> {
   const id = (await originalIdsByCopy(program)).get(about.id);

@@ -1,6 +1,7 @@
 /**
- * Simulates a machine for "Try with sample data", so the user can try a live feed. It replays the sample readings with today's times, and
- * sends them to an ordinary source through InfluxDB's write API, as Telegraf would. It runs as long as that source exists.
+ * Simulates a machine for "Try with sample data", so the user can try a feed, which sells live readings one period at a time. It replays
+ * the sample readings with today's times. It sends them through InfluxDB's write API, as Telegraf would, to an ordinary source (Vouchsafe's
+ * receiver for a machine's readings). It runs as long as that source exists.
  */
 
 import { readFile } from 'node:fs/promises';
@@ -82,7 +83,8 @@ export class SampleMachine {
   async #replay(): Promise<void> {
     if ((await this.#source()) === undefined) return;
     const { signal } = this.#closing;
-    // A source keeps only a hash of its token, so the machine takes a new token at each start.
+    // Writing to a source needs its access token.
+    // The source stores only a hash of that token, so the machine requests a new token at each start.
     const { token, address, lastMs } = await this.#call('source.renewToken', { name });
     const rows = (await readFile(this.#file, 'utf8')).trim().split(/\r?\n/).slice(1);
     const lineOf = (step: number) => `machine temperature=${Number(rows[step % rows.length]?.split(',')[1]).toFixed(2)} ${step * stepMs}`;

@@ -1,8 +1,9 @@
 /**
- * Implements a profile's delegate: the background process that runs the profile's sources, feeds and subscriptions, and sells copies of its
- * datasets (docs/spec/delegates.md). The delegate may keep running while the app is locked, so it has its own home, processes its tables
- * itself, and starts its own prover. When a newer network file arrives, it reopens its program without disconnecting the sources.
- * Invariant: this process never gets the app's sealing key, the recovery phrase or a key of the profile.
+ * Implements a profile's delegate: the background process that collects, sells and buys machine readings for the profile, and sells copies
+ * of its datasets (docs/spec/delegates.md). The delegate may keep running while the app is locked.
+ * It therefore has its own folder of keys and data (its home), processes its tables itself, and starts its own prover.
+ * When a newer network file arrives, it reopens its trading logic (the program) without disconnecting the machines.
+ * Invariant: this process never gets the key that encrypts the app's secrets, the recovery phrase or a key of the profile.
  */
 
 import { z } from 'zod';
@@ -74,6 +75,10 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
   }
 }
 
+/**
+ * Returns the handlers for the main process's calls. A delegate has only one pseudonym (blockchain account), so that pseudonym is filled
+ * into every request that names one. A stretch is a time range of a source's readings.
+ */
 async function createHandlers(reopening: ReopeningProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
   const pseudonyms = await reopening.use(async ({ member }) => member.openHome.pseudonyms);
   const { index: pseudonymIndex, address } = pseudonyms[0] as (typeof pseudonyms)[number];

@@ -42,7 +42,7 @@ const configShape = homeConfig.extend({
 /** How long a step waits for the data process or the prover while that process restarts. */
 const PEER_WAIT_MS = 30_000;
 
-/** Starts the vault. If `config` has the field `create`, creates the home first. */
+/** Starts the vault. If `config` has the field `create`, it first creates the profile's home, the encrypted folder of its keys and data. */
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { create, ...home } = configShape.parse(config);
   const workers = remoteWorkers((kind) => waitForPeer(surroundings, kind));
@@ -62,6 +62,10 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
   }
 }
 
+/**
+ * Returns the handlers for the main process's calls: all operations of a member, and the internal calls for joining a network and for
+ * working with the delegate.
+ */
 function serve(program: MemberProgram, surroundings: Surroundings): StartedService {
   const { member } = program;
   const { openHome, agenda } = member;

@@ -21,7 +21,10 @@ const valueMarks = Buffer.from(',[{');
  * error.
  */
 export const errorBytesMax = 65_536;
-/** A request may take twice its timeout. For slow lines, it gets one more millisecond for every 8 bytes, up to a limit. */
+/**
+ * In total, a request may take twice its timeout.
+ * To allow for slow connections, it gets one more millisecond for every 8 bytes transferred, up to `extraMsMax`.
+ */
 const bytesPerExtraMs = 8;
 const extraMsMax = 120_000;
 

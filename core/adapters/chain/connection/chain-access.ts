@@ -1,6 +1,7 @@
 /**
  * Fetches and caches the access tokens that a program needs to read the chain of a closed network, which is not open to the public
- * (docs/spec/chain-access.md). Each node's authority (its key service) issues a token in response to a signed request.
+ * (docs/spec/chain-access.md). A *node* is one company's server. Its key service, the *authority*, issues a token in response to a signed
+ * request. (The field `authority` of a `Destination` is something else: the TLS certificate authority.)
  * Invariant: a token is sent only to the node that issued it, and never over a connection whose certificate is not checked.
  */
 import { makeError } from 'ethers';
@@ -76,8 +77,8 @@ export class NodeAccess {
   }
 
   /**
-   * Fetches a token from a node that does not require one yet, because its operator wants to know which programs can get one.
-   * No read depends on the outcome.
+   * Fetches a token from a node that does not require tokens yet. This shows the node's operator which programs will keep working once the
+   * network is closed. A failure is ignored, because no read depends on the token.
    */
   fetchInBackground(nodeMs: number): void {
     if (performance.now() - this.#offeredAtMs < TOKEN_MS_MAX) return;

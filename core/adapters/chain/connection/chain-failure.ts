@@ -58,7 +58,10 @@ export function chainFailure(error: unknown): unknown {
   );
 }
 
-/** Returns the error for a reader that got no access token. It has the same code as an outage, so all work waits as it does offline. */
+/**
+ * Returns the error for a network that requires an access token, when this program got none.
+ * The error has the same code as an outage, so callers wait and retry as they do when offline.
+ */
 function withoutAccess(reason: AppError): AppError {
   const isRefused = isRefusedReader(reason);
   const { what, remedy } = reason.sentences;

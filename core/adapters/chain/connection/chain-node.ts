@@ -82,8 +82,8 @@ export class ChainNode {
       } catch (error) {
         const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
         askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
-        // Do not report a reset connection as "busy".
-        // When one request to a silent node times out, we disconnect, and that resets all other requests to the node.
+        // If the caller has left this node, rethrow a connection reset instead of reporting "busy".
+        // We may have caused the reset ourselves: when one request times out, we disconnect, which resets all other requests to the node.
         if (askedMs === undefined || (isReset && isAbandoned())) throw error;
       }
       if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;

@@ -31,7 +31,10 @@ import { type NodeLink, nodeLink } from './node-link.ts';
 
 export type { NodeLink };
 
-/** The parts of a network file that a connection needs. */
+/**
+ * The settings that a connection needs from the network file, the signed list of a network's services.
+ * `authority` is the network's TLS certificate authority.
+ */
 export type ConnectedNetwork = Pick<Network, 'chain' | 'authority' | 'nodes' | 'firstBlock' | 'ownNode' | 'checkpoint' | 'agreement'>;
 
 interface ProviderOptions extends Pick<Network, 'authority' | 'nodes'> {
@@ -253,7 +256,7 @@ export class ChainProvider extends JsonRpcProvider {
     }
   }
 
-  /** Moves on to the first node that has not failed. Nodes that have lied come last. */
+  /** Switches to the first node that has not failed. Nodes that have sent false data come last. */
   #chooseNode(failed: ReadonlySet<ChainNode>): ChainNode {
     const untried = this.#fromCurrent().filter((node) => !failed.has(node));
     const node = untried.find((other) => !this.#hasLied(other)) ?? untried[0];

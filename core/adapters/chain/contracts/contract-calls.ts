@@ -76,8 +76,9 @@ export function decodeEvent<Contract extends Name>(contract: Contract, log: Enco
 }
 
 /**
- * A fast decoder for events that contain only hashes, addresses, unsigned numbers, fixed lists of numbers, and texts. Returns null for any
- * other log. All events of a sale are of this kind, and decoding them with ethers would be the slowest part of building the chain index.
+ * A fast decoder for events that contain only hashes, addresses, unsigned numbers, fixed lists of numbers, and strings.
+ * Returns null for any other log.
+ * All events of a sale are of this kind, and decoding them with ethers would be the slowest part of building the local index of events.
  */
 function decodeSimpleEvent({ inputs }: EventFragment, log: EncodedLog): object | null {
   const topics = log.topics.slice(1);

@@ -1,6 +1,7 @@
 /**
- * Deploys a network's contracts in order: authorities, registry, records, verifier, market.
- * Before the market is deployed, the verifier gets its verifying keys and is sealed against further changes.
+ * Deploys a network's contracts in this order: `Authorities` (the companies' key services), `EntityRegistry` (the members), `DataRecords`
+ * (the datasets), the verifier of proofs, and the market, which holds the trades. `EntityRegistry` and `DataRecords` together are called
+ * the *registers*. Before the market is deployed, the verifier gets its verifying keys and is sealed against further changes.
  */
 import { ContractFactory, Wallet } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
@@ -24,7 +25,9 @@ interface Deployment {
   readonly development: boolean;
   /** The verifying keys by circuit name. */
   readonly verifyingKeys: Readonly<Record<string, VerifyingKey>>;
-  /** The accounts with which the proxies sign their receipts. */
+  /**
+   * The accounts with which the storage nodes (proxies) sign their promises to deliver data. `threshold` of them are needed for a delivery.
+   */
   readonly proxies: readonly Hex[];
   readonly threshold: number;
   readonly confirmations?: number;
@@ -47,8 +50,8 @@ export async function deployContracts(deployment: Deployment): Promise<Registers
 }
 
 /**
- * Deploys `EntityRegistry` and `DataRecords`. When a network's single key service (PKG) is split among several authorities, `earlier` has
- * the addresses of the two contracts that the new ones replace.
+ * Deploys `EntityRegistry` and `DataRecords`. An existing network replaces both contracts when it moves from a single key service to
+ * several authorities. In that case, `earlier` has the addresses of the old contracts.
  */
 export async function deployRegisters(
   deployment: Deployer & Pick<Deployment, 'enrolmentAccount' | 'parametersHash' | 'development'>,

@@ -1,4 +1,7 @@
-/** Searches logs over Ethereum JSON-RPC, and converts connection failures to AppErrors. */
+/**
+ * Searches the contracts' event logs over Ethereum JSON-RPC, and converts connection failures to AppErrors.
+ * A provider with a `follower` (a light client) verifies the logs against the blocks instead of trusting the node.
+ */
 
 import { type Log, type TopicFilter, toQuantity } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
@@ -53,7 +56,7 @@ async function* inRanges<Found>(first: number, last: number, search: (from: numb
   }
 }
 
-/** Reads all logs up to block `last`. A verifying provider reads every block for this. */
+/** Reads all matching logs up to block `last`. If the provider verifies logs, it must read every block in the range. */
 export async function logsUpTo(provider: ChainProvider, filter: LogSearch, last: number): Promise<Log[]> {
   const search = (fromBlock: number, toBlock: number) => provider.getLogs({ ...filter, fromBlock, toBlock });
   const found: Log[][] = [];

@@ -1,7 +1,8 @@
 /**
- * Checks that a chain matches the network file. This detects a wrong chain or wrong contracts before anything is signed.
- * The check compares the chain id, the genesis block, the public parameters and the verifying keys.
- * It also checks that the contracts exist, and that they store each other's correct addresses.
+ * Checks that a chain matches the network file, the signed list of a network's services and contracts. This detects a wrong chain or wrong
+ * contracts before anything is signed. The check compares the chain id, the genesis block, the public parameters and the verifying keys. It
+ * also checks that the contracts exist, and that they store each other's correct addresses. The *registers* are the contracts that list
+ * members and datasets, and `earlier` names registers that the network has replaced.
  */
 
 import { concat, type JsonRpcProvider, keccak256, toBeHex } from 'ethers';
@@ -34,7 +35,8 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
   const { groth16Verifier, sharingMarket } = contracts;
   yield* registerDifferences(provider, network, { ...contracts, enrolmentAddress: pkg.enrolmentAddress });
   if (earlier !== undefined) yield* registerDifferences(provider, network, earlier);
-  // Only a network with authorities is sure to have the contract function `earlier`. Other networks may use contracts of version 1.
+  // The contract function `earlier` returns the address of the replaced register. Contracts of version 1 lack this function.
+  // Call it only if the file lists `authorities`, because such a network is sure to have newer contracts.
   if (authorities !== undefined) {
     if (authorities.contract !== pkg.enrolmentAddress) yield say`its registry trusts another enrolment account`;
     for (const name of ['entityRegistry', 'dataRecords'] as const)

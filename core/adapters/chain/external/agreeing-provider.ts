@@ -41,8 +41,8 @@ type Choice = (numbers: readonly bigint[], needed: number) => bigint | undefined
 const reachedHeight: Choice = (heights, needed) =>
   heights.slice(needed - 1).find((height, position) => (heights[position] as bigint) - height <= LAG_BLOCKS_MAX);
 /**
- * How each method's result is picked.
- * Too few nodes to reach the agreement cannot raise a price above all honest prices, or push a gas estimate below all honest estimates.
+ * How each method's result is picked. With these rules, fewer than `agreement` dishonest nodes can neither raise a price above all honest
+ * prices, nor push a gas estimate below all honest estimates.
  */
 const choices: Readonly<Record<string, Choice>> = {
   eth_blockNumber: reachedHeight,

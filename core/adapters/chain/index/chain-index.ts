@@ -1,7 +1,8 @@
 /**
  * The chain index: a local SQLite copy of the contracts' events, from which requests, offers and payments are looked up
- * (docs/spec/chain-index.md). Before a lookup, the index "catches up" by fetching the new final blocks.
- * Its cursor is the last block that it has stored. If the chain has lost stored blocks (a "loss"), the index rewinds.
+ * (docs/spec/chain-index.md). Before a lookup, the index "catches up" by fetching the new final blocks. Its cursor is the last block that
+ * it has stored. If the chain has lost stored blocks (a "loss"), the index rewinds. `provider.follower` is the light client that verifies
+ * blocks, or null if blocks are not verified. A *home* is the data folder of a member or service.
  * Invariant: a lookup sees every block that was final when the lookup began.
  * Only {@link ChainIndex.reading}, in which several lookups share one catch-up, relaxes this.
  */
@@ -123,7 +124,10 @@ export class ChainIndex {
   readonly #listeners = new Set<(changes: ChainChanges) => void>();
   readonly #remembered = new Map<string, { readonly revision: number; readonly response: Promise<unknown> }>();
   readonly #mutex = createQueue();
-  /** The catch-up that has not begun yet. Callers cannot share a running one, because it may have missed their block. */
+  /**
+   * The next catch-up, which is queued but has not begun. New callers share it.
+   * They cannot share a running catch-up, because that may miss the block that they need.
+   */
   #next: Promise<BlockMark> | undefined;
   #opened: { readonly store: IndexStore; readonly network: IndexedNetwork } | undefined;
   #own: OwnBlock = { number: 0, untilMs: 0 };
@@ -139,7 +143,7 @@ export class ChainIndex {
    * @param home The folder of the index's file. If it is null, the index is kept in memory.
    */
   constructor(provider: ChainProvider, held: Holder, home: string | null, clock = systemClock, dependent?: ChainDependent) {
-    // Lost blocks are reported only on a network's own chain, because an external chain cannot prove the loss.
+    // Report lost blocks only if the provider verifies blocks, because otherwise a loss cannot be proved.
     this.#dependent = provider.follower === null ? undefined : dependent;
     this.#clock = clock;
     this.provider = provider;
@@ -246,8 +250,9 @@ export class ChainIndex {
   }
 
   /**
-   * Returns the requests whose JSON description (`words`) matches their hash. `isMatch` is slow, so its results are stored.
-   * Pass only lists that are the same for all members. Otherwise the stored results would reveal which requests are the member's.
+   * Returns the requests whose published JSON description (`words`) matches their hash.
+   * `isMatch` is slow, so its results are stored in the index file.
+   * Pass only lists that are the same for all members, because otherwise that file would reveal which requests belong to this member.
    */
   withMatchingDescription(requests: readonly IndexedRequest[], isMatch: (request: IndexedRequest) => boolean): Promise<IndexedRequest[]> {
     return this.read((tables) =>
@@ -300,8 +305,9 @@ export class ChainIndex {
   }
 
   /**
-   * Whether this is a new member whose index is still in a long first build. That build has already checked for lost blocks. So the member
-   * need not wait for it to enrol, or to create the delegate (a home without the recovery phrase) that the app needs for sources.
+   * Returns whether this is a new member whose index is still in a long first build.
+   * That build has already checked for lost blocks, so some steps need not wait for it: enrolling the member, and creating a delegate (a
+   * restricted home that the app needs to connect machines).
    */
   async isJoining(): Promise<boolean> {
     if (this.#held.hasHistory === undefined || this.provider.follower === null || this.#store.progress.checkedAtMs !== null) return false;
@@ -310,7 +316,10 @@ export class ChainIndex {
     return (cursor?.number ?? 0) < skipsUpTo;
   }
 
-  /** Whether a pseudonym was ever enrolled. Asks the registry instead of waiting for the first build. */
+  /**
+   * Returns whether a pseudonym (a member's account) was ever enrolled.
+   * Asks the registry contract directly, so it need not wait for the index's first build.
+   */
   async isEnrolled(pseudonym: Hex): Promise<boolean> {
     const { contracts, chain } = this.network;
     return (await createEthersChainReader(this.provider, contracts, chain.confirmations).entity(pseudonym)) !== null;
@@ -460,8 +469,8 @@ export class ChainIndex {
     // A reader may replace the store, or the network file may change, while this method waits for the node.
     if (store !== this.#store) return this.#follow(mayGoBack);
     if (hasLost && this.provider.follower !== null && !isHeadProved) {
-      // Demand a fresh block before accepting the loss.
-      // The cursor can be newer than the last verified block that the home has stored (the anchor), so an old block proves nothing.
+      // Demand a newly made block before accepting the loss. The light client's last stored block can be older than the cursor, so a
+      // lagging node could pass verification with an outdated chain.
       await this.provider.follower.freshFromNow();
       return this.#follow(mayGoBack, true);
     }
@@ -511,8 +520,9 @@ export class ChainIndex {
   }
 
   /**
-   * Stores the missing hashes of the earlier events to which new offers refer, so the member's own history is complete offline too.
-   * This is done for all offers, so the file does not reveal which are the member's.
+   * A long first build skips transactions, so its events lack their hashes.
+   * When a new offer refers to such events, this method fetches and stores the hashes, so that the member's history is complete offline
+   * too. It does this for all offers, so the file does not reveal which offers are the member's.
    */
   async #completeHistories(store: IndexStore, events: readonly StoredEvent[]): Promise<void> {
     if (!store.progress.skipsUpTo || this.#held.hasHistory === undefined) return;

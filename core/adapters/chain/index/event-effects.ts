@@ -1,6 +1,7 @@
 /**
- * Updates the local chain index for each contract event. For example, the event `Bought` marks an offer as sold. The index thus knows the
- * state of requests, offers and payments without calling the contracts. The rules must mirror contracts/TradeMarket.sol.
+ * Updates the chain index, the local database of contract events, for each new event. For example, the event `Bought` marks an offer as
+ * sold. The index thus knows the state of buyers' requests, owners' offers and payments without calling the contracts. A *concern* is a row
+ * that links an event to an account or id, so that the event appears in its history. The rules must mirror contracts/TradeMarket.sol.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { type DatasetUse, depositOf, saleStates } from '../../../sharing/trade/market.ts';
@@ -18,7 +19,7 @@ const FOREVER = 2n ** 64n - 1n;
 
 type EventOf<Contract> = Extract<StoredEvent, { contract: Contract }>;
 
-/** Applies an event. Returns what it concerns, followed by the offers that it changed indirectly. */
+/** Applies an event to the tables. Returns the event's subjects, followed by the offers that the event changed indirectly. */
 export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] {
   const subjects = effectOf(tables, event);
   const { offerId, requestId, datasetId, owner, buyer } = subjects;

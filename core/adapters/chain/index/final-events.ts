@@ -19,7 +19,7 @@ export interface BlockMark {
 }
 
 export interface Header extends BlockMark {
-  /** If the source knows it, the index saves a call. */
+  /** Optional. With the parent's hash, the index needs one request less to check that its stored blocks are still on the chain. */
   readonly parentHash?: Hex;
 }
 
@@ -65,7 +65,10 @@ export interface EventSource {
   /** Returns the newest final block. */
   head(confirmations: number): Promise<Header>;
   hashAt(block: number): Promise<Hex | null>;
-  /** Returns the wanted logs of a bounded number of blocks, in order. They start at `from`, and end at `head` at the latest. */
+  /**
+   * Returns the logs of the contracts at `addresses` for a limited number of blocks, in order.
+   * The blocks start at `from`, and end at `head` at the latest. Blocks up to `skipsUpTo` may be read without their transactions.
+   */
   batch(addresses: readonly Hex[], from: number, head: BlockMark, skipsUpTo?: number): Promise<Batch>;
 }
 
@@ -78,9 +81,9 @@ export const unreadHash: Hex = '0x';
 /** The node lacks a block that it, or another node, has shown before. */
 export class NodeBehind extends Error {}
 
-/** No lookup needs these events, and a dataset can have thousands of proofs of readings. */
+/** These events are not stored, because no lookup needs them. A single dataset can cause thousands of `ReadingsProved` events. */
 const skippedEvents = ['ReadingsProved', 'Deployed', 'EIP712DomainChanged'];
-/** A block would need 400 million gas for this many logs. */
+/** An upper bound on the logs in one block. A block would need 400 million gas to reach it. */
 export const LOGS_IN_BLOCK_MAX = 2 ** 20;
 
 /**

@@ -53,14 +53,18 @@ export class IndexFile {
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
 
-  /** Opens or creates the file. If `path` is null, the index is kept in memory. `migration` upgrades the format before this one. */
+  /**
+   * Opens or creates the file. If `path` is null, the index is kept in memory.
+   * `migration` is the SQL that upgrades a file from `format - 1` to `format`.
+   */
   constructor(path: string | null, format: number, schema: string, migration?: string) {
     this.#path = path;
     if (path !== null) closeSync(openSync(path, 'a', 0o600));
     const { wasClosed = true, hasCrashed = false, identity = 0 } = path === null ? {} : inspectLastUse(path);
     this.#database = new DatabaseSync(path ?? ':memory:');
     try {
-      // A power cut may lose the last transactions, which are fetched again. It cannot leave half of one.
+      // With these settings, a power cut may lose the last database transactions, but never leaves a partial transaction.
+      // The lost events are fetched from the chain again.
       this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
       const found = this.rows('PRAGMA user_version')[0]?.user_version;
       const isOlder = migration !== undefined && found === format - 1;

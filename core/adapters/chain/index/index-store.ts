@@ -1,7 +1,7 @@
 /**
  * Stores the chain index, the local copy of the contracts' events, together with its cursor, the last block that it has read.
  * Invariant: the tables hold exactly the events up to the cursor, because one transaction writes both.
- * The only exception is a newly added market, whose earlier events are filled in afterwards.
+ * The only exception arises when the network adds a market (a trading contract), whose earlier events are filled in afterwards.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { applyEvent, type Subjects } from './event-effects.ts';
@@ -22,7 +22,10 @@ export class IndexStore {
     this.#progress = progress;
   }
 
-  /** Opens the index of `network`. Replaces a file with any other content, and uses memory if the disk cannot be used. */
+  /**
+   * Opens the index of `network`. Replaces the file if it is damaged or belongs to another network, or if `isReplaced` is set.
+   * Keeps the index in memory if the disk cannot be used.
+   */
   static open(path: string | null, network: IndexedNetwork, isReplaced = false): IndexStore {
     let tables: IndexTables | undefined;
     try {
@@ -62,13 +65,16 @@ export class IndexStore {
     return cursor === null ? undefined : (backlog?.market ?? network.markets[markets.length]?.address);
   }
 
-  /** Adds the network's events of the blocks up to `cursor`. Returns what they concern. */
+  /** Adds the events of the blocks up to `cursor`. Returns the ids and accounts that the events are about. */
   append(events: readonly StoredEvent[], cursor: BlockMark, network: IndexedNetwork): Subjects[] {
     const markets = network.markets.map(({ address }) => address);
     return this.#save({ cursor, markets, backlog: null }, () => this.#add(events));
   }
 
-  /** Adds the events of the missing market below the block `from`. They can come late, because no other contract's state depends on them. */
+  /**
+   * Adds past events of a newly added market. `from` is the next block to read for that market.
+   * Adding its events out of order is safe, because no other contract's state depends on them.
+   */
   backfill(market: Hex, events: readonly StoredEvent[], from: number): void {
     const markets = [...new Set([...this.#progress.markets, market])];
     const backlog = from > (this.#progress.cursor?.number ?? 0) ? null : { market, from };
@@ -83,6 +89,7 @@ export class IndexStore {
     });
   }
 
+  /** Records that the blocks up to `block` are read without their transactions, which speeds up a long first build. */
   skipUpTo(block: number): void {
     this.#save({ skipsUpTo: block }, () => undefined);
   }
@@ -117,8 +124,8 @@ export class IndexStore {
 
 /** Returns a text that identifies the chain and contracts from which an index is built. */
 function sourceOf(network: IndexedNetwork): string {
-  // Part of the identity, so the index is rebuilt once the network requires several nodes to agree.
-  // Events that came from a single node may be false.
+  // `agreement` is the number of chain nodes that must give the same response.
+  // Events from a single node may be false, so the identity changes, and the index is rebuilt, once the network requires several nodes.
   const isAgreed = (network.agreement ?? 1) > 1;
   return JSON.stringify([network.chain.chainId, isAgreed, ...contractsOf({ ...network, markets: [] })]);
 }

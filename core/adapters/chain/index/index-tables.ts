@@ -1,7 +1,8 @@
 /**
- * The SQLite tables of the chain index, and the queries on them. They hold the contracts' events, and the requests, offers and payments
- * that are derived from these events. "Version 1" and "version 2" refer to the older and the current market contract.
- * The tables hold the events of all members alike, so the file does not reveal which member it belongs to.
+ * The SQLite tables of the chain index, the local copy of the contracts' events, and the queries on them.
+ * Buyers' requests, data owners' offers, and payments are derived from these events.
+ * A *concern* links an event to a *subject*, an account or id that the event is about. "Version 1" and "version 2" refer to the older and
+ * the current market contract. The tables hold the events of all members alike, so the file does not reveal which member it belongs to.
  */
 
 import type { SQLInputValue } from 'node:sqlite';
@@ -41,8 +42,8 @@ CREATE TABLE paid (
 CREATE INDEX paid_payer ON paid (payer)`;
 
 /**
- * Upgrades the index of release 0.2.0 in place.
- * During a rebuild, a node's services would be unavailable, and an offline member would see no lists.
+ * Upgrades format 4, which version 0.2.0 wrote, by adding and filling the two tables of counts.
+ * Rebuilding the index instead would make services unavailable meanwhile, and an offline member would see no lists.
  */
 const fromFormat4 = `${countsSchema};
 INSERT INTO pair SELECT owner, buyer, COUNT(*) FROM offer GROUP BY owner, buyer;
@@ -51,8 +52,8 @@ INSERT INTO paid SELECT request.id, seconds - seconds % 86400 AS day, payer, pay
   WHERE kind = 'price' GROUP BY payee, request.id, day, wei`;
 
 /**
- * `body` holds the whole item. The other columns serve lookups, and hold the keys of ids, accounts, names and amounts.
- * `seq` is the position of the item's first event on the chain.
+ * `body` holds the whole item, and the other columns serve lookups. Ids, accounts, names and amounts are stored once, by `SharedTexts`, and
+ * the columns hold their integer keys. `seq` is the position of the item's first event on the chain.
  */
 const schema = `${sharedTextsSchema};
 CREATE TABLE event (seq INTEGER PRIMARY KEY, body BLOB) STRICT;
@@ -106,7 +107,10 @@ export interface OfferSubjects {
 export interface SaleGroup {
   readonly request: IndexedRequest;
   readonly state: SaleState;
-  /** One entry for each offer: the feed period that it delivers, or null if it is not a feed's delivery. */
+  /**
+   * A feed sells a machine's readings one period at a time, such as each hour.
+   * This list has each offer's period, or null for an offer that is not part of a feed.
+   */
   readonly periods: readonly (number | null)[];
 }
 
@@ -117,6 +121,7 @@ export interface PriceTotal {
 
 /**
  * The kinds of rows in the key-value table `item`. Some keys also have a scope: the market for `use`, and "to" or "from" for `prices`.
+ * `wordsMatch` caches whether a request's published JSON description (`words`) matches its hash.
  * The names that begin with "first" belong to the version 1 market.
  */
 interface Items {
@@ -319,8 +324,8 @@ export class IndexTables {
   }
 
   /**
-   * Returns the block time of a dataset's record.
-   * After the key service (PKG) has been split among authorities, a dataset can have two records, and the first one counts.
+   * Returns the block time at which a dataset was first recorded.
+   * A network can replace its contract `DataRecords`, so a dataset can have a record in both the old and the new contract.
    */
   recordedSeconds(datasetId: Hex): number | null {
     return this.named('DataRecorded', datasetId)[0]?.block.seconds ?? null;
@@ -332,7 +337,8 @@ export class IndexTables {
     { offerId, requestId, datasetId }: Omit<OfferSubjects, 'owner' | 'buyer'>,
   ): StoredEvent[] {
     const publication = market === 'tradeMarket' ? 'Published' : 'RequirementPublished';
-    // A request's id may stand in for `offerId`. Compare the first field, to get the request's events without those of its offers.
+    // A caller may pass a request's id as `offerId`. An event's first field is the id that it is mainly about, so comparing that field
+    // selects the request's own events, without those of its offers.
     const isOwn = ({ contract, args }: StoredEvent) => contract === market && subjectOf(Object.values(args)[0]) === subjectOf(offerId);
     const own = this.events({ about: [offerId] })
       .items.filter(isOwn)

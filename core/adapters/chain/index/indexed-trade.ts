@@ -1,6 +1,8 @@
 /**
- * Reads requests and offers of the current (version 2) market contracts from the local index of the chain's events.
- * Only balances and proofs of readings are read from the contracts, because the index does not hold them.
+ * Reads buyers' requests and data owners' offers in the market contracts (version 2) from the local index of the chain's events.
+ * Only balances and the state of proofs are read from the contracts, because the index does not hold them.
+ * `words` is a request's or offer's published JSON description, `answer` is the hash of the offered columns, and a `summary` is the hash
+ * that identifies a proved set of readings.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { noContract } from '../../../sharing/chain/chain.ts';

@@ -14,7 +14,7 @@ const TAGS = 8;
 const constants: readonly unknown[] = [null, false, true];
 /**
  * Marks a list of numbers that is stored as one shared text.
- * It is used for an offer's `summaries`, which are the same in all offers of a dataset.
+ * It is used for an offer's `summaries`, one hash for each offered column, because the offers of a dataset repeat that list.
  */
 const SHARED_LIST = constants.length;
 /** A row starts with a checksum, because SQLite does not notice changed bytes inside a value. */
@@ -25,7 +25,10 @@ export function subjectOf(id: Hex | bigint): Hex {
   return typeof id === 'bigint' ? `0x${id.toString(16).padStart(64, '0')}` : (id.toLowerCase() as Hex);
 }
 
-/** Encodes a row. The row must be plain data, and its numbers must be non-negative integers. */
+/**
+ * Encodes a row. The row must be plain data, and its numbers must be non-negative integers.
+ * The bigints `offerId` and `answer` (the hash of an offer's columns) occur in several rows, so they are stored as shared texts.
+ */
 export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
   const bytes: number[] = new Array(CHECKSUM_BYTES).fill(0);
 

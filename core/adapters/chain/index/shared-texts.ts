@@ -1,6 +1,6 @@
 /**
- * A string table that keeps the local chain index small.
- * Each id, name and description is stored once, and the rows of other tables refer to it by an integer key.
+ * A string table for the chain index, the local SQLite copy of the contracts' events.
+ * To keep that file small, each id, name and description is stored once, and the rows of other tables refer to it by an integer key.
  */
 import { hash } from 'node:crypto';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
@@ -17,7 +17,7 @@ const UNKNOWN = 0;
 const CACHED_CHARACTERS_MAX = 1_000_000;
 
 /**
- * The compression dictionary, which holds the usual phrases of requests and offers.
+ * The compression dictionary, which holds common fragments of the JSON descriptions that are published with requests and offers.
  * A single description is too short to compress well without it.
  */
 const usualPhrases = [

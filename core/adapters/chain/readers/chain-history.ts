@@ -1,6 +1,7 @@
 /**
- * Reads what a pseudonym (one of a member's accounts) has done on the chain: its requests, datasets, offers and purchases. A member needs
- * this history to rebuild a lost home folder. "Version 1" and "version 2" refer to the older and the current market contract.
+ * Reads what a pseudonym (one of a member's accounts) has done on the chain: its requests for data, datasets, offers and purchases.
+ * A member who has lost its data folder needs this history to rebuild that folder. "Version 1" and "version 2" refer to the older and the
+ * current market contract. Version 1 calls a request a "requirement", and a buyer a "consumer".
  */
 
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
@@ -53,7 +54,10 @@ export interface ChainHistory {
 }
 
 export function createChainHistory(index: ChainIndex): ChainHistory {
-  /** Returns the events in which `field` is the account. The index also links an account to the events of its trading partners. */
+  /**
+   * Returns the events in which `field` is the account.
+   * The filter is needed because the index also lists the events of the account's trading partners under that account.
+   */
   const own = async <Name extends StoredEvent['event']>(name: Name, field: string, account: Hex, afterBlock?: number) =>
     (await index.read((tables) => tables.named(name, account, afterBlock))).filter(({ args }) => Reflect.get(args, field) === account);
   // An id can occur in several events, because an unsold offer can be made again.

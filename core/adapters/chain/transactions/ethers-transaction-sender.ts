@@ -80,7 +80,8 @@ export class EthersTransactionSender implements TransactionSender {
     try {
       let nonce = await this.provider.getTransactionCount(account, 'pending');
       if (this.provider.follower === null) return nonce;
-      // A verifying provider's nonce counts only final transactions, so skip the nonces of our stored transactions that are still pending.
+      // A provider with a `follower` (a light client) verifies its reads, so its nonce counts only final transactions.
+      // Skip the nonces of our stored transactions that are still pending.
       for (const transaction of stored) if (transaction.nonce === nonce && (await occupiesNonce(this.provider, transaction))) nonce++;
       return nonce;
     } catch (error) {
@@ -180,7 +181,8 @@ export async function sendAndWait(
       const receipt = await finalReceipt(provider, transaction, {
         confirmations,
         replacing: { privateKey: fromHex(wallet.privateKey as Hex), store: async () => undefined, limit: async () => defaultFeeLimit() },
-        // Keep waiting. After an error the operator would repeat the step, and the chain could record both transactions.
+        // Warn and keep waiting instead of throwing.
+        // After an error the user would repeat the step, and the chain could record both transactions.
         onStuck: ({ sentences }) =>
           notifySlowService(say`${sentenceOf(sentences.what)} The transaction stays pending. Do not send it again.`),
       });

@@ -65,7 +65,10 @@ export function tipLeft({ cap, tip }: Bid, { base }: GasPrices): bigint {
   return least(tip, cap - base);
 }
 
-/** Returns the lowest bid that pays today's prices and replaces `bid`. Nodes accept a replacement that raises both parts by a tenth. */
+/**
+ * Returns the lowest bid that pays the current prices and can replace `bid`.
+ * Nodes require a replacement to raise both the cap and the tip by at least a tenth, and an eighth safely meets that.
+ */
 export function lowestReplacement(bid: Bid, prices: GasPrices, isLegacy: boolean): Bid {
   const raised = (price: bigint) => price + price / 8n + 1n;
   const tip = isLegacy ? prices.tip : most(raised(bid.tip), prices.tip);

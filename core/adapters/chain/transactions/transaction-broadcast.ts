@@ -1,6 +1,6 @@
 /**
- * Sends a signed transaction to the chain nodes, and classifies the response: accepted, fee too low, or nonce taken by another pending
- * transaction. transaction-delivery.ts then waits until the transaction is final.
+ * Sends a signed transaction to the chain nodes, and classifies the response: accepted (`taken`), fee too low (`underpriced`), or nonce
+ * used by another pending transaction (`rival`). transaction-delivery.ts then waits until the transaction is final.
  */
 import { isError } from 'ethers';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -19,8 +19,8 @@ export const mayBeRecorded = say`The transaction was refused. It is signed, so t
 export type Reception = { readonly kind: 'taken' | 'rival' } | { readonly kind: 'underpriced'; readonly error: unknown };
 
 /**
- * Which nodes of a network's own chain get the transaction.
- * One may not be enough, because any node can refuse it falsely, or accept it and drop it.
+ * Which nodes get the transaction, if the provider verifies the chain with a light client (its `follower`).
+ * One node may not be enough, because any node can refuse the transaction falsely, or accept it and drop it.
  * `current`: the current node, and all others only if it refuses.
  * `any`: all nodes, and one acceptance is enough.
  * `majority`: all nodes, and most of those that respond must accept.

@@ -1,5 +1,6 @@
 /**
- * Sends a signed transaction and waits until it is final. If its fee becomes too low, signs a new version with a higher fee.
+ * Sends a signed transaction to the blockchain and waits until it is final. If its fee becomes too low, signs a new version with a higher
+ * fee. `provider.follower` is the light client that verifies the nodes' blocks, or null if blocks are not verified.
  * Invariant: all versions have the same nonce, so at most one of them takes effect. That need not be the newest version.
  * Invariant: a transaction counts as replaced only if a final block holds a different call with its sender and nonce.
  */
@@ -96,8 +97,8 @@ export async function finalReceipt(
         return (await isFinal(minedIn)) ? outcome.receipt : undefined;
       }
       provider.askAnother();
-      // No verified block has used the nonce, so an older validator, which gives no proofs, may have lied about it.
-      // If the next node reports the nonce as free, keep sending through that node.
+      // The node said that the nonce is used, but no verified block shows that. Validators of older releases report nonces without a proof,
+      // so the node may have lied. If the next node reports the nonce as free, keep sending through that node.
       if (provider.follower !== null && (await provider.getTransactionCount(from, 'latest')) <= nonce) return undefined;
     }
     if (delivery.onStuck === undefined) throw outcomeUnknown(transaction.hash);
@@ -130,8 +131,8 @@ async function outcomeInBlocks(provider: ChainProvider, { from, nonce, raw }: Si
 }
 
 /**
- * Compares two transactions by content.
- * Comparing hashes is not enough, because a home that was restored from a backup does not know the versions that were signed later.
+ * Compares two transactions by content. Comparing hashes is not enough, because a program whose data was restored from a backup does not
+ * know the hashes of the versions that it signed after that backup.
  */
 function isSameCall(recorded: TransactionResponse, own: Transaction): boolean {
   return recorded.to === own.to && recorded.data === own.data && recorded.value === own.value;

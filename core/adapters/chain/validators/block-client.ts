@@ -1,7 +1,8 @@
 /**
- * Fetches blocks from one validator over JSON-RPC. This client checks only the form and size of each response, so the caller must verify
- * the content. A "released" validator here is one of an older release that lacks the methods for heads and batches. For such a validator,
- * the client requests each block separately.
+ * Fetches blocks from one validator (a server of the blockchain) over JSON-RPC. This client checks only the form and size of each response,
+ * so the caller must verify the content. A block's *certificate* is the validators' signed votes for it.
+ * Validators of older releases lack the methods that return the newest block (the head) or a batch of blocks, so the client requests each
+ * block from them separately. In the names below, "released" means such an older validator.
  */
 
 import { isError, type JsonRpcPayload, makeError } from 'ethers';
@@ -60,7 +61,10 @@ const storedSchema = z.object({ block: encoded, receipts: encoded });
 const batchSchema = z.object({ blocks: listOf(storedSchema, batchBlocksMax), certificate: certificateSchema }).nullable();
 const receiptBatchSchema = z.object({ earlier: z.string(), last: storedSchema, certificate: certificateSchema }).nullable();
 const logSchema = z.object({ address: hexOfLength(20), topics: listOf(hash, 4), data: encoded });
-/** The verifier computes the fields that are 0 or null here. */
+/**
+ * Parses an Ethereum receipt.
+ * `type`, `gasUsed` and `contractAddress` are placeholders, because the code that verifies the block computes them.
+ */
 const receiptSchema = z
   .object({ status: count, cumulativeGasUsed: count, logs: listOf(logSchema, transactionLogsMax) })
   .transform(({ status, cumulativeGasUsed, logs }) => ({

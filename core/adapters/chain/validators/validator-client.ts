@@ -1,4 +1,7 @@
-/** A client for one validator's status, block timings and certificates. The validator's responses are untrusted. */
+/**
+ * A JSON-RPC client for one validator, a server that votes on the blockchain's blocks. It fetches the validator's status, its block
+ * timings, and its blocks with their signed votes. The responses are untrusted, so each is checked against a schema with size limits.
+ */
 
 import { z } from 'zod';
 import type { ErrorData, ErrorText } from '../../../base/app-error.ts';
@@ -35,7 +38,7 @@ const cannotVote = z
   .string()
   .transform((name) => voteBlockers.find((known) => known === name) ?? 'other')
   .nullable();
-/** Absent in older releases. */
+/** A validator's position in the consensus protocol. Older releases do not report it. */
 const progress = z.object({ height: count, view: count, term: count, leader: key.nullable(), supervisor: key.nullable() }).optional();
 const statusSchema = z.object({
   key,
@@ -45,7 +48,10 @@ const statusSchema = z.object({
   view: count,
   isViewEntered: z.boolean(),
   isMute: z.boolean(),
-  /** These three are absent in older releases. */
+  /**
+   * The next three fields say why the validator cannot vote, how the other validators on its computer are doing, and how long the oldest
+   * transaction has waited. Older releases omit them.
+   */
   cannotVote: cannotVote.optional(),
   colocated: z
     .array(z.object({ key, cannotVote, progress }))
@@ -53,10 +59,11 @@ const statusSchema = z.object({
     .optional(),
   waitingMs: count.optional(),
   /**
-   * Whether the validator has tested a write recently to determine `cannotVote`. Version 0.3.0 makes no such test, and omits this field.
+   * Whether the validator has recently tested a write to its disk, to determine `cannotVote`.
+   * Version 0.3.0 makes no such test, and omits this field.
    */
   probesWrites: z.boolean().optional(),
-  /** Absent in older releases, also for the peers. */
+  /** Whether the validator has caught up with the chain. Older releases omit this field, both here and in `peers`. */
   isCaughtUp: z.boolean().optional(),
   term: count,
   leader: key.nullable(),
@@ -139,7 +146,7 @@ export class ValidatorClient {
     return parseGenesisDocument(await this.#ask('vouchsafe_genesis', [], z.unknown()));
   }
 
-  /** Returns the present epoch with its validators. */
+  /** Returns the current epoch, the numbered list of validators. */
   epoch(): Promise<LedgerEpoch> {
     return this.#ask('vouchsafe_validators', [], ledgerEpochSchema);
   }

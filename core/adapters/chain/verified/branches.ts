@@ -19,7 +19,10 @@ import { claimedBlock } from './hints.ts';
 import type { KnownChain } from './known-chain.ts';
 import type { BlockNode } from './nodes.ts';
 
-/** Parent hashes link a new head to the anchor over at most this many blocks. Beyond that, the node only has to show the anchor. */
+/**
+ * If a node's newest block (its head) is at most this many blocks above the anchor, we check all parent hashes between them.
+ * For a larger gap, the node only has to return the anchor block.
+ */
 const LINKED_BLOCKS_MAX = 16;
 
 /** A node's chain up to one certified block. */

@@ -1,7 +1,8 @@
 /**
- * A light client: it follows a network's own chain and verifies the validators' signatures, without trusting any node. The newest verified
- * block is the "anchor". Verification starts at the genesis block, or at a checkpoint, which is a block that the network file names. To
- * prove that an idle chain is up to date, the follower sends an empty "transfer" that forces a new block. The rule numbers refer to
+ * A light client: it follows the blockchain of a Vouchsafe network and verifies the validators' signatures, without trusting any node. The
+ * newest verified block is the "anchor". Verification starts at the genesis block, or at a checkpoint, a trusted block named in the
+ * network's signed configuration (the network file). An idle chain makes no blocks, so an old block may or may not be the newest. To find
+ * out, the follower sends an empty "transfer", a transaction that forces a new block. The rule numbers refer to
  * docs/spec/verified-reads.md.
  */
 import type { Hex } from '../../../base/bytes.ts';

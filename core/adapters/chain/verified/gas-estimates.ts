@@ -1,7 +1,8 @@
 /**
- * Chooses gas limits for transactions on a network's own chain. A node's estimate cannot be verified, so a refusal is checked by running
- * the call locally, or by asking all nodes (docs/spec/verified-reads.md, rule R13).
- * Invariant: validators accept every limit that we choose. A stored transaction that they refuse would stay pending for ever.
+ * Chooses gas limits for transactions on a chain that the provider verifies with its light client (`follower`).
+ * A node's gas estimate cannot be verified.
+ * So if a node claims that a call fails, we run the call locally or ask all nodes (docs/spec/verified-reads.md, rule R13).
+ * Invariant: the validators accept every limit that we choose, because a stored transaction that they refuse would stay pending for ever.
  */
 
 import { Transaction } from 'ethers';
@@ -47,18 +48,22 @@ export async function estimateGas({ provider, hint }: MethodContext, fields: unk
  */
 async function requireBalance(provider: ChainProvider, from: string, value: bigint): Promise<void> {
   if ((await provider.getBalance(from)) >= value) return;
-  // The current node may hide the block that brought the coins.
+  // The current node may hide the block that brought the coins, so fetch the newest block of all nodes, and check again.
   await provider.follower?.compare();
   const balance = await provider.getBalance(from);
   if (balance < value)
     throw callError({ kind: 'failed', reason: `insufficient funds for transfer: balance ${balance}, transfer ${value}` });
 }
 
-/** Returns one estimate, or none if the proof leaves the outcome open. @throws RpcError if the call reverts */
+/**
+ * Estimates the gas by running the call locally. Returns a list with one estimate, or an empty list if the local run is inconclusive.
+ * @throws RpcError if the call reverts
+ */
 async function provedEstimates(provedCall: ProvedCall): Promise<bigint[]> {
   const outcome = await provedCall('latest');
   if (outcome?.kind === 'reverted') throw callError(outcome);
-  // If the call succeeds only at our time, our clock may be wrong and the node right.
+  // The call must also succeed at the block's time.
+  // If it succeeds only at our clock's time, our clock may be wrong, and the node may have been right to refuse.
   if (outcome?.kind !== 'returned' || (await provedCall('finalized'))?.kind !== 'returned') return [];
   return [(outcome.gasUsed * 5n) / 4n];
 }
@@ -87,7 +92,7 @@ export async function higherGasLimit(provider: ChainProvider, { raw, from }: Sig
   );
 }
 
-/** Lowers `gas` to the most that our validators accept from this account. */
+/** Lowers `gas` to the most that our validators accept from this account. An account with almost no coins has a lower limit. */
 export async function allowedGas(provider: ChainProvider, from: string | undefined, gas: bigint): Promise<bigint> {
   if (provider.follower === null || from === undefined || gas <= unfundedTransactionGasMax) return gas;
   return (await provider.getBalance(from)) < fundedWeiMin ? unfundedTransactionGasMax : least(gas, transactionGasMax);

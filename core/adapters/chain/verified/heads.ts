@@ -36,7 +36,10 @@ export interface HeadsContext {
 /** A block, and the node that sent it. */
 type ReceivedBlock = Pick<Branch, 'node' | 'certified'>;
 
-/** Each instance belongs to one `KnownChain`. After a reset, a new checkpoint or a restore, the `Follower` creates a new instance. */
+/**
+ * Each instance belongs to one `KnownChain`, the blocks verified so far.
+ * When that chain is replaced, after a reset, a new checkpoint or a restore, the light client (follower.ts) creates a new instance.
+ */
 export class Heads {
   readonly chain: KnownChain;
   readonly verifier: ChainVerifier;
@@ -76,8 +79,8 @@ export class Heads {
   }
 
   /**
-   * Accepts a block that was made after `base`, and returns the chain that holds it.
-   * If the block does not continue the known chain, it proves that the validators have lost blocks.
+   * Accepts a block that is known to have been made after `base`, and returns the chain that holds it. If such a new block does not
+   * continue the known chain, the validators have lost blocks, so this method goes back and follows their new history.
    */
   async acceptNew(branch: Branch, base: Anchor): Promise<KnownChain> {
     const { trust, log } = this.#context;
@@ -99,7 +102,10 @@ export class Heads {
     throw new AnchorMissing();
   }
 
-  /** Finds a listed node that has the anchor, and returns its block at `height` in the anchor's epoch. */
+  /**
+   * Finds a node that has the anchor, and returns that node's block at `height`.
+   * `height` must lie in the anchor's epoch, the run of blocks with the same validators. Returns null if no node has the anchor.
+   */
   async witness(height = this.chain.anchor.height): Promise<ReceivedBlock | null> {
     const { anchor } = this.chain;
     const outcome = await this.#context.nodes.search(async (node) => {

@@ -40,8 +40,8 @@ export async function readBlocks(heads: Heads, node: BlockNode, from: number, to
   const cached = from === to ? chain.cachedBlock(from) : undefined;
   if (cached !== undefined) return [cached];
   const mark = chain.markFrom(from);
-  // Link a single block by parent hashes too, because a block that was lost in a restore from backup keeps its valid certificate.
-  // Callers that read a range detect such a block by the parent hashes themselves.
+  // When a network is restored from a backup, the blocks that it loses keep their valid certificates.
+  // So a single block must also be linked by parent hashes. Callers that read a range check the parent hashes themselves.
   if (from === to && mark.height - from <= MARK_EVERY) await linkIfUnknown(heads, node, from);
   // A batch that ends at a mark needs no further headers.
   const end = Math.min(to, mark.height);
@@ -86,7 +86,7 @@ async function verifyBatch(heads: Heads, node: BlockNode, from: number, batch: R
 
 /**
  * Follows the parent hashes from the next mark down to `height`, and remembers them.
- * This is needed because the certificates of former validators prove nothing.
+ * Old blocks need this, because former validators are not trusted, and could sign false certificates.
  */
 export async function linkDown({ chain, verifier }: Heads, node: BlockNode, height: number): Promise<void> {
   for await (const { header } of headersBelow(verifier, node.client, chain.markFrom(height), height + 1))

@@ -47,9 +47,9 @@ export class ProofReader {
   }
 
   /**
-   * Runs `read` on a proved state that is not older than the anchor.
-   * Returns null if the caller may read without a proof: no node gives one, some validators are too old for proofs, and the network has
-   * never had a checkpoint.
+   * Runs `read` on a proved state that is not older than the anchor. Returns null if the caller may read without a proof.
+   * That is the case if no node gives a proof, some validators are too old for proofs, and the network does not require them.
+   * A network requires proofs once it has published a checkpoint, a trusted starting block.
    * @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_FORKED`
    */
   async read<Result>(query: ProofQuery, read: (state: TrieState) => Promise<Result>): Promise<Result | null> {

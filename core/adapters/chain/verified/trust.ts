@@ -1,7 +1,8 @@
 /**
- * The verification state that all chain connections of one home share: the verified blocks, the nodes that have sent false data ("liars"),
- * and any fork. The anchor is the newest verified block, and a checkpoint is a block that the network file names as the starting point.
- * This file also decides when the state is saved. The rule numbers refer to docs/spec/verified-reads.md.
+ * The state of the light client that verifies the blockchain: the verified blocks, the nodes that have sent false data ("liars"), and any
+ * fork. All chain connections of one member or service share this state, and this file decides when it is saved. The anchor is the newest
+ * verified block. A checkpoint is a block that the network's signed configuration names as the starting point of verification. The rule
+ * numbers refer to docs/spec/verified-reads.md.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
@@ -31,7 +32,7 @@ export class Trust {
   chain: KnownChain | null = null;
   fork: Fork | null = null;
   hasUnprovedState = false;
-  /** When each list of nodes was last compared. */
+  /** For each list of nodes, when their newest blocks were last compared. */
   readonly comparedAtMs = new Map<string, number>();
   readonly #genesis: BlockId;
   readonly #store: TrustStore | undefined;

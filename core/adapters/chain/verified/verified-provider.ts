@@ -1,6 +1,7 @@
 /**
- * An ethers provider for a network's own chain that does not trust the chain nodes. It computes results from blocks that the validators
- * have signed and from proofs of state, and refuses methods that it cannot check (docs/spec/verified-reads.md).
+ * An ethers provider for the blockchain of a Vouchsafe network, which does not trust the chain nodes. Its light client, the `follower`,
+ * verifies the validators' signatures on blocks. The provider computes results from those blocks and from Merkle proofs of state, and
+ * refuses methods that it cannot check (docs/spec/verified-reads.md).
  */
 import { makeError } from 'ethers';
 import { assert } from '../../../base/assert.ts';
@@ -29,13 +30,13 @@ export interface VerifiedOptions {
   /** The only node to ask. */
   readonly rpcUrl?: string | undefined;
   /**
-   * Where the home stores its newest verified block.
-   * Without a store, verification starts at the network file's checkpoint or the genesis document.
+   * Stores the newest verified block between runs.
+   * Without a store, verification starts at the network's checkpoint (a trusted block) or at the genesis document.
    */
   readonly trust?: TrustStore | undefined;
   /** Skips the check of TLS certificates, and makes proofs of state compulsory. External chains ignore it. */
   readonly acceptsAnyCertificate?: boolean | undefined;
-  /** Fetches the tokens that the nodes of a closed network ask for. */
+  /** Fetches access tokens, for a network that restricts who may read its chain. */
   readonly access?: ChainAccess | undefined;
   readonly log?: ServiceLog | undefined;
   readonly clock?: Clock | undefined;
@@ -87,7 +88,7 @@ export class VerifiedProvider extends ChainProvider {
     this.follower.setCheckpoint(network.checkpoint);
   }
 
-  /** Every certified block is final. */
+  /** Returns the newest block's number, because a block is final as soon as the validators have signed it. */
   override finalizedNumber(): Promise<number> {
     return this.getBlockNumber();
   }

@@ -24,7 +24,7 @@ import type { StoredFile, TableStore } from './store.ts';
 
 /**
  * The socket timeout for each of the client's three attempts.
- * It is short, because a subscription buys nothing while it waits for the bucket.
+ * It is short, because the subscription buys no new data while it waits for the bucket.
  */
 const SILENCE_MS = 15_000;
 
@@ -49,6 +49,10 @@ export class BucketStore implements TableStore {
     for await (const { files } of this.#pages(folder, after)) yield* files.values();
   }
 
+  /**
+   * Looks up the first of the sorted `names` by listing their common prefix.
+   * The result covers as many names as one page of that listing does, and has undefined for a missing file.
+   */
   async lookUpPage(names: readonly string[]): Promise<(StoredFile | undefined)[]> {
     const [first = ''] = names;
     const otherFolder = names.findIndex((name) => posix.dirname(name) !== posix.dirname(first));

@@ -1,7 +1,8 @@
 /**
- * Maps the columns of a delivery (one bought period of a feed) to those of the "growing table" in which a subscriber collects all
- * deliveries. A column of that table never changes its position, name or kind, and new columns are added at the end.
- * A fleet's table combines the feeds of many machines, and so also has a column for the machine.
+ * A *feed* sells a machine's readings one period at a time, and a bought period is a *delivery*. The subscriber collects all deliveries in
+ * one "growing table", and this module maps a delivery's columns to that table's columns. A column of the table never changes its position,
+ * name or kind, and new columns are added at the end. A *fleet's* table combines the feeds of many machines, so it also has a column for
+ * the machine, and its *template* defines the columns of each feed.
  */
 import { z } from 'zod';
 import { assert } from '../../../base/assert.ts';
@@ -42,8 +43,8 @@ const withPositions = (series: readonly Series[]) =>
   series.filter(({ kind }) => kind !== 'time').map(({ title, unit, kind }, index) => ({ title, unit, kind, position: index + 1 }));
 
 /**
- * Returns `held` plus the columns of the feed's listing, and any other columns in which the delivery has values.
- * Empty columns are not added, because their kind and unit are unknown.
+ * Returns the table's `existing` columns, plus the columns that the feed advertises (`listed`), and any other columns in which the delivery
+ * has values. Other columns that are empty are not added, because their kind and unit are unknown.
  */
 export async function widened(held: readonly HeldColumn[], listed: readonly Series[], table: Table): Promise<HeldColumn[]> {
   const columns = new Map([...held, ...withPositions(listed)].map((column) => [keyOf(column), column]));
@@ -68,7 +69,10 @@ export async function misfitColumn(listed: readonly ListedSeries[], table: Table
   return null;
 }
 
-/** Adds the columns of a fleet that the table lacks. No delivery changes them. */
+/**
+ * Returns the `existing` columns, plus the fleet's columns that are missing from them.
+ * In a fleet's table, the columns do not depend on the deliveries.
+ */
 export function fleetColumns(held: readonly HeldColumn[], fleet: Pick<GrowingTarget, 'checkColumns'> & Listed): HeldColumn[] {
   const wanted = [MACHINE_COLUMN, ...withPositions(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
   return [...new Map([...held, ...wanted].map((column) => [keyOf(column), column])).values()];

@@ -1,7 +1,8 @@
 /**
- * Collects a subscription's deliveries (the bought periods of a feed) in one CSV file. Each update replaces the file with a longer copy,
- * because appending could let a reader see half a delivery. A hidden JSON file beside it, the "note", describes the content both before and
- * after the last replacement. After a crash, the CSV file's size shows which description applies.
+ * Collects a subscription's data in one CSV file. The data arrives in *deliveries*, each with the readings of one period, such as an hour.
+ * Each update replaces the file with a longer copy, because appending could let a reader see half a delivery.
+ * A hidden JSON file beside it, the "note", describes the content both before and after the last replacement.
+ * After a crash, the CSV file's size shows which description applies.
  */
 import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
@@ -53,7 +54,7 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
     otherName: () => null,
     isFromOtherListing: () => false,
     lastOfOtherFeeds: () => -1,
-    // Opening has checked the whole file.
+    // Nothing remains to verify, because `contentOf` checked the file when it was opened.
     verify: async () => undefined,
     filesOf: async () => [basename(path)],
     needsUpkeep: () => found === null,

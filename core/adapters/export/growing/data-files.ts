@@ -1,6 +1,7 @@
 /**
- * Names, reads and writes the Parquet files of the Delta Lake table in which a subscriber collects a feed. Each delivered period, such as
- * an hour of readings, starts as one file, and such files may be merged later. The table of a fleet holds the periods of many machines.
+ * Names, reads and writes the Parquet files of the Delta Lake table in which a subscriber collects a machine's readings.
+ * The readings arrive one *period* at a time, such as each hour. Each period starts as one file, and such files may be merged later.
+ * The table of a *fleet* holds the periods of many machines.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { type AsyncBuffer, type ColumnData, parquetMetadataAsync, parquetRead } from 'hyparquet';

@@ -9,7 +9,7 @@ import { utf8 } from '../../../base/bytes.ts';
 import { compressors } from '../../import/parquet/pages.ts';
 import { jsonLines } from './files.ts';
 
-/** A checkpoint yields big integers where a commit has numbers. */
+/** A 64-bit integer, which is read as a number from a commit's JSON, and as a bigint from a checkpoint's Parquet. */
 const long = z.union([z.number(), z.bigint().transform(Number)]);
 const textMap = z
   .record(z.string(), z.string().nullish())

@@ -25,7 +25,7 @@ export const commitPath = (folder: string, version: number) => join(folder, comm
 export const checkpointName = (version: number) => `${numbered(version)}.checkpoint.parquet`;
 export const versionOf = (name: string) => Number.parseInt(name.slice(LOG.length + 1), 10);
 export const COMMIT = /\/\d{20}\.json$/;
-/** A checkpoint is one file, or has as many parts as their names say. */
+/** Matches a checkpoint's file. If a checkpoint has several parts, each name includes the number of parts, which this pattern captures. */
 const CHECKPOINT = /\/\d{20}\.checkpoint\.(?:\d{10}\.(\d{10})\.)?parquet$/;
 const NEWER_CHECKPOINT = /\/\d{20}\.checkpoint\.[\da-f-]{36}\./;
 /**
@@ -66,14 +66,15 @@ export class DeltaLog {
   /** The log's files from the last checkpoint on, as we read or wrote them. They serve to detect changes by other programs. */
   readonly #tail = new Map<string, StoredFile>();
   #pointer: z.infer<typeof pointerShape> | undefined;
-  /** The cached row count, which saves adding up all files for each delivery. */
+  /** The cached row count, which saves adding up all files for each commit. */
   #rows: number | null | undefined;
 
   static async read(store: TableStore): Promise<DeltaLog> {
     const bytes = await store.read(POINTER);
     const pointer = pointerShape.safeParse(jsonLines(bytes)[0]).data;
     const from = async (version: number) => new DeltaLog().#replay(store, await newestFiles(store, Math.max(0, version)));
-    // The log grows with each delivery, and its end is usually enough.
+    // The log can be very long, so start at its last checkpoint.
+    // Read further back only if that part is damaged, or has no commit of Vouchsafe.
     let log = await from(pointer?.version ?? 0);
     if (pointer !== undefined && (log.damaged.size > 0 || log.lastOwn === undefined)) log = await from(log.version - NEWEST_FILES);
     if (bytes !== null && (pointer === undefined || pointer.version > log.checkpointVersion)) log.damaged.add(POINTER);
@@ -148,8 +149,8 @@ export class DeltaLog {
   }
 
   /**
-   * Deletes an old checkpoint, unless it is still needed. After a clean-up, the log's oldest version must have a checkpoint.
-   * If clean-ups are enabled, the last checkpoint of each day is therefore kept too.
+   * Deletes an old checkpoint, unless it is still needed. A clean-up deletes expired commits, and the oldest remaining version must then
+   * have a checkpoint. If clean-ups are enabled, the last checkpoint of each day is therefore kept too.
    */
   async #removeCheckpoint(store: TableStore, version: number): Promise<void> {
     if (version < 0 || version >= this.checkpointVersion) return;
@@ -240,7 +241,7 @@ async function newestFiles(store: TableStore, version: number): Promise<StoredFi
 /** Returns null for a damaged file. */
 async function actionsOf(store: TableStore, { name }: StoredFile): Promise<readonly Action[] | null> {
   const bytes = await store.read(name);
-  // Another program is cleaning up the log.
+  // The file was listed but has disappeared, so another program is cleaning up the log.
   if (bytes === null) throw new StaleTable();
   return COMMIT.test(name) ? decodeCommit(bytes) : decodeCheckpoint(bytes);
 }

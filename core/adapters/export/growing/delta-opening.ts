@@ -1,6 +1,7 @@
 /**
- * Opens the Delta Lake table in which a subscriber collects its data, and caches the table's state between calls.
- * It refuses a folder that holds other data, and a table whose rows or rules another program has changed.
+ * Opens the Delta Lake table in which a subscriber collects its data, and caches the table's state between calls. It refuses a folder that
+ * holds other data, and a table whose rows or rules another program has changed. Besides the Delta log, the state has the *inventory*,
+ * which tracks the data files and their damage, and the *note*, Vouchsafe's own metadata file in the table's folder.
  */
 import { randomUUID } from 'node:crypto';
 import type { AppError } from '../../../base/app-error.ts';
@@ -60,7 +61,7 @@ export async function withDeltaTable<Result>(
 async function requireCurrent(store: TableStore, table: TableState | Refused, purpose: Purpose): Promise<void> {
   await table.log.requireUnchanged(store, purpose === 'check' ? 'tail' : 'end');
   if ('refusal' in table) return;
-  // The user may have put a lost file back.
+  // Check the damaged and missing files again, because the user may have restored one.
   await table.inventory.requireUnchanged(store, table.inventory.damaged);
   if (purpose === 'check') await table.inventory.checkPage(store);
 }
@@ -101,7 +102,8 @@ async function read(access: TableAccess): Promise<TableState | Refused> {
 }
 
 /**
- * Completes a commit that a crash has interrupted. The first release with feeds wrote each commit to a hidden file before publishing it.
+ * Completes a commit that a crash interrupted in an older release.
+ * That release wrote each commit to the hidden file `STAGED` before adding it to the log.
  */
 async function finishStaged(store: TableStore, exists: (name: string) => boolean): Promise<void> {
   const bytes = (await store.read(STAGED)) ?? new Uint8Array();

@@ -10,7 +10,7 @@ import { type HeldColumn, TIME_NAME } from './columns.ts';
 import type { Action, Add, MetaData } from './delta-actions.ts';
 import { jsonLines } from './files.ts';
 
-/** The oldest protocol, which every reader knows. */
+/** The Delta protocol versions of a new table. We use the oldest reader version, so every program can read the table. */
 export const PROTOCOL = { minReaderVersion: 1, minWriterVersion: 2 };
 /**
  * The highest writer protocol that we accept. Up to this version, a program that writes whole files must only obey the table's constraints.
@@ -39,7 +39,8 @@ function fieldsOf(columns: readonly HeldColumn[]) {
 }
 
 export function emptyMetaData(createdTime: number): MetaData {
-  // Only the time has statistics. Unless the table says so, `deltalake` finds no rows for a filter on another column.
+  // Only the first column, the time, has statistics.
+  // The table must declare this, or the `deltalake` library finds no rows for a filter on another column.
   const configuration = { 'delta.dataSkippingNumIndexedCols': '1' };
   const format = { provider: 'parquet', options: {} };
   return { id: randomUUID(), format, schemaString: '', partitionColumns: [], configuration, createdTime };
@@ -66,7 +67,10 @@ export function acceptsFiles({ protocol, metaData }: Pick<Action, 'protocol' | '
   return metaData.partitionColumns.length === 0 && !hasRule(metaData.configuration) && fieldsIn(metaData).every(fits);
 }
 
-/** Counts the rows of a file. With the range of its times, a reader skips the files that a query does not need. */
+/**
+ * Collects a data file's statistics for the Delta log: the number of rows, and the earliest and latest time.
+ * Readers use the time range to skip files that a query does not need.
+ */
 export class Statistics {
   rows = 0;
   #first: bigint | undefined;
@@ -80,7 +84,7 @@ export class Statistics {
     }
   }
 
-  /** The range is in whole milliseconds. */
+  /** Returns the statistics as JSON. The time range is rounded outwards to whole milliseconds. */
   toString(): string {
     const bound = (round: typeof floorDivide, time = 0n) => ({ [TIME_NAME]: new Date(Number(round(time, 1000n))).toISOString() });
     const minValues = bound(floorDivide, this.#first);
@@ -89,7 +93,7 @@ export class Statistics {
   }
 }
 
-/** Returns null if another program has dropped the file's statistics. */
+/** Returns the number of rows that the log records for a file, or null if another program has dropped the file's statistics. */
 export function rowsIn({ stats }: Add): number | null {
   const [, rows] = /"numRecords":\s*(\d+)/.exec(stats ?? '') ?? [];
   return rows === undefined ? null : Number(rows);

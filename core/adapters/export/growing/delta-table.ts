@@ -1,6 +1,7 @@
 /**
  * Adds deliveries to a subscriber's Delta Lake table, repairs the table, and merges its small files (docs/spec/deliveries.md).
- * A delivery is one bought period of a feed, and a fleet's table holds the feeds of many machines.
+ * A feed is a machine's readings, sold one period (such as an hour) at a time, and a delivery is one bought period.
+ * A feed is identified by its listing, its entry in the catalogue. A fleet's table holds the feeds of many machines.
  * The "note" is our own metadata file in the table (delta-note.ts).
  * Invariants: a file is complete before its commit.
  * The state in memory changes only after the store has changed, so it stays valid after a failure.
@@ -44,7 +45,7 @@ const CHECKPOINT_COMMITS = { usual: 100, max: 500 };
  */
 const CHECKPOINT_FILES = 100;
 
-/** What a process knows of a table between two calls. */
+/** The state of a table that this process caches between calls. */
 export interface TableState {
   readonly snapshotId: string;
   readonly log: DeltaLog;
@@ -64,7 +65,7 @@ export class DeltaTable implements GrowingTable {
   readonly #state: TableState;
   readonly #machine: string;
 
-  /** @throws AppError `TABLE_APPEND_ONLY` */
+  /** @throws AppError `TABLE_APPEND_ONLY` if the table is append-only, but needs a repair that would remove files */
   constructor(access: TableAccess, state: TableState) {
     this.#access = access;
     this.#state = state;
@@ -180,7 +181,7 @@ export class DeltaTable implements GrowingTable {
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
     this.#state.columns = columns;
     if (machine !== undefined) await this.#noteListing(machine, period);
-    // The note must describe every file, in case the log is lost.
+    // Save the note before the data file, because a lost log is rebuilt with the help of the note.
     if (this.#isNoteOutdated()) await this.#saveNote();
     const blocks = valuesOf({ ...fitted(table, columns, { machine, check }), long: [] }, { doubles: true });
     const file = await this.#write(periodFileName(period, this.#machine), this.#own([period]), blocks);
@@ -220,7 +221,7 @@ export class DeltaTable implements GrowingTable {
     if (this.damaged.length === 0) return;
     const added = [...files.values()].filter(({ stored }) => !log.files.has(stored.name));
     for (const [file, kept] of partial) if (kept.size > 0) added.push(await this.#rewrite([file], kept));
-    // A damaged file may be all that is left of its rows, so it is only hidden.
+    // A damaged file may be the last copy of its rows, so we give it a hidden name instead of deleting it.
     for (const name of [...damaged].filter((each) => listing.has(each) && !each.includes('/'))) {
       await store.rename(name, `.vouchsafe-${name}.damaged`);
       inventory.forget(name);

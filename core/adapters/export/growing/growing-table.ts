@@ -13,7 +13,10 @@ import { folderStore } from './folder-store.ts';
 import { holdsOtherData } from './refusals.ts';
 import type { CompactChoice, GrowingTable, GrowingTarget, Holdings, PaidDelivery, Purpose, TableStatus, WithReceived } from './shapes.ts';
 
-/** Checks that the table can be written, and sets whether its small files are merged. Returns that setting. */
+/**
+ * Prepares a table that was chosen as a destination: checks that it can be written, and sets whether its small files are merged.
+ * Returns that setting.
+ */
 export function chooseTable(target: GrowingTarget, compact: CompactChoice, signal?: AbortSignal): Promise<boolean> {
   return withGrowing(target, 'choose', signal, async (table) => {
     await table.choose(compact);
@@ -21,7 +24,10 @@ export function chooseTable(target: GrowingTarget, compact: CompactChoice, signa
   });
 }
 
-/** Searches the log and the next page of files for damage. It neither creates nor repairs the table. */
+/**
+ * Searches the table's log and one batch of its files for damage. Each call checks the next batch.
+ * It neither creates nor repairs the table.
+ */
 export function checkTable(target: GrowingTarget, signal?: AbortSignal): Promise<TableStatus> {
   return withGrowing(target, 'check', signal, async (table) => statusOf(table));
 }
@@ -43,7 +49,10 @@ export function deliveryFiles(target: GrowingTarget, period: number, signal?: Ab
   return withGrowing(target, 'read', signal, async (table) => (table.periods.has(period) ? table.filesOf(period) : []));
 }
 
-/** Adds the deliveries whose periods the table lacks. Each must have passed `matchesDelivery`, and in a fleet `misfitColumn`. */
+/**
+ * Adds the deliveries whose periods the table lacks. The caller must have checked each delivery with `matchesDelivery`, and also with
+ * `misfitColumn` if the table collects a fleet of machines.
+ */
 export function addDeliveries(
   target: GrowingTarget,
   deliveries: readonly PaidDelivery[],

@@ -47,7 +47,7 @@ export class Inventory {
   readonly #noted: ReadonlyMap<string, Content>;
   readonly #notedMs: number;
   readonly #verdicts: Verdicts;
-  /** The files that the regular checks look at next, in ascending order. */
+  /** The names of the files that `checkPage` still has to check in this round, in ascending order. */
   #unchecked: string[] = [];
 
   private constructor(location: string, { log, listing, note, columns }: FoundTable) {
@@ -91,7 +91,7 @@ export class Inventory {
     this.#verdicts.set(name, { stamp, content: null });
   }
 
-  /** @throws StaleTable */
+  /** @throws StaleTable if one of the named files has changed since it was listed */
   requireUnchanged(store: TableStore, names: Iterable<string>): Promise<void> {
     return requireUnchanged(store, names, this.listing);
   }
@@ -119,7 +119,7 @@ export class Inventory {
   }
 
   /**
-   * Whether the table may hold all periods of a file that was replaced.
+   * Whether the table may hold all periods of a file that was replaced, for example by a merge.
    * Returns false if the file is known to be damaged, or to have a period that the table lacks.
    */
   mayCover(stored: StoredFile): boolean {
@@ -148,8 +148,8 @@ export class Inventory {
     const lost = [...this.damaged].filter((name) => !hasWholePeriods(name));
     if (lost.length === 0) return;
     const foreign = [...this.files.values()].filter(({ stored }) => !hasWholePeriods(stored.name));
-    // Another program may spread a period over several files, so the periods of its lost file are now incomplete.
-    // If we do not know them, we drop all periods in that program's files.
+    // Other programs may rewrite the table, and spread one period over several files. If one of those files is lost, its periods are
+    // incomplete, so we drop them. If we do not know which periods the lost file held, we drop all periods in the files of other programs.
     for (const { periods } of new Set(lost.flatMap((name) => this.#known(name) ?? foreign)))
       for (const [machine, period] of periods.values()) this.periods.of(machine).delete(period);
     for (const file of foreign.filter(({ periods }) => !this.covers(periods))) {
@@ -158,7 +158,7 @@ export class Inventory {
     }
   }
 
-  /** Without a complete log, the table takes each period from the largest sound file that has it. */
+  /** Rebuilds the list of the table's files when the log is incomplete. Each period is taken from the largest intact file that has it. */
   async #salvage(access: TableAccess): Promise<void> {
     // Use another program's files only if all are intact, because a period may be spread over them.
     const foreign: (DataFile | null)[] = [];
@@ -186,7 +186,7 @@ export class Inventory {
     }
   }
 
-  /** Returns null if the file is missing or damaged. */
+  /** Checks a file and returns its description, or null if the file is missing or damaged. */
   async #soundFile(access: TableAccess, name: string): Promise<DataFile | null> {
     const stored = this.listing.get(name);
     const add = this.#log.files.get(name);
@@ -219,7 +219,10 @@ export class Inventory {
     return (sha256 ?? file.sha256) === file.sha256 && periods.text === file.periods.text ? file : null;
   }
 
-  /** Returns what the name, the log and the note say about a file. */
+  /**
+   * Returns a file's periods and hash as its name, the log or the note state them, without reading the file.
+   * Returns null if they are unknown.
+   */
   #known(name: string): Content | null {
     if (isPeriodFile(name)) return { periods: periodsInName(name), sha256: this.#log.files.get(name)?.tags.sha256 ?? null };
     return this.#noted.get(name) ?? null;

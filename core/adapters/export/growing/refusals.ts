@@ -36,6 +36,7 @@ export function keepsChanging(path: string): AppError {
   });
 }
 
+/** The message for a machine that already has another name in a table that collects many machines (a fleet). */
 export const knownAs = (name: string) => say`The fleet's table has this machine under the name "${name}".`;
 
 export function appendOnly(path: string, file: string): AppError {

@@ -17,11 +17,14 @@ import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 export const seriesShape = z.object({ title: z.string().max(300), unit: z.string().max(100), kind: z.enum(KINDS) });
 export type Series = z.infer<typeof seriesShape>;
 
-/** A delivery can lack an optional column of a fleet's template. */
+/** A column of a feed or of a fleet's template. A delivery may lack a column that is marked `optional`. */
 const listedSeries = seriesShape.extend({ optional: z.literal(true).optional() });
 export type ListedSeries = z.infer<typeof listedSeries>;
 
-/** Leaves out the optional columns at the end, which a fleet may have added at any time. */
+/**
+ * Returns the columns up to the last required one.
+ * The optional columns after it are left out, because a fleet may have added them at any time.
+ */
 export function requiredColumns<Column extends Pick<ListedSeries, 'optional'>>(columns: readonly Column[]): Column[] {
   return columns.slice(0, columns.findLastIndex(({ optional }) => !optional) + 1);
 }
@@ -65,7 +68,7 @@ export const folded = (name: string) => name.normalize().toLowerCase();
  */
 export const machineKey = (name: string | null | undefined) => (name ? hash('sha256', name).slice(0, 16) : '');
 
-/** `key` comes from {@link machineKey}. */
+/** Returns the name of the Parquet file that holds one period of one machine. `key` comes from {@link machineKey}. */
 export const periodFileName = (period: number, key = '') => `period-${String(period).padStart(10, '0')}${key && `-${key}`}.parquet`;
 
 /** A run of consecutive periods: the first period, and their number. */
@@ -95,12 +98,13 @@ export interface TableStatus {
   readonly needsUpkeep: boolean;
 }
 
+/** Which deliveries of one feed or machine a table holds. */
 export interface Holdings extends TableStatus {
   /** The number of the feed's or machine's deliveries in the table. */
   readonly held: number;
-  /** Those of the asked periods whose deliveries the table lacks. */
+  /** The periods that the caller asked about and whose deliveries the table lacks. */
   readonly missing: readonly number[];
-  /** Those of the missing periods that the machine has from another listing. They cannot be added. */
+  /** The missing periods for which the table already has this machine's rows from another listing. They cannot be added. */
   readonly taken: readonly number[];
   /** Set if the table knows the listing or the machine under another name. Adding its periods would then duplicate rows. */
   readonly otherName: string | null;
@@ -110,7 +114,10 @@ export interface Holdings extends TableStatus {
   readonly isNew: boolean;
 }
 
-/** How a call uses a table. `check` is the regular search for damage, and `choose` reads the whole table again. */
+/**
+ * Why a table is opened. `check` is the regular search for damage.
+ * `choose` sets the table up as a destination, and reads the whole table again.
+ */
 export type Purpose = 'read' | 'check' | 'write' | 'choose';
 
 /** Opens the received table of an offer for as long as `work` runs. */
@@ -129,7 +136,10 @@ export interface GrowingTable {
   lastOfOtherFeeds(): number;
   /** Checks that the files of these periods are unchanged. @throws StaleTable */
   verify(periods: readonly number[]): Promise<void>;
-  /** Returns the name of a held period's own file while that exists, and otherwise those of the files that have its rows. */
+  /**
+   * Returns the names of the files with a period's rows: the period's own file if it still exists, and otherwise the files into which it
+   * was merged.
+   */
   filesOf(period: number): Promise<string[]>;
   needsUpkeep(): boolean;
   maintain(): Promise<void>;

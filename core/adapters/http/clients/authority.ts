@@ -1,6 +1,7 @@
 /**
- * HTTP clients for an authority, the service with which one of a network's companies admits members and issues keys (also called PKG).
- * This file has a basic connection to any authority, and the client with which an operator controls their own.
+ * HTTP clients for an authority, the service with which one of a network's companies admits members and issues keys (also called PKG,
+ * private key generator). This file has a basic connection to any authority, and the client with which an operator controls their own.
+ * A "proposal" is an action, such as a contract call, that waits for the approval of the companies' operators.
  * docs/spec/formats-authorities.md describes the routes.
  */
 
@@ -102,7 +103,7 @@ export class AuthorityOperatorClient {
     }
   }
 
-  /** @throws AppError `ROLE_*`, `ROLES_UNSUPPORTED`, `PKG_*` */
+  /** Sends the operator's decision on a member's request for a role. @throws AppError `ROLE_*`, `ROLES_UNSUPPORTED`, `PKG_*` */
   async decideRole(decision: RoleDecision): Promise<RoleStatus> {
     const request = { method: 'POST', path: '/v3/role-decisions', signer: this.signer, value: { version: 3, ...decision } };
     return this.connection.requestJson(request, roleStatusSchema).catch((error: unknown) => {
@@ -121,7 +122,7 @@ export class AuthorityOperatorClient {
     }
   }
 
-  /** @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
+  /** Sends the operator's decision on a member's request for a confirmed name. @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
   async decideName(decision: NameDecision): Promise<RequestedName> {
     const request = { method: 'POST', path: '/v3/name-decisions', signer: this.signer, value: { version: 3, ...decision } };
     const { state } = await this.connection.requestJson(request, nameStatusSchema.pick({ state: true })).catch((error: unknown) => {
@@ -141,7 +142,7 @@ export class AuthorityOperatorClient {
     return retry(send, (error) => isAppError(error, 'REQUEST_RATE_LIMITED'), { everyMs: POLL_MS, forMs: RATE_WAIT_MS });
   }
 
-  /** Returns the admissions, newest first. An older authority has none. */
+  /** Returns the admissions, newest first. The list is empty if the authority's software is too old to support them. */
   async admissions(): Promise<IssuedAdmission[]> {
     const request = { method: 'GET', path: '/v3/admissions', signer: this.signer, responseBytesMax: 32 << 20 };
     try {
@@ -168,7 +169,7 @@ export class AuthorityOperatorClient {
     return this.connection.requestJson(request, chainReadersSchema);
   }
 
-  /** @throws AppError `AUDITORS_FULL` */
+  /** Allows an auditor to read the network's blockchain. @throws AppError `AUDITORS_FULL` */
   async addAuditor(auditor: NewAuditor): Promise<Auditor> {
     const request = { method: 'POST', path: '/v3/auditors', signer: this.signer, value: { version: 3, ...auditor } };
     return (await this.connection.requestJson(request, auditorResponseSchema)).auditor;

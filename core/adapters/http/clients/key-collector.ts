@@ -1,7 +1,9 @@
 /**
- * Collects the parts of an identity's key from the authorities, and combines them (docs/spec/authorities.md).
- * Invariant: every returned key is valid under the public parameters. If the combined key is invalid, the collector finds the false parts.
- * To find them, it checks each part against the public commitment of the authority that sent that part.
+ * Fetches the private key of an identity (a name for which data is encrypted).
+ * Each company that runs the network has an authority, a service that can compute one part of that key.
+ * The list of all authorities is the "panel". This file collects the parts from a majority, and combines them (docs/spec/authorities.md).
+ * Invariant: every returned key is valid under the public parameters. If the combined key is invalid, the collector finds the false parts
+ * by checking each part against the public commitment of the authority that sent it.
  */
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';

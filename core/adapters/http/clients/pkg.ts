@@ -1,7 +1,8 @@
 /**
- * The HTTP client for one authority's PKG (private key generator), the service that admits members and issues their decryption keys
- * (docs/spec/formats-http.md, "PKG over HTTP"). The PKG also signs enrolments, which state that a pseudonym (a chain account) belongs to a
- * known member. The client verifies the enrolments and keys that it receives.
+ * The HTTP client for a PKG (private key generator), the service that admits members and issues their decryption keys
+ * (docs/spec/formats-http.md, "PKG over HTTP"). Each company that operates the network runs one, which is also called its authority.
+ * The PKG also signs enrolments, which state that a pseudonym (a blockchain account) belongs to a known member.
+ * The client verifies the enrolments and keys that it receives.
  */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
@@ -122,7 +123,7 @@ export class PkgClient {
     const plain = { ...application, name: withoutJoiners(application.name), contact: withoutJoiners(application.contact) };
     if (plain.name === application.name && plain.contact === application.contact) return send(application);
     return send(application).catch((error: unknown) => {
-      // An older PKG refuses zero-width joiners.
+      // Older versions of the PKG refuse texts with zero-width joiners, so we retry without those characters.
       if (!isAppError(error, 'REQUEST_MALFORMED')) throw error;
       return send(plain);
     });
@@ -272,7 +273,7 @@ export class PkgClient {
     const status = await this.#connection.requestJson(request, nameStatusSchema).catch((error: unknown) => {
       throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
     });
-    // Drop a signature that we did not ask for. Otherwise a single authority could make the member's home treat the name as final.
+    // Drop a signature that we did not ask for. Otherwise a single authority could make the member's program treat the name as final.
     if (wanted.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
     throw new AppError('PKG_NAME_INVALID', {

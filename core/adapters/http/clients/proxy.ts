@@ -1,8 +1,9 @@
 /**
  * The HTTP client for one proxy, which users know as a storage node (docs/spec/formats-http.md, "Proxy over HTTP"). A proxy stores
  * encrypted datasets and their "headers", which hold the datasets' keys. For a sale, the owner gives it a share of a re-encryption key,
- * whose public part is the "grant". The buyer then fetches a "fragment" of the re-encrypted header. The client verifies the proxy's
- * signatures with the public key from the network file.
+ * whose public part is the "grant". The buyer then fetches a "fragment" of the re-encrypted header. A proxy also stores listings (datasets
+ * or feeds with a price), and mailboxes with encrypted letters between members. The client verifies the proxy's signatures with the public
+ * key from the network file, the signed list of the network's services.
  */
 
 import { AppError } from '../../../base/app-error.ts';
@@ -57,7 +58,10 @@ interface ProxyClientOptions extends Destination {
   readonly index: number;
   /** The proxy's public Ed25519 key, from the network file. */
   readonly signingKey: Hex;
-  /** The pseudonym that signs requests. Without a signer, only `info`, `account` and `downloadArtifact` work. */
+  /**
+   * The pseudonym (one of the member's blockchain accounts) that signs requests.
+   * Without a signer, only public calls such as `info`, `account` and `downloadArtifact` work.
+   */
   readonly signer?: RequestSigner;
   readonly clock: Clock;
   readonly random: Random;
@@ -244,6 +248,7 @@ export class ProxyClient {
     return fragment;
   }
 
+  /** Stores the grant and this proxy's key share for an offer. Returns the receipt, the proxy's signed promise to deliver. */
   async keepGrant(
     offerId: bigint,
     grant: { readonly requestId: Hex; readonly grant: Hex; readonly context: Hex; readonly shareBox: Hex },
@@ -264,7 +269,7 @@ export class ProxyClient {
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
-  /** Works like {@link fragment}, but for a sold offer in a market of protocol version 2. */
+  /** Works like {@link fragment}, but for an offer that was sold through version 2 of the market contract. */
   async saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString() };
     const fragment = await this.#connection.requestJson(
@@ -324,21 +329,24 @@ export class ProxyClient {
     return rulesOf(this.#connection, signal);
   }
 
-  /** Returns null for a node of an earlier release, which announces no limits. */
+  /** Returns the proxy's limits, or null if its software is too old to announce them. */
   async limits(signal?: AbortSignal): Promise<NodeLimits | null> {
     const request = { method: 'GET', path: '/v2/limits', signer: this.#signer(), signal } as const;
     return this.#connection.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
   }
 
   /**
-   * Returns the state of the node's copying from the other storage nodes. Needs no signer.
-   * Returns null for a node of an earlier release, which makes no copies.
+   * Returns how far the proxy has got in copying data from the other proxies, or null if its software is too old to make copies.
+   * Needs no signer.
    */
   async copyStatus(signal?: AbortSignal): Promise<CopyStatus | null> {
     return this.#connection.requestJson({ method: 'GET', path: '/v2/copies', signal }, copyStatusSchema).catch(nullIfAbsent);
   }
 
-  /** Lists what the proxy stores, one page at a time, beginning after the cursor. The signer must be a proxy of the newest market. */
+  /**
+   * Lists what the proxy stores, one page at a time, beginning after the cursor.
+   * The signer must itself be a proxy that is registered in the network's newest market contract.
+   */
   async inventory(after: InventoryCursor | undefined, signal?: AbortSignal): Promise<InventoryPage> {
     const path = `/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`;
     return this.#connection.requestJson({ method: 'GET', path, signer: this.#signer(), signal }, inventoryPageSchema);
@@ -409,7 +417,10 @@ export class ProxyClient {
     return this.#lettersAt(`/v2/mailboxes/${opener}/${writeKey}/${proof}`);
   }
 
-  /** Fetches a mailbox's letters, so another proxy can copy them. The signer must be a proxy of the newest market. */
+  /**
+   * Fetches a mailbox's letters, so another proxy can copy them.
+   * The signer must be a proxy that is registered in the network's newest market contract.
+   */
   mailboxCopy(mailboxId: Hex, signal?: AbortSignal): Promise<Letter[]> {
     return this.#lettersAt(`/v2/mailbox-copies/${mailboxId}`, signal);
   }

@@ -20,8 +20,8 @@ import { webProxyFor } from './web-proxy-settings.ts';
 
 export interface ProbedHost extends Destination {
   /**
-   * True for an authority or a storage node, which must respond with JSON, and refuses signatures from a wrong clock.
-   * False for a chain node, where any response is fine.
+   * True for a key service or a storage server. These must respond with JSON, and they refuse requests that were signed with a wrong clock.
+   * False for a blockchain server, where any response is fine.
    */
   readonly isService: boolean;
 }
@@ -123,9 +123,10 @@ function isKnownName(name: string, signal: AbortSignal): Promise<boolean> {
 /** Explains a response that has a trusted certificate, but does not come from one of our services. */
 function faultOfForeignResponse(response: ProbeResponse, { url, authority }: ProbedHost): ConnectionFault {
   const { status, issuer } = response;
-  // An inspecting proxy that this computer trusts refuses the network's own certificate, and sends its error page.
+  // A network can issue its own TLS certificates, with the certificate authority in `authority`.
+  // Another issuer then points to a proxy that inspects TLS. Such a proxy refuses the network's certificate, and sends its own error page.
   const isInspected = authority?.host === new URL(url).hostname && issuer !== null && issuer !== authorityName;
-  // A reverse proxy before the node answers 502 while the node is down.
+  // Status 502 is no sign of inspection, because the operator's reverse proxy sends it while the server behind it is down.
   if (isInspected && status !== 502) return inspectionFault(response);
   if (status >= 500 || status === 404)
     return {

@@ -1,5 +1,5 @@
 /**
- * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, and signs each request.
+ * Uploads an encrypted dataset to a storage server (a "proxy") with the resumable upload protocol tus 1.0.0, and signs each request.
  * We derive the upload's URL from the file's hash and the owner's key id.
  * The client can therefore resume an upload after a crash without storing any state.
  */

@@ -65,7 +65,7 @@ const quickBodyBytesMax = 1 << 16;
 const responseBytesMaxDefault = 1 << 20;
 /**
  * The times for `giveUpIfSilent`. A service is "silent" if it does not answer a trivial request within `first`.
- * For the following `remembered` milliseconds, it only gets `again`. `step` is the timer's interval.
+ * During the next `remembered` milliseconds, the shorter timeout `again` applies to that service. `step` is the timer's interval.
  */
 const silenceMs = { first: 1_250, again: 250, step: 125, remembered: 60_000 };
 /** When each silent service was found to be silent, by its URL. */
@@ -168,7 +168,8 @@ export class ServiceConnection {
     const signed = request.signer && (await signRequest(unsigned, request.signer, clock, random));
     const headers = signed === undefined ? unsigned.headers : { ...signed, [accessHeader]: '1' };
     request.signal?.throwIfAborted();
-    // A signal from `AbortSignal.any` would stay in memory until its timeout, long after the request.
+    // We combine cancellation and timeouts by hand, because a signal from `AbortSignal.any` would stay in memory until its timeout, long
+    // after the request.
     const stop = new AbortController();
     const { signal } = stop;
     const cancel = () => stop.abort(request.signal?.reason);

@@ -1,7 +1,7 @@
 /**
- * The "front" is a reverse proxy that puts all services of one company's node on a single public port.
- * It forwards each request, by its path, to one of these "roles": the authority, a storage node or the chain.
- * The front holds no key except that of TLS. The roles still check hosts, signatures and rate limits themselves.
+ * A "node" is the set of services that one company runs for the network. The "front" is a reverse proxy that puts them all on a single
+ * public port. It forwards each request, by its path, to one of these "roles": the authority (key service), a storage server or the
+ * blockchain. The front holds no key except that of TLS. The roles still check hosts, signatures and rate limits themselves.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -59,7 +59,7 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
   const upstreams = [
     new Upstream(nodePaths.authority, routes.authority, requestsMax.service, log),
     new Upstream(nodePaths.chain, routes.chain, requestsMax.chain, log),
-    // The first storage node takes every path, so it comes last.
+    // The first storage server has no path prefix, and so matches every request. We reverse the list to try that server last.
     ...routes.storage.map((url, position) => new Upstream(nodePaths.storage(position), url, requestsMax.service, log)).reverse(),
   ];
   const server = serverFor(options);

@@ -26,7 +26,7 @@ export interface ListenAddress {
   readonly tls?: ServiceCertificate;
   /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first name is used in the public URL. */
   readonly publicHosts?: readonly string[];
-  /** Set if the service runs behind its node's reverse proxy (front.ts). */
+  /** Set if the service runs behind the "front", the reverse proxy that puts all of a company's services on one port (front.ts). */
   readonly front?: FrontUrls | undefined;
 }
 

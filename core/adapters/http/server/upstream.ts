@@ -1,6 +1,7 @@
 /**
- * Forwards requests from a node's reverse proxy, the "front" (front.ts), to one local service behind it. Such a service is called a role:
- * the authority, a storage node or the chain. Bodies are streamed in both directions, so the front keeps none in memory.
+ * The "front" (front.ts) is the reverse proxy that puts all of a company's services on one port.
+ * This file forwards requests from the front to one local service, which is called a role: the key service, a storage server or the
+ * blockchain. Bodies are streamed in both directions, so the front keeps none in memory.
  */
 import {
   Agent,
@@ -16,7 +17,7 @@ import { forwardingHeaders } from './forwarding.ts';
 import type { ServiceLog } from './http-service.ts';
 import { networkOf } from './rate-limiter.ts';
 
-/** We close an idle connection before the role does. */
+/** This timeout is shorter than the role's, so we close an idle connection before the role does. */
 const pooling = { keepAlive: true, timeout: 2_000, maxFreeSockets: 16 };
 /** Headers that concern one connection, or that only the front may set. */
 const unforwardedHeader = /^(connection|keep-alive|transfer-encoding|te|trailer|upgrade|expect|forwarded|proxy-.*|x-forwarded-.*)$/;
@@ -63,7 +64,8 @@ export class Upstream {
       socket.off('close', end);
       this.#slots.release(client);
       if (!outgoing.writableFinished || !response.writableEnded) outgoing.destroy();
-      // A role may refuse a request before its body has arrived. The client must finish sending to read the reason.
+      // A role may refuse a request before its body has arrived.
+      // We discard the rest of the body, because the client must finish sending before it can read the refusal.
       request.unpipe(outgoing).resume();
     };
     // Watch the socket too, because a pipelined response gets no event when its connection closes.

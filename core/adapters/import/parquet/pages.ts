@@ -35,7 +35,10 @@ export interface Page {
   text(value: number): string;
 }
 
-/** Early versions of parquet-mr leave the header of the dictionary page out of a chunk's size. */
+/**
+ * We read this many extra bytes, because early versions of the writer parquet-mr leave the header of the dictionary page out of a chunk's
+ * size.
+ */
 const DICTIONARY_HEADER_BYTES = 100;
 
 /**
@@ -59,7 +62,7 @@ export function canDecompress({ codec }: ColumnMetaData): boolean {
 }
 
 export function chunkBytes(file: InputBytes, chunk: ColumnMetaData): Promise<Uint8Array> {
-  // Some writers give a dictionary that does not exist the offset 0.
+  // Ignore an offset of 0, which some writers use to mean that there is no dictionary.
   const offsets = [chunk.dictionary_page_offset, chunk.data_page_offset].map(Number).filter((offset) => offset > 0);
   return file.read(Math.min(...offsets), Number(chunk.total_compressed_size) + DICTIONARY_HEADER_BYTES);
 }

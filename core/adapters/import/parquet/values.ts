@@ -25,7 +25,7 @@ const NOT_A_TIME = -(2n ** 63n);
 const decimalsOf: Readonly<Record<TimeUnit, number>> = { MILLIS: 3, MICROS: 6, NANOS: 9 };
 const { f16round } = Math as Math & { f16round(value: number): number };
 
-/** Returns null for a type that we cannot read. */
+/** Chooses the conversion to text for a column's type. Returns null for a type that we cannot read. */
 export function valueTypeOf(element: SchemaElement, hints: Hints): ValueType | null {
   const { type, converted_type: converted = '', logical_type: logical } = element;
   // A file has the old converted type, the newer logical type, or both.
@@ -89,7 +89,7 @@ function unannotated({ type }: SchemaElement): ValueType {
   if (type === 'FLOAT') return number((value) => shortest(value as number, Math.fround, 6));
   if (type === 'FIXED_LEN_BYTE_ARRAY') return text(hexText);
   if (type !== 'BYTE_ARRAY') return number(String);
-  // Older writers do not mark their texts as texts.
+  // Older writers do not mark string columns, so we treat the bytes as a string if they are printable UTF-8.
   return text((value) => {
     const decoded = bufferOf(value).toString();
     return /(?![\t\r\n])[\p{Cc}\ufffd]/u.test(decoded) ? hexText(value) : decoded;
@@ -142,7 +142,7 @@ function halfText(value: number): string {
 function int96Nanos(bytes: Uint8Array): bigint {
   const buffer = bufferOf(bytes);
   const nanos = (BigInt(buffer.readInt32LE(8)) - JULIAN_DAY_OF_1970) * DAY_NANOS + buffer.readBigInt64LE(0);
-  // Spark computes the Julian day in 64-bit microseconds, which overflow for its latest dates.
+  // Spark computes the Julian day in 64-bit microseconds, which overflow for its latest dates. Wrapping to 64 bits undoes that overflow.
   return BigInt.asIntN(64, nanos / 1000n) * 1000n + (nanos % 1000n);
 }
 

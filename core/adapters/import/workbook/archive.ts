@@ -135,7 +135,7 @@ function encodingOf(beginning: Buffer): string {
   const head = beginning.toString('latin1', 0, 100);
   if (/^(\xff\xfe|<\0)/.test(head)) return 'utf-16le';
   if (/^(\xfe\xff|\0<)/.test(head)) return 'utf-16be';
-  // Some writers declare UTF-16 but write UTF-8.
+  // Ignore a declared UTF encoding, because some writers declare UTF-16 but write UTF-8.
   return /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(head)?.[1] ?? 'utf-8';
 }
 

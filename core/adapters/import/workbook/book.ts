@@ -1,4 +1,7 @@
-/** Reads the parts that all sheets of a workbook share: the list of sheets, the shared strings and the styles. */
+/**
+ * Reads what all sheets of an Excel workbook share: the list of sheets, the shared strings and the styles.
+ * A workbook is a ZIP archive, and a "part" is one XML file in it.
+ */
 import { posix } from 'node:path';
 import { say } from '../../../base/sentence.ts';
 import { notATable } from '../../../dataset/import/refusals.ts';
@@ -39,7 +42,7 @@ export async function readWorkbook(archive: Archive): Promise<Workbook> {
       if (tag === 'workbookPr') found.countsFrom1904 ||= isTrue(date1904);
       if (tag === 'calcPr') found.wantsCalculation = isTrue(fullCalcOnLoad);
       if (tag !== 'sheet') return;
-      // A sheet of old macros has no part.
+      // A legacy macro sheet has no part, so it is skipped.
       const part = id === undefined ? undefined : parts.get(id);
       if (part !== undefined) found.sheets.push({ name: unescaped(name), part, isHidden: /hidden/i.test(state) });
       else if (id) damaged(`the sheet "${name}" has no part`);
@@ -67,7 +70,9 @@ export function isCellText(parents: readonly string[]): boolean {
   return parents.at(-1) === 't' && parents.at(-2) !== 'rPh';
 }
 
-/** Decodes escapes such as `_x000D_`. Also turns each line end into `\n`, as XML requires and sax omits. */
+/**
+ * Decodes escapes such as `_x000D_`. Also turns each line end into `\n`, which the XML standard requires but our parser, sax, does not do.
+ */
 export function unescaped(text: string): string {
   if (!text.includes('_x') && !text.includes('\r')) return text;
   return text

@@ -26,7 +26,7 @@ const NOISE_MS = 0.05;
 
 export interface CellSettings extends Pick<ImportOptions, 'cellValues'> {
   readonly mark: NumberMark;
-  /** Whether the writer stored 0 as the result of each formula, instead of calculating it. */
+  /** Whether the program that wrote the workbook stored 0 as the result of each formula, instead of calculating it. */
   readonly hasZeroResults: boolean;
 }
 
@@ -86,7 +86,8 @@ export class CellReader {
         `label ${label}`,
         () => say`Cell ${addressOf(cell)} shows "${label}" with its number. This is not a known unit, so only the number is read.`,
       );
-    // The note needs an example in which the two numbers differ.
+    // Tell the user that the format scales the number.
+    // We wait for a cell whose stored and shown numbers differ, because a zero would be a useless example.
     if (power !== 0 && number !== stored) {
       const example = () => say`Cell ${addressOf(cell)} stores ${withMark(stored, mark)}, and its format shows this as ${shown}.`;
       this.#notes.once(`scale ${power} ${unit}`, () =>

@@ -1,4 +1,7 @@
-/** Finds what a number format, such as `0.0 "kW"` or `[h]:mm`, says about the meaning of a cell's number (ECMA-376, 18.8.30 and 18.8.31). */
+/**
+ * Finds what an Excel number format, such as `0.0 "kW"` or `[h]:mm`, says about the meaning of a cell's number: its unit, its scale, or
+ * that it is a time (ECMA-376, 18.8.30 and 18.8.31). The import of workbooks uses this to read cells as the user sees them.
+ */
 import { isValidFormat, tokenize } from 'numfmt';
 import { parseNumber } from '../../../dataset/import/columns/numbers.ts';
 import { isoOffset, TimeScanner } from '../../../dataset/import/time/times.ts';
@@ -52,7 +55,8 @@ export function builtInFormat(id: number): CellFormat {
 }
 
 export function formatOf(code: string): CellFormat {
-  // Some writers translate `General`, and the translations contain letters that stand for parts of a date.
+  // Some programs write a translation of the format name `General`.
+  // We recognise these first, because their letters, such as `d`, would be parsed as parts of a date.
   if (/^(G\/|(Standaa?rd|Estándar|Geral|Yleinen|Általános|Obecný|Ogólny)$)/i.test(code)) return general;
   const sections: Token[][] = [[]];
   for (const token of tokenize(code)) {
@@ -92,7 +96,7 @@ function timeFormat(tokens: readonly Token[]): TimeFormat {
   const scanner = new TimeScanner();
   const after = textOf(tokens.slice(tokens.findLastIndex(isTime) + 1)).replaceAll(/[()]/g, '');
   const zone = hasClock && scanner.time(`0:00:00 ${after}`) && scanner.offset !== null ? isoOffset(scanner.offset) : '';
-  // `m` alone is a month.
+  // Without hours or seconds, `m` means the month and not minutes, so the format is a date.
   if (!hasClock) return { kind: 'date', zone };
   // A format such as `dd hh:mm` may show a duration, so it counts as a time of day.
   return { kind: /[yebg]|mmm/i.test(letters) ? 'date and clock' : 'clock', zone };

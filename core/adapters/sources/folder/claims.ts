@@ -1,8 +1,9 @@
 /**
- * Names the series of a source that reads data files from a folder. Each machine and tag must get its own series, whose name never changes
- * (docs/spec/sources.md). A label is a column that may identify a machine or tag, and a key is a label that is known to do so.
+ * Vouchsafe can watch a folder into which machines write data files. This file chooses the names of the resulting series, each of which
+ * holds one sensor's readings. Each machine and sensor must get its own series, whose name never changes (docs/spec/sources.md).
+ * A label is a column that may identify a machine or sensor, such as `machine_id`, and a key is a label that is known to do so.
  * The first data that uses a name *claims* it: the claim records the column and the labels of that data.
- * It is saved as the series' `origin`, so the source's stored readings and its feeds remember it.
+ * It is saved as the series' `origin`, both with the stored readings and in the feeds that sell them.
  */
 
 import { isValueName } from '../../../dataset/import/columns/series.ts';
@@ -70,12 +71,15 @@ export class Claims {
     return claims.some(({ keys }) => keys.includes(label)) && new Set(claims.map(({ labels }) => labels[label])).size > 1;
   }
 
-  /** Returns the label that a series' first row had. */
+  /** Returns the value that a label had in a series' first row. */
   labelOf(series: string, label: string): string | undefined {
     return this.#byName.get(series)?.labels[label];
   }
 
-  /** Returns the series that lack their machine's name, although the series of other machines have theirs. */
+  /**
+   * Returns the series whose names do not say which machine they belong to, although the names of similar series do.
+   * `owner` is the missing name of the machine.
+   */
   unnamed(): { readonly series: string; readonly owner: string }[] {
     return [...Map.groupBy(this.#byName.values(), ({ column }) => column).values()].flatMap((claims) => {
       const keys = [...new Set(claims.flatMap((claim) => claim.keys))];
@@ -105,8 +109,8 @@ export class Claims {
   }
 
   /**
-   * Keeps the names that an import gives the columns, for a file that continues inherited series.
-   * New series in such a file get no claim either.
+   * Names the columns of a file that continues series without claims (see {@link isInherited}).
+   * The columns keep the names that a manual import gives them. New series in such a file get no claim either.
    */
   inherited(columns: readonly Column[]): Column[] {
     return columns.map((each) => ({ ...each, series: { ...each.series, origin: this.#origins.get(each.series.name) ?? '' } }));

@@ -49,7 +49,8 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
       const cells = new ColumnCells(recipe, plan);
       const { title, decimals } = cells.describe();
       const name = (recipe.id === recipe.name ? title : `${title} (${recipe.id})`).replace(/\s+/g, ' ');
-      // A workbook's durations stay text if their series is stored as text. A feed may sell that series, and it would reject numbers.
+      // The importer reads Excel durations as numbers, but their series may already be stored as text.
+      // We then keep them as text, because the series may be on sale, and would reject numbers.
       const staysText = plan.isWorkbook && /^(s|min|h|d)$/i.test(recipe.unit ?? '') && register.get(name)?.kind === 'text';
       const isText = cells.kind === 'text' || staysText;
       // Use the unit as the file records it.
@@ -90,7 +91,7 @@ interface Visitor {
   onBad?(series: string): void;
 }
 
-/** Calls the visitor for each value that is not in the journal yet, and for each such value that is marked as bad. */
+/** Calls the visitor for each value that is not in the journal yet. Values that the file marks as bad measurements go to `onBad`. */
 export async function eachValue({ source, plan, series }: Recipe, columns: readonly Column[], visitor: Visitor): Promise<void> {
   const bySensor = Map.groupBy(columns, ({ sensor }) => sensor);
   const sensorsIn = plan.series === null || series.size === 0 ? () => [null] : sensorFinder(plan.series);
@@ -102,7 +103,8 @@ export async function eachValue({ source, plan, series }: Recipe, columns: reado
     visitor.onLine?.(line);
     const cells = gaps.apply(written);
     for (const [index, sensor] of sensorsIn(cells).entries()) {
-      // The importer lists no series for a machine's column that has only bad values.
+      // The importer lists no series for a machine's column that has only bad values, so the loop below would miss them.
+      // We report them here.
       const position = plan.series?.values?.[index];
       if (position !== undefined && sensor !== null && cells[position] !== written[position] && line > lastLine && !series.has(sensor))
         visitor.onBad?.(sensorNames(plan, [sensor]).join());

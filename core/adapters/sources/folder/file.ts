@@ -18,6 +18,10 @@ import type { Folder } from './history.ts';
 import type { FileMark } from './marks.ts';
 import { ingestTable } from './table.ts';
 
+/**
+ * A file to read. `version` is its size and modification time, and `splits` is a checksum of the owner's decisions to separate machines.
+ * `isWhole` is set for formats that can be read only when complete, such as Excel.
+ */
 interface FolderFile {
   readonly path: string;
   readonly version: string;
@@ -35,7 +39,8 @@ export interface Refusal {
 export async function ingestFile(folder: Folder, { path, version, splits, isWhole }: FolderFile): Promise<Refusal[]> {
   const { context, marks } = folder;
   const name = basename(path);
-  // The importer reads a file several times, so it gets an encrypted copy that does not grow.
+  // The importer reads a file several times, while a machine may still append to it.
+  // The importer therefore gets an encrypted copy, which does not change.
   const copy = { path: join(context.location.folder, `.copy${partialSuffix}`), key: randomKey(), name };
   try {
     await rm(copy.path, { force: true });

@@ -19,7 +19,10 @@ import { dataFilesIn } from './listing.ts';
 import { Marks } from './marks.ts';
 
 const RETRY_MS = 600_000;
-/** Files that an earlier version of Vouchsafe has read are checked for ambiguities again, but only this many of the newest. */
+/**
+ * Vouchsafe 0.2.0 and earlier did not check whether a file mixes several machines.
+ * We make up for that check, but only for this many of the newest files.
+ */
 const CHECKED_MAX = 20;
 const NAMED_MAX = 3;
 /** These formats can be read only when they are complete. */
@@ -46,6 +49,7 @@ export class FollowedFolder {
     this.#folder = folder;
   }
 
+  /** Polls the folder once, and reports any error instead of throwing it. */
   async look(): Promise<void> {
     try {
       await this.#poll().finally(() => this.#folder.marks.save());
@@ -85,8 +89,8 @@ export class FollowedFolder {
   }
 
   /**
-   * Returns the files to read, in order. Files that an earlier version of Vouchsafe has read are checked first, newest first, because newer
-   * values have replaced older ones. Changed files come before new ones, which are compared with them.
+   * Returns the files to read, in order. First come the unchecked files (see {@link CHECKED_MAX}), newest first, because newer values have
+   * replaced older ones. Changed files follow. New files come last, because they are compared with the others.
    */
   #due(splits: number): [name: string, version: string][] {
     const { marks } = this.#folder;
@@ -112,8 +116,8 @@ export class FollowedFolder {
   }
 
   /**
-   * Reports the first refused file as the source's error, and others as notes.
-   * A source from version 0.2.0 or earlier has always ignored archives and measurement files, so for it these files are only notes.
+   * Reports the first refused file as the folder's error, and others as notes. Vouchsafe 0.2.0 and earlier ignored archives and the files
+   * of measurement programs. If the folder was set up with such a version (`isOlder`), these files cause only notes, and no error.
    */
   #report(): void {
     const { context } = this.#folder;

@@ -1,7 +1,8 @@
 /**
- * Checks a data file in a watched folder against the readings that its series already have. The file is held back if it contradicts them,
- * for example with another unit or with values that seem to come from another machine (docs/spec/sources.md, "Files that contradict their
- * series"). A label is a column that may identify a machine, and the `marks` record what each earlier file contained.
+ * Checks a data file in a watched folder against the stored readings of its series (one per sensor).
+ * The file is held back if it contradicts them, for example with another unit or with values that seem to come from another machine
+ * (docs/spec/sources.md, "Files that contradict their series"). A label is a column that may identify a machine.
+ * The `marks` record how far each earlier file was read, and a mark's `stretch` summarises that file's content.
  */
 
 import { AppError } from '../../../base/app-error.ts';
@@ -95,7 +96,8 @@ export async function countBad(recipe: Recipe, columns: readonly Column[], befor
         if (isStored && read.has(series)) amongStored++;
       },
     });
-  // Skip the comparison for joined tables, because their lines are not in the order of the file.
+  // The importer may join several tables in a file into one.
+  // We skip the comparison then, because the joined lines are not in the order of the file.
   const earlier = recipe.source.tables === undefined ? before?.stretch?.bad : undefined;
   return { bad, added: amongStored - (earlier ?? amongStored) };
 }
@@ -122,7 +124,7 @@ export async function requireSameKinds(register: SeriesRegister, recipe: Recipe,
     throw seriesChanged(register, register.targetOf(changed.series.name), describe(changed.kind, changed.series.unit));
 }
 
-/** Whether the journal or a feed still fixes the type and unit of a series. */
+/** Whether the type and unit of a series cannot change, because it still has stored readings or is being sold. */
 export function hasFixedKind(register: SeriesRegister, series: string): boolean {
   return register.get(series) !== undefined || register.isSold(series);
 }

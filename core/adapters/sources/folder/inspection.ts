@@ -1,8 +1,8 @@
 /**
  * Decides how to read a data file in a watched folder, where no user is present to answer the importer's questions.
- * It uses saved import settings (a preset), the owner's earlier answers, and what earlier files have shown.
- * The main decision is which columns identify a machine or tag. Candidates are called labels, and the chosen ones keys.
- * The rows are *split* into separate series by the keys. Remaining doubts become questions for the owner.
+ * It uses saved import settings (a preset), the owner's earlier answers, and what earlier files have shown (`marks` and `claims`).
+ * The main decision is which columns identify a machine or sensor. Candidates are called labels, and the chosen ones keys.
+ * The keys *split* the rows into series, each with one sensor's readings. Remaining doubts become questions for the owner.
  */
 
 import { AppError } from '../../../base/app-error.ts';
@@ -37,8 +37,8 @@ export interface Inspection {
   readonly names: readonly string[];
   readonly labels: FileLabels;
   /**
-   * Whether the file continues series from Vouchsafe 0.2.0 or earlier.
-   * It is then read in spite of open questions, and is not split by machine.
+   * Whether the file continues series that Vouchsafe 0.2.0 or earlier created. Those versions did not record which machine a series belongs
+   * to. Such a file is read in spite of open questions, and is not split by machine.
    */
   readonly isInherited: boolean;
   /** Whether the file's name identifies the sensor. */
@@ -57,7 +57,8 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
   const { presets, preset: chosen } = context.settings();
   const preset = chosen === undefined ? await presetOf(file, presets, marks) : presets.find(({ name }) => name === chosen);
   const register = context.journal.series;
-  // A series keeps the name from the file. Otherwise a rename in a later import would cut off the feeds that sell it.
+  // Ignore the preset's renamed columns (`names`).
+  // A series is sold by its name, so a rename in a later import would stop the deliveries to its buyers.
   const options = withExpectedUnits({ ...preset?.answers, names: {}, defaultsToUtc: false }, Object.entries(preset?.units ?? {}));
   const found = await withKnownCodes(
     new Attempt(file, preset, options, await inspectTable(file, {}, options)),
@@ -151,8 +152,8 @@ class Attempt {
   }
 
   /**
-   * Throws if the importer has a doubt that the preset does not accept. A doubt about splitting is ignored, because the source asks the
-   * owner itself. So is the lack of numbers in a file that has only bad values so far.
+   * Throws if the importer has a doubt that the preset does not accept. We ignore a doubt about splitting, because it becomes a question
+   * for the owner. We also ignore a lack of numbers in a file that has only bad values so far.
    */
   requireSettled(ignored?: Topic[0]): void {
     const { questions, losses, recipe } = this.reading;
@@ -180,7 +181,10 @@ async function withKnownCodes(attempt: Attempt, marks: Marks, ownSubject: string
   return attempt.with({ codes: { ...codes, ...attempt.options.codes } });
 }
 
-/** Returns the labels that count samples or phases, in this file or an earlier one. Vouchsafe 0.3.0 split by them too. */
+/**
+ * Returns the labels that count samples or phases, in this file or an earlier one.
+ * They must not become keys, even though Vouchsafe 0.3.0 treated them as keys and may have recorded them so.
+ */
 function knownSteps({ reading, nameOf }: Attempt, marks: Marks): string[] {
   const { plan } = reading.recipe;
   const wasStep = (name: string) => marks.latest(({ steps = [] }) => steps.includes(name)) !== undefined;

@@ -28,7 +28,7 @@ export interface FileLabels {
   readonly keys: readonly string[];
   /** For each sensor, the values of the keys and of all other labels in its first row. */
   readonly cells: ReadonlyMap<string | null, Readonly<Record<string, string>>>;
-  /** The labels that change as if another machine had begun, each with an example. */
+  /** The labels whose value changes in a way that suggests a second machine, each with an example. */
   readonly suspects: ReadonlyMap<string, string>;
   /** The labels that were suspects until further rows came. */
   readonly cleared: readonly string[];
@@ -102,7 +102,10 @@ export function measuredIn(recipe: Recipe): number[] {
   return [...new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' && !described.has(position) ? position : [])))];
 }
 
-/** Returns the labels such as `ProbeNr` whose values follow each other, and so count samples or phases. */
+/**
+ * Returns the labels that count samples or phases instead of naming machines, such as a sample number.
+ * In such a column, each value lasts for some rows and never returns.
+ */
 export function stepsIn({ labels, layout }: Plan): string[] {
   const rows = layout.sample.slice(0, SAMPLE_ROWS);
   const isStep = ({ column, mayCount }: LabelColumn) => {

@@ -37,14 +37,20 @@ export interface Stretch {
   readonly steps?: readonly string[];
 }
 
-/** The rows up to `line` are in the journal. They are part of the file's first `length` bytes, which have this hash. */
+/**
+ * How far one file has been read. The rows up to `line` are in the journal.
+ * They are part of the file's first `length` bytes, whose hash is `sha256`.
+ */
 export interface FileMark {
   /** The size and time of the file when it was read to its end. Empty if the reading was interrupted. */
   readonly version: string;
   readonly length: number;
   readonly sha256: string;
   readonly line: number;
-  /** A checksum of the owner's decisions to split series when the file was read. Missing if Vouchsafe 0.2.0 or earlier read the file. */
+  /**
+   * The owner can decide to split a series by machine, and the file must then be read again.
+   * This is a checksum of those decisions when the file was read. Missing if Vouchsafe 0.2.0 or earlier read the file.
+   */
   readonly splits?: number;
   readonly stretch?: Stretch;
   readonly isGone?: true;
@@ -113,7 +119,7 @@ export class Marks {
     return found;
   }
 
-  /** Returns the stretch of the file that came last among those that pass the test. */
+  /** Returns the summary of the most recently added file that passes the test. */
   latest(test: (stretch: Stretch) => boolean): Stretch | undefined {
     return [...this.#marks.values()].findLast(({ stretch }) => stretch !== undefined && test(stretch))?.stretch;
   }

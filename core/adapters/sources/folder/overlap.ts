@@ -27,7 +27,7 @@ interface Compared {
 
 export function overlaps(own: Stretch, other: Stretch): boolean {
   if (own.fromMs < other.toMs && other.fromMs < own.toMs) return true;
-  // Consecutive days may share the row at midnight.
+  // Files with the same subject, such as those of consecutive days, may share the row at midnight. That is no overlap.
   if (own.subject === other.subject) return false;
   if (other.fromMs === other.toMs && own.fromMs === other.fromMs) return true;
   const dueMs = DUE_SHARE * stepOf(other, own);

@@ -1,8 +1,9 @@
 /**
- * Stores the new rows of one table from a watched folder in the journal, the source's store of readings.
- * A table is a file, or a file inside an archive. If it is unclear which machine the rows belong to, the owner is asked first.
- * A table's *mark* records how far it has been read, and its *stretch* summarises its series and time range. *Inherited* series come from
- * Vouchsafe 0.2.0 or earlier, and keep receiving rows while a question is open.
+ * Vouchsafe can watch a folder into which machines write data files. This file stores the new rows of one table (a file, or a file inside
+ * an archive) in the journal, which keeps the readings as one series per sensor. If it is unclear which machine the rows belong to, the
+ * data's owner is asked first. A table's *mark* records how far it has been read, and its *stretch* summarises its series and time range.
+ * Vouchsafe 0.2.0 and earlier asked no such questions.
+ * Series from those versions are called *inherited*, and keep receiving rows while a question is open.
  */
 
 import { optionName } from '../../../dataset/import/decisions.ts';
@@ -22,7 +23,7 @@ import type { FileMark, Stretch } from './marks.ts';
 import { compare, overlaps } from './overlap.ts';
 
 const BATCH_BYTES = 1 << 18;
-/** A question remembers this many of a file's series, besides those that are sold. */
+/** A question lists the series that it affects: all that are being sold, and at most this many others. */
 const AFFECTED_MAX = 20;
 
 interface Table {
@@ -48,8 +49,8 @@ export async function ingestTable(folder: Folder, table: Table): Promise<boolean
   const { recipe } = reading;
   const assignAs = (subject: string) => assignSeries(folder, table, inspection, claims, subject);
   let assignment = await assignAs(marks.get(name)?.stretch?.subject ?? subjectOf(table.file.name));
-  // The owner has said that this file is from another sensor, although its name differs only in a date.
-  // So its full name must identify its series.
+  // Dates in a file's name are normally ignored. But the owner has said that this file is from another sensor, although its name differs
+  // from another file's only in a date. So its full name must identify its series.
   if (assignment.outcome === 'differs' && journal.series.isSplit(name) && marks.get(name) === undefined)
     assignment = await assignAs(withoutEnding(table.file.name));
   const { columns, stretch, outcome, rival, newlyBad } = assignment;
@@ -91,8 +92,8 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
   const stretch = { ...stretchOf(inspection, all, subject), bad };
   // Rows that are already stored are read again if they now parse to other values, or have fewer bad values.
   const isReadAgain = hasNewRows && (added < 0 || isOtherNotation(recipe, before?.stretch?.notation ?? {}));
-  // Decide where each series resumes. A series that is new after a split by machine starts at the first row.
-  // So do changed joined tables, because their lines are not in the order of the file.
+  // Decide at which line each series resumes. A series that is new after a split by machine starts at the first row.
+  // So does a changed file whose tables the importer has joined, because the joined lines are not in the order of the file.
   const read = new Set(before?.stretch?.series ?? (isInherited || after.splits === 0 ? stretch.series : []));
   const line = recipe.source.tables === undefined || before?.version === after.version ? (before?.line ?? 0) : 0;
   const columns = all.map((column) => ({ ...column, afterLine: read.has(column.series.name) && !isReadAgain ? line : 0 }));
@@ -103,7 +104,8 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
   const rivals = marks
     .filesWith((other) => overlaps(stretch, other) && other.series.some((series) => own.has(series)))
     .filter((other) => other.name !== name && !(before !== undefined && answerAbout(context.journal, other.name) === 'replace'));
-  // The time ranges of files that an earlier version has read are unknown, so a table in an archive is compared over its whole range.
+  // Vouchsafe 0.2.0 and earlier did not record the time ranges of the files that they read.
+  // For inherited series, we therefore compare a table from an archive with the journal over the table's whole range.
   const others = isInherited && name.includes('/') ? [...rivals, stretch] : rivals;
   const journal: Pick<JournalReader, 'read'> = {
     read: (series, fromMs, toMs) =>

@@ -91,6 +91,7 @@ function mayMark(name: string, rule: Rule): boolean {
   return name === rule.quality || quality !== null || (suffix !== null && suffix !== 'unit' && suffix !== 'time');
 }
 
+/** Converts a value to JSON. Booleans arrive as 0 or 1, so we recognise them by `literal`, their original text. */
 function jsonOf(value: ReadingValue, literal: string | null | undefined): Json {
   if (typeof value === 'object') return textOfReading(value);
   return /^[tf]/i.test(literal ?? '') ? value === 1 : value;

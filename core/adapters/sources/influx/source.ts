@@ -1,8 +1,8 @@
 /**
- * The kind of source that receives readings over HTTP.
- * It implements InfluxDB's write API, versions 1 to 3, and stores the readings in the source's journal (docs/spec/sources.md).
- * The status codes are chosen for Telegraf, which retries a batch after 401 and 503, splits it after 413, and discards it after 400.
- * So 400 is only for data that can never be stored.
+ * A source is a connection through which a machine's readings enter Vouchsafe. This kind of source receives them over HTTP: it implements
+ * InfluxDB's write API, versions 1 to 3, and saves the readings in its journal, a store on disk (docs/spec/sources.md). The status codes
+ * are chosen for the data collector Telegraf, which retries a batch after 401 and 503, splits it after 413, and discards it after 400. So
+ * 400 is only for data that can never be stored.
  */
 import { isUtf8 } from 'node:buffer';
 import { hash, timingSafeEqual } from 'node:crypto';
@@ -55,7 +55,8 @@ export const source: SourceKind = {
       writes.handle(request).then(
         (reply) => send(response, reply),
         (error: unknown) => {
-          // The journal reports its own errors. The client learns only the code, because a sentence may name paths of this computer.
+          // The journal has already reported its own errors to the user.
+          // The client gets only the error's code, because the message may contain paths of this computer.
           if (!isAppError(error)) context.report(error);
           send(response, refusal(503, `the readings cannot be stored now (${isAppError(error) ? error.code : 'UNEXPECTED'})`));
         },
@@ -118,7 +119,7 @@ const codes: Readonly<Record<number, string>> = {
   503: 'unavailable',
 };
 
-/** Version 1 clients read `error`, and version 2 clients read `code` and `message`. */
+/** Builds an error response. Clients of API version 1 read `error`, and those of version 2 read `code` and `message`. */
 function refusal(status: number, message: string): Reply {
   return { status, body: { code: codes[status] ?? 'invalid', message, error: message } };
 }

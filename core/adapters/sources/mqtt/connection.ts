@@ -1,8 +1,8 @@
 /**
- * One connection to an MQTT broker: it logs in, subscribes, and passes the messages to a `Receiver`.
- * It sets no last-will message, and does not reconnect (docs/spec/machines.md).
- * In this file, "certificates" are Sparkplug birth certificates, the messages in which nodes announce their metrics.
- * Invariant: the request for a Sparkplug rebirth is the only message that the connection can publish.
+ * One connection to an MQTT broker: it logs in, subscribes, and passes the messages to a `Receiver`. It sets no last-will message, and does
+ * not reconnect (docs/spec/machines.md). Sparkplug is an industrial protocol on top of MQTT, whose devices announce their metrics in "birth
+ * certificates". In this file, "certificates" and "births" mean those messages, and a "rebirth" repeats them.
+ * Invariant: the request for a rebirth is the only message that the connection can publish.
  */
 import { randomInt } from 'node:crypto';
 import type { Duplex } from 'node:stream';
@@ -132,7 +132,7 @@ class Attempt implements Connection {
     socket.on('data', () => {
       this.#silentPings = 0;
     });
-    // The library's own log would show the password if the variable DEBUG is set.
+    // Turn off the library's log, which would show the password if the environment variable DEBUG is set.
     const fixed = { reconnectPeriod: 0, resubscribe: false, writeCache: false, log: () => undefined };
     this.#client = new MqttClient(() => this.#wire, { ...options, ...fixed });
     this.#client.on('error', (error) => this.#broke(error));

@@ -21,7 +21,8 @@ export async function openSocket(address: BrokerAddress, target: MachineTarget, 
   const { host, port } = address;
   const name = isIP(host) ? {} : { servername: host };
   const protocols = target.alpn ? { ALPNProtocols: [target.alpn] } : {};
-  // The certificate is checked below, where a confirmed fingerprint counts too.
+  // We turn off `rejectUnauthorized`, because `requireTrusted` checks the certificate below.
+  // That check also accepts a fingerprint that the user has confirmed.
   const socket = address.isEncrypted
     ? connectTls({
         host,

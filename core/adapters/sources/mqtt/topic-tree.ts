@@ -1,7 +1,8 @@
 /**
- * Builds the tree in which the user browses an MQTT broker and selects the series to record. A `Level` is one level of a topic, and a
- * `Leaf` is a series decoded from that topic's messages, with its latest values. The tree's size is bounded.
- * The id of a series is its name, which is also how a source stores the selection. The id of a topic is `#` followed by the topic.
+ * Builds the tree in which the user browses an MQTT broker and selects the series (the readings of one sensor) to record.
+ * A `Level` is one level of a topic, and a `Leaf` is a series decoded from that topic's messages, with its latest values.
+ * A value that cannot be recorded is "set aside", and the tree shows the reason. The tree's size is bounded.
+ * The id of a series is its name, under which the selection is also saved. The id of a topic is `#` followed by the topic.
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { Message, Rule } from '../../../dataset/readings/machine-readings.ts';
@@ -54,7 +55,10 @@ const notes = {
   full: say`The broker has more topics than this list can show. Put a narrower topic into the address.`,
   empty: say`No message has arrived yet. If none comes, ask the plant's administrator which topics this account may read.`,
 };
-/** A Sparkplug device appears once, without the level that names the type of its messages. */
+/**
+ * Topics of the Sparkplug protocol have a level for the message type, such as `DDATA`.
+ * We remove that level, so each device appears only once.
+ */
 const SPARKPLUG_TYPE = /^(?:\$sparkplug\/certificates\/)?(spBv1\.0\/[^/]+)\/[ND][A-Z]+(?=\/)/;
 /** The reasons for rejecting a value that the owner can resolve by adding a decoding rule. */
 const QUESTIONS: readonly SetAside[] = ['unclear-time', 'no-time', 'unclear-sensor', 'unclear-quality', 'long-list', 'no-rate'];
@@ -99,7 +103,8 @@ export class TopicTree {
     const shown = new Set<string>();
     const add = (series: SeriesName, ms: number, _: number, value: ReadingValue) => {
       shown.add(series.name);
-      // A Sparkplug message can release the waiting messages of its node's other devices.
+      // The decoder may hold back Sparkplug messages, and decode them when a later one arrives.
+      // A value can therefore belong to another device than this message, so we look up its own topic.
       const device = isSparkplug(message.topic) ? this.#levels.get(`#${series.origin.split('\n', 1)[0]}`) : undefined;
       this.#show(device ?? level, message, series, ms, value);
     };
@@ -170,7 +175,7 @@ export class TopicTree {
     if (series.pick !== undefined && series.pick !== series.name) this.#dropLeaf(series.pick);
     const leaf = this.#leaves.get(series.name) ?? this.#newLeaf(level, series, kind);
     if (leaf === undefined) return;
-    // A series may get its first number or its unit in a later message. A recording source allows that too.
+    // A series may get its first number or its unit in a later message. We accept that here, because recording accepts it too.
     if (kind === 'number') leaf.kind = kind;
     leaf.unit ??= series.unit && structuredClone(series.unit.slice(0, 100));
     if (leaf.origin !== series.origin || leaf.kind !== kind || !isOneUnit(leaf.unit, series.unit)) {

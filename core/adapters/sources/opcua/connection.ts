@@ -89,7 +89,7 @@ function clientOf(own: KeyPair, options: OPCUAClientOptions): OPCUAClient {
     productUri: 'urn:vouchsafe',
     certificateKeyPairProvider: { getCertificate: () => certificate, getCertificateChain: () => [certificate], getPrivateKey: () => key },
     connectionStrategy: { maxRetry: 0 },
-    // Servers often name themselves by a host that only they know.
+    // Do not require our address to be among the server's endpoints, because servers often list a host name that only they know.
     endpointMustExist: false,
     defaultTransactionTimeout: RESPONSE_TIMEOUT_MS,
     transportSettings: { maxMessageSize: MESSAGE_BYTES_MAX },
@@ -155,7 +155,8 @@ function watchOver(client: OPCUAClient, session: ClientSession): Pick<Connection
   const heartbeat = setInterval(() => withDeadline(RESPONSE_TIMEOUT_MS, readAll(session, [state])).catch(lose), HEARTBEAT_MS);
   client.on('close', lose);
   session.on('session_closed', lose);
-  // The library silently replaces a session that the server has dropped. The caller must learn that values were missed.
+  // The library silently replaces a session that the server has dropped.
+  // We report that as a lost connection, because the caller must learn that values were missed.
   client.on('send_request', (request) => {
     if (request instanceof CreateSessionRequest || request instanceof ActivateSessionRequest) lose();
   });

@@ -98,7 +98,7 @@ class ServerExplorer implements Explorer {
   }
 
   /**
-   * Returns a pin for each variable: its id and browse path, by which a source finds it again.
+   * Returns a "pin" for each variable: its id and browse path, by which the recording finds it again later.
    * A variable that was shown keeps the path at which the user saw it.
    */
   pin(ids: readonly string[]): Promise<Pin[]> {
@@ -108,7 +108,7 @@ class ServerExplorer implements Explorer {
         const variables = ids.map((id, index) => this.#watched.get(id)?.variable ?? described[index] ?? null);
         const present = variables.filter((variable) => variable !== null);
         const pins = (await pinsOf(this.#tree.session, present)).values();
-        // A variable may appear later. The source reports it as missing until then.
+        // A variable that does not exist yet gets a pin without a path. The recording reports it as missing until it appears.
         return ids.map((id, index) => (variables[index] ? (pins.next().value as Pin) : { id, path: [], isUnique: false }));
       }),
     );
@@ -225,7 +225,10 @@ function noValue(id: string, note: LocalizedText | null): LiveValueView {
   return { id, value: null, atMs: null, note, recent: [] };
 }
 
-/** Keeps the value if it is a change. An unchanged value keeps its first arrival. */
+/**
+ * Adds a value to the variable's samples if it has changed, and returns the sample.
+ * An unchanged value keeps the arrival time of its first occurrence.
+ */
 function addSample({ samples }: Watched, dataValue: DataValue): Sample {
   const last = samples.at(-1);
   const isSame = last && sameVariant(last.dataValue.value, dataValue.value) && last.dataValue.statusCode.equals(dataValue.statusCode);

@@ -9,7 +9,7 @@ import { say } from '../../../base/sentence.ts';
 import { machineFailed, socketFailed } from '../machine-errors.ts';
 import type { ServerAddress } from './address.ts';
 
-/** A connection asks for the endpoints, opens the secure channel, and logs in. */
+/** The steps of connecting: the client asks for the endpoints, opens the secure channel, and logs in. */
 export type Stage = 'endpoints' | 'channel' | 'login';
 
 const textOf = (error: unknown) => (error instanceof Error ? error.message : String(error));

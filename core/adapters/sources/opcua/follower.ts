@@ -1,8 +1,8 @@
 /**
- * Records the variables that the owner has selected ("ticked") during one OPC UA session. Live changes come from subscriptions, and go into
- * the journal, the source's store of readings. Each variable's *mark* lists its gaps, which are filled from the server's history.
- * A gap lies between a variable's last stored reading and its first one after an interruption, so it does not depend on this computer's
- * clock.
+ * A `Follower` records variables of a machine's OPC UA server during one session. Each variable that the owner has selected is a `Tick`,
+ * whose "pin" says where it was last found. Live changes come from subscriptions, and go into the journal, the store of readings on disk.
+ * Each variable's *mark* lists its gaps, which are filled from the server's history. A gap lies between a variable's last stored reading
+ * and its first one after an interruption, so it does not depend on this computer's clock.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { AttributeIds, type ClientSession, type DataValue } from 'node-opcua-client';
@@ -78,8 +78,8 @@ export class Follower {
     this.#offlineSinceMs = offlineSinceMs;
     const found = await this.#findMissing();
     this.#report();
-    // Read the history before subscribing.
-    // A live reading would let a feed close the period in which the interruption began, before its gap is filled.
+    // Readings are sent to buyers period by period, and a later reading makes a period count as complete.
+    // So we read the history before subscribing. Otherwise a live reading could close the interrupted period before its gap is filled.
     for (const { mark, hasHistory } of found) if (hasHistory && !mark.time?.fault) addGapUntil(mark, nsOf({ ms: Date.now(), ns: 0 }));
     await this.#skipHistoryAhead(found.filter(({ mark }) => mark.gaps.length > 0));
     const untilMs = performance.now() + CATCH_UP_MS;
@@ -241,7 +241,7 @@ export class Follower {
     }
   }
 
-  /** A variable that has vanished, or whose unit may have changed, is described and subscribed again. */
+  /** Whether a variable must be looked up and subscribed again, because it has vanished or its unit may have changed. */
   #mustFindAgain({ state }: Live, { statusCode }: DataValue): boolean {
     return statusCode.name.startsWith('BadNodeId') || (state !== 'new' && (statusCode.value & SEMANTICS_CHANGED) !== 0);
   }

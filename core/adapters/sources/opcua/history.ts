@@ -1,7 +1,7 @@
 /**
- * Fetches missed readings from an OPC UA server's history, page by page, and stores them in the source's journal.
- * Each variable's `mark` lists its gaps, the time ranges that are still missing. All variables advance together, an hour at a time.
- * Otherwise a feed, which sends the readings period by period, would close a period that has only some of its series.
+ * Fetches missed readings from an OPC UA server's history, page by page, and saves them in the journal, the store of readings on disk.
+ * Each variable's `mark` lists its gaps, the time ranges that are still missing. The readings are later sent to buyers period by period.
+ * All variables therefore advance together, an hour at a time, so no period is sent with only some of its variables.
  */
 import {
   type ClientSession,
@@ -33,7 +33,10 @@ export interface Followed extends Variable {
   readonly mark: Mark;
   /** The history is not asked before this time of `performance.now`. It is infinite once the node has vanished. */
   dueMs: number;
-  /** Before this time, the node's history may be that of another variable. */
+  /**
+   * A server can give a node's id to another variable.
+   * Before this time, the node's history may be that of another variable, so we do not read it.
+   */
   readonly ownSinceNs: bigint;
 }
 
@@ -100,7 +103,7 @@ export class History {
     const endNs = earlier(horizonNs + 1n, beforeNs);
     for await (const page of this.#pages(variable, afterNs, endNs, PAGE)) await this.#store(variable, gap, page, afterNs, endNs);
     if (gap.afterNs > afterNs) return;
-    // Asking for the next single value skips years without readings at once.
+    // This time range had no readings. We ask for the next single value, which can skip years without readings in one request.
     let nextNs = beforeNs;
     if (endNs < beforeNs)
       for await (const [first] of this.#pages(variable, afterNs + NS_PER_MS, beforeNs, 1)) {
@@ -134,7 +137,10 @@ export class History {
     if (lastNs > 0n) advanceMark(mark, lastNs);
   }
 
-  /** Requests have whole milliseconds, so a page may reach a little beyond both ends. */
+  /**
+   * Yields the pages of a variable's history for a time range.
+   * Requests have whole milliseconds, so the values may reach a little beyond both ends.
+   */
   async *#pages({ node }: Followed, fromNs: bigint, toNs: bigint, numValuesPerNode: number): AsyncGenerator<DataValue[]> {
     const startTime = new Date(Number(fromNs / NS_PER_MS));
     const endTime = new Date(Number(toNs / NS_PER_MS) + 1);

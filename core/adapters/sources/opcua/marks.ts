@@ -25,7 +25,7 @@ export interface Gap {
 /** A variable's latest live value and its time, even if the value was rejected. It is used to detect wrong timestamps. */
 export interface TimeState {
   readonly atNs: bigint;
-  /** A number, or the hash of another value. */
+  /** The value itself if it is a number, and otherwise its hash. */
   readonly value: number | string;
   readonly choice: string | undefined;
   readonly fault?: 'frozen-time' | 'time-ahead' | 'time-behind';
@@ -72,7 +72,7 @@ export class Marks {
     return this.#marks.get(origin)?.name;
   }
 
-  /** Deletes the marks of all variables that are not in `origins`. */
+  /** Deletes the marks of all variables that are not in `origins`. An origin is the lasting id of the variable behind a series. */
   retain(origins: ReadonlySet<string>): void {
     for (const origin of this.#marks.keys()) if (!origins.has(origin)) this.#marks.delete(origin);
   }

@@ -76,7 +76,7 @@ export function chooseEndpoint(
 
 /**
  * Returns the endpoint's certificate, or undefined if the connection makes no use of it.
- * @throws AppError unless the user has confirmed the certificate, or the plant's authority has issued it for this host
+ * @throws AppError unless the user has confirmed the certificate, or the plant's certificate authority has issued it for this host
  */
 export function trustedCertificate(endpoint: EndpointDescription, target: MachineTarget, login: UserTokenType): Buffer | undefined {
   if (endpoint.securityMode === None && login === UserTokenType.Anonymous) return undefined;

@@ -32,7 +32,7 @@ const PUBLISH_MS_MIN = 50;
 const LIFETIME_MS = 300_000;
 const SAMPLE_MS = 100;
 const QUEUE = 100;
-/** A server that stays silent for this long after a sign of life was due counts as stalled. */
+/** A server counts as stalled if it stays silent for this long after a keep-alive message was due. */
 const STALL_MS = 15_000;
 const CHANGES_MAX = 10_000;
 
@@ -126,7 +126,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
     for (let left = items; ; ) {
       await this.#monitor(subscription, left, refused);
       left = left.filter((item) => refused.get(item) === 'BadTooManyMonitoredItems');
-      // If even an empty subscription takes nothing, the limit is that of the whole server.
+      // If even an empty subscription accepts no item, the limit applies to the whole server, so another subscription would not help.
       if (left.length === 0 || subscription.items === 0) return refused;
       try {
         subscription = await this.#create();
@@ -167,7 +167,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
   #request(): void {
     const request = new PublishRequest({ subscriptionAcknowledgements: this.#received.splice(0) });
     request.requestHeader.timeoutHint = this.#quietMs * (this.#requests.size + 1) + STALL_MS;
-    // An answer may have been under way for long, so only the time of the request is certain.
+    // Record when we sent the request. The response may be delayed, so it proves only that the values up to this time are complete.
     const askedMs = Date.now();
     const pending = sendRequest<PublishResponse>(this.#session, request).then(
       (response) => {
@@ -237,7 +237,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
       const isSuspect = !this.#setsOverflowBit && mayHaveOverflowed(values, monitored, elapsedMs);
       const waits = waitsOf(values, publishedMs, elapsedMs);
       return values.map((dataValue, index) => {
-        // Arrivals keep their order, unless this computer's clock is set back.
+        // Keep each variable's arrival times strictly increasing, unless this computer's clock was set back.
         const earliestMs = monitored.arrivalMs < nowMs + STALL_MS ? monitored.arrivalMs + 1 : 0;
         const arrivalMs = Math.max(earliestMs, nowMs - (waits[index] ?? 0));
         monitored.arrivalMs = arrivalMs;

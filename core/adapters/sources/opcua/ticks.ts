@@ -1,7 +1,8 @@
 /**
- * Finds the variables that the owner has selected ("ticked") on an OPC UA server, and names the series that stores each one
- * (docs/spec/opcua.md). A server may give a node's id to another variable, so the id in the settings (the *pick*) is not enough.
- * Each `Tick` therefore has a *pin*, which records the variable's browse path, its last known node and its series.
+ * Finds the variables that the owner has selected on a machine's OPC UA server, and names the series that stores each one's readings
+ * (docs/spec/opcua.md). A `Tick` is one selected variable, and its *pick* is its node id in the settings. That id is not enough, because a
+ * server may give it to another variable. Each tick therefore has a *pin*, which records the variable's browse path, its last known node
+ * and its series. A pin is "displaced" if another variable now has its id.
  * Invariant: a node is returned only if it has the path at which it was selected.
  */
 import { hash } from 'node:crypto';
@@ -71,7 +72,7 @@ export class Ticks {
   }
 
   /**
-   * Looks up `wanted` on the server, updates their pins, and returns the variables that were found.
+   * Looks up `missingTicks` on the server, updates their pins, and returns the variables that were found.
    * All other ticks must already be subscribed.
    */
   async find(session: ClientSession, wanted: readonly Tick[]): Promise<Ticked[]> {
@@ -169,7 +170,7 @@ export class Ticks {
   }
 
   /**
-   * Sends the pins to the member's program, which stores them encrypted in the source's settings, so backups include them.
+   * Sends the pins to the parent process, which stores them in the encrypted settings, so backups include them.
    * Picks and rules are updated to the variables' current ids.
    */
   #remember(): void {

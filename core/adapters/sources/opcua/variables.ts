@@ -79,7 +79,7 @@ export async function serverTimeOf(session: ClientSession): Promise<number> {
   return found?.value.value instanceof Date ? found.value.value.getTime() : 0;
 }
 
-/** One step of a path. OPC UA allows a browse name 512 characters. */
+/** Converts a browse name to one step of a path. OPC UA limits browse names to 512 characters. */
 export const stepOf = (browseName: unknown) => String(browseName ?? '').slice(-512);
 
 const escaped = (uri: string) => uri.replaceAll('%', '%25').replaceAll(';', '%3B');
@@ -108,7 +108,10 @@ export function nodeOf(id: string, namespaces: readonly string[]): NodeId | null
   }
 }
 
-/** Returns one entry for each id. It is null unless the id names a readable variable with one number or text. */
+/**
+ * Looks up each id on the server, and returns its variable.
+ * An entry is null unless the id names a readable variable with a single number or text.
+ */
 export async function describe(session: ClientSession, ids: readonly string[]): Promise<(Variable | null)[]> {
   const namespaces = await namespacesOf(session);
   const known = ids.flatMap((id) => {
@@ -161,7 +164,10 @@ async function foldersOf(session: ClientSession, nodes: readonly NodeId[]): Prom
 
 const standardNumber = (node: NodeId) => (node.namespace === 0 && typeof node.value === 'number' ? node.value : -1);
 
-/** Returns each node's ancestors, nearest first, without the first one that `isTop`. Of several parents, the first by name counts. */
+/**
+ * Returns each node's ancestors, nearest first. The list ends before the first ancestor for which `isTop` is true.
+ * If a node has several parents, we follow the first by name.
+ */
 async function ancestorsOf(
   session: ClientSession,
   nodes: readonly NodeId[],
@@ -245,7 +251,7 @@ function givenMoment(time: Date | null, picoseconds: number): Moment | null {
 
 export const serverMomentOf = ({ serverTimestamp, serverPicoseconds }: DataValue) => givenMoment(serverTimestamp, serverPicoseconds);
 
-/** Returns the source's time of a value. The server's time counts only if the source gives none. */
+/** Returns a value's source timestamp, or its server timestamp if it has none. */
 export function momentOf(dataValue: DataValue): Moment | null {
   return givenMoment(dataValue.sourceTimestamp, dataValue.sourcePicoseconds) ?? serverMomentOf(dataValue);
 }

@@ -22,9 +22,13 @@ import { cellIndexOf } from './series.ts';
 import { toNumber } from './summary.ts';
 
 const TEXTS_MAX = 1000;
+/** The unit of times that are stored in a number column instead of the table's time column. */
 const OTHER_TIMES = 's{since1970}';
 
-/** Reads the cells of a column. */
+/**
+ * Converts the cells of one column.
+ * The recipe's `words` (such as `ERR`) and `sentinels` (such as -999) stand for missing values, and become empty cells.
+ */
 export class ColumnCells {
   readonly recipe: ColumnRecipe;
   readonly kind: 'number' | 'text';

@@ -77,6 +77,7 @@ export class Notation {
     if (size > this.greatest && size < 1000) this.greatest = size;
   }
 
+  /** Returns how many cells clearly have `mark` as their decimal mark. */
   needs(mark: DecimalMark): number {
     return mark === this.mark ? this.own : this.other;
   }
@@ -145,7 +146,10 @@ function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullabl
   return { mark: open.includes(',') === isGrouped ? '.' : ',', open };
 }
 
-/** Whether the column's other values come near those of its open cells, if these count as thousands. */
+/**
+ * Whether it is plausible that the column's ambiguous cells are thousands.
+ * It is if the column uses thousands separators elsewhere, or if its other values come near that size.
+ */
 function nearsThousands({ greatest, openLeast, hasGroups }: Notation): boolean {
   return hasGroups || greatest * 5 >= openLeast * 1000;
 }

@@ -49,7 +49,10 @@ function parseDuration(text: string, mark: DecimalMark): MeasuredNumber | null {
   return { value: { digits: minus ? -digits : digits, exponent: 0 - fraction.length }, unit: 's' };
 }
 
-/** Finds the columns that may hold durations. Only in a workbook are they read in seconds without the owner's choice. */
+/**
+ * Finds the columns that may hold durations. In a spreadsheet workbook, clear cases are converted to seconds automatically.
+ * In other files, a column is converted only if the owner chooses that.
+ */
 export function durationsOf(
   layout: Layout,
   time: TimePlan | null,

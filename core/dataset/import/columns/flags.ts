@@ -1,7 +1,7 @@
 /**
- * Finds quality columns in an imported file even if their names give no hint.
- * Some loggers write 0 for a failed measurement, together with a rare code in another column.
- * If a series' stray zeros coincide with such codes, that column is a *flag*, and the zeros may be placeholders instead of readings.
+ * Finds quality columns in an imported file even if their names give no hint. Some loggers write 0 for a failed measurement, together with
+ * a rare code in another column. If a series' stray zeros coincide with such codes, that column is a *flag*, and the zeros may be
+ * placeholders instead of readings. The `Plan` says how the file is read, and the `Pass` holds the statistics of all its rows.
  */
 
 import { splitKeyWords } from '../../fields/keys.ts';
@@ -28,7 +28,10 @@ interface Tally extends Level {
   others: number;
 }
 
-/** A series whose zeros may be placeholders. */
+/**
+ * A series whose zeros may be placeholders.
+ * `rests` says whether its quantity is really 0 while the machine is off: false if it is not, and null if that is unknown.
+ */
 interface Target {
   /** The sensor whose rows hold the series, or null if the series is a whole column. */
   readonly sensor: string | null;

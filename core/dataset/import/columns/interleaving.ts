@@ -25,7 +25,10 @@ const TURN_ROWS_MAX = { number: 1.25, text: 2.2, thing: 20 };
 const LEVEL_RATIO = 4;
 const MEASURED_MAX = 30;
 
-/** The columns that may name series together. Their labels are numbers or texts, or they name things such as rooms. */
+/**
+ * One or more columns that together may identify a machine.
+ * `kind` says whether their labels are numbers, arbitrary texts, or names of things such as rooms.
+ */
 export interface Candidate {
   readonly columns: readonly number[];
   readonly kind: keyof typeof TURN_ROWS_MAX;
@@ -66,8 +69,8 @@ function labelRows(rows: readonly TimedRow[], columns: readonly number[]): reado
 }
 
 /**
- * Whether the labels alternate as machines do. A machine's state would last longer, and an event would be rare and irregular.
- * A slow machine next to a fast one is rare too, but regular.
+ * Whether the labels alternate as the names of machines do. Turns must be short, which rules out a column of machine states.
+ * A rare label must recur at regular intervals, as a slow machine does, which rules out a column of events.
  */
 function labelsAlternate(turns: readonly LabelledRow[], kind: Candidate['kind']): boolean {
   const isText = kind !== 'number';
@@ -107,7 +110,7 @@ function hasLevels(turns: readonly LabelledRow[], column: number, plan: Plan, is
     before = label;
   }
   const mean = (steps: readonly number[]) => steps.reduce((sum, step) => sum + step, 0) / steps.length;
-  // Ignore the two largest steps, because a single outlier would cause them.
+  // Whether the levels differ must not depend on a single outlier. An outlier causes two large steps, so ignore the two largest.
   const usual = across.toSorted((left, right) => left - right).slice(0, -2);
   return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(usual) > LEVEL_RATIO * mean(within);
 }

@@ -23,7 +23,7 @@ import { type ColumnSummary, isConstant, toNumber } from './summary.ts';
 const ODD_TEXTS_MAX = 3;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
 const identifierName = /(?:^|[^a-z])(?:id|uid|no|nr|num|number|nummer|key|code|hash|iccid|imsi)(?:$|[^a-z])|[a-z]I[dD]$/i;
-/** These marks of a missing number are also ordinary words. */
+/** Placeholders for a missing number that may also be real values in a text column. */
 const wordMarks = /^(none|nil|na|unknown|unavailable|missing)$/i;
 
 /** Process historians (plant databases) write these words in place of a number, sometimes in most rows. */
@@ -65,7 +65,10 @@ export function describeMissing(
   }
 }
 
-/** Facts and options that apply to all columns of a file. */
+/**
+ * What applies to all columns of a file. `words` are the texts that mean "missing", and `readings` are the cells that the user has declared
+ * to be real values. `hasNines` says whether any column uses a sentinel such as 999.
+ */
 interface Known {
   readonly words: ReadonlySet<string>;
   readonly readings: ReadonlySet<string>;
@@ -78,7 +81,7 @@ interface Known {
 type ChosenKind = 'number' | 'text' | undefined;
 type SettledNumbers = Omit<ColumnRecipe, 'id' | 'name' | 'position' | 'unit' | 'stated'>;
 
-/** Collects the facts and options that apply to all columns. @throws AppError `DATASET_NO_COLUMN` */
+/** Collects the findings and options that apply to all columns. @throws AppError `DATASET_NO_COLUMN` */
 export function knownOf(plan: Plan, { columns, series }: Pass, importOptions: ImportOptions): Known {
   const { layout, isWorkbook } = plan;
   const readings = new Set(importOptions.readings);
@@ -95,6 +98,7 @@ export function knownOf(plan: Plan, { columns, series }: Pass, importOptions: Im
   };
 }
 
+/** Counts the cells of a column that are treated as missing. */
 export function missingIn(column: ColumnSummary, { kind, words, sentinels, marksKept }: SettledNumbers): number {
   let { missing } = column;
   if (kind === 'number') missing += column.texts;
@@ -177,8 +181,8 @@ function holdsIdentifiers(name: string, { numbers }: ColumnSummary): boolean {
 }
 
 /**
- * If the file states a unit, adds the unit in the column's name as a competing one.
- * A single capital letter there is ignored, because it more likely names a phase.
+ * If the file states a unit, also adds the unit in the column's name, so that a conflict between the two is noticed.
+ * A single capital letter in the name is ignored, because it more likely names an electrical phase.
  */
 function withUnitFromName(stated: readonly string[], name: string): readonly string[] {
   const unit = stated.length === 0 ? null : unitInName(name);
@@ -224,7 +228,8 @@ export function settle(
   if (dates !== null && dates.count > 0 && chosenKind === undefined) return { ...base, unit: null, kind: 'time', times: dates };
   const inHeader = layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '');
   const inCells = column.units.size === 1 && plan.series === null ? [...column.units] : [];
-  // A title such as `Runtime (h:mm)` describes the notation, and not the seconds.
+  // Durations are converted to seconds.
+  // So ignore the unit in a title such as `Runtime (h:mm)`, which only describes how the cells are written.
   const isDuration = plan.durations.get(position)?.isInSeconds && inCells[0] === 's';
   const stated = isDuration ? inCells : withUnitFromName([inHeader ?? [], inCells].flat(), name);
   const unit = stated[0] ?? null;

@@ -15,12 +15,17 @@ import { areStates, isMeasured, mayLabel } from './labels.ts';
 type Cells = readonly string[];
 type EachRow = (visit: (cells: Cells, line: number, time: Moment | null) => void) => Promise<unknown>;
 
+/** The first and last time of one label, in seconds, and the number of its rows. */
 interface Span {
   first: number;
   last: number;
   rows: number;
 }
 
+/**
+ * A column that may identify machines. `sampled` holds its labels in the sample, and `firsts` the first row of each further label.
+ * `cell` and `span` belong to the latest row, and `changes` counts how often the label has changed.
+ */
 interface Watched {
   readonly column: number;
   readonly sampled: ReadonlySet<string>;

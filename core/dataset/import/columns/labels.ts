@@ -33,13 +33,15 @@ const machineName = /^(mas?chine|device|asset|station|equipment|ger(ä|ae)t)$/;
 const stepName = { any: /^(probe|phase)/, number: /^(slot|idx|input|instance|module|unit|(data)?point|messpunkt)/ };
 
 /**
- * Whether a column's name and unit allow it to hold labels. Quality columns cannot, except for `state`, which may be a part of a country.
+ * Whether a column's name and unit allow it to identify machines. A quality column cannot.
+ * The name `state` is an exception, because it may also mean a region such as Texas.
  */
 export function mayLabel({ names, units }: Layout, column: number): boolean {
   const name = names[column] ?? '';
   return units[column] === null && !isValueName(name) && (markIn(name)?.role ?? 'state') === 'state';
 }
 
+/** Whether a cell looks like a measurement or a time, and so cannot be the name of a machine. */
 export function isMeasured(cell: string): boolean {
   return /^-?\d*[.,]\d+( ?[^\d.]+)?$|^-\d/.test(cell) || classOf(cell) === 'time';
 }
@@ -92,7 +94,7 @@ export function labelsOf(layout: Layout, columns: readonly number[], later: read
   return labels.toSorted((left, right) => rank(left) - rank(right));
 }
 
-/** Lists the columns besides `labels` whose values could name machines. */
+/** Lists the faint columns: those that are not among `labels`, but whose values could name machines. */
 export function faintOf(layout: Layout, columns: readonly number[], labels: readonly LabelColumn[], later: readonly Cells[]): number[] {
   const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...later];
   const taken = new Set(labels.map(({ column }) => column));
@@ -121,6 +123,10 @@ export function keysAmong(plan: Plan, known: readonly number[], stretches: reado
   return found;
 }
 
+/**
+ * Finds further keys in one sample of rows. A candidate becomes a key if its name is clear, if it tells rows with equal times apart, or if
+ * its values alternate as the names of machines do.
+ */
 function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[]): Keys {
   const labels = plan.labels.filter(({ column }) => !known.includes(column));
   const faint = plan.faint.filter((column) => !known.includes(column));

@@ -61,7 +61,10 @@ const grouped = {
   '.': /^(\(?[-+]?)([1-9]\d{0,2}(?:([,'’ ])\d{3})(?:\3\d{3})*|\d*)(\.\d*)?([eE][-+]?\d{1,3})?([-)]?)( ?)(\D.{0,11})?$/u,
   ',': /^(\(?[-+]?)([1-9]\d{0,2}(?:([.'’ ])\d{3})(?:\3\d{3})*|\d*)(,\d*)?([eE][-+]?\d{1,3})?([-)]?)( ?)(\D.{0,11})?$/u,
 } as const;
-/** The most frequent cells that are no numbers. Ruling them out first saves most of the time of detecting a layout. */
+/**
+ * Matches plain words, dates and times, which are the most frequent non-numeric cells.
+ * Ruling them out early saves most of the time that it takes to detect a file's layout.
+ */
 const wordOrTime = /^(?:[ -/:-~]*$|\d+(?:-\d+-|:)\d)/;
 const currency = /^([$€£¥]) ?(.*)$/u;
 
@@ -70,7 +73,7 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
   const direct = parseDecimal(text, mark);
   if (direct !== null) return { value: direct, unit: '' };
   if (wordOrTime.test(text)) return null;
-  // Normalizing would turn `10²` into `102`.
+  // Reject superscripts and subscripts, because the Unicode normalization below would turn `10²` into `102`.
   if (/\d[⁰¹²³⁴-⁹⁻₀-₉]/u.test(text)) return null;
   const plain = text
     .normalize('NFKC')
@@ -110,7 +113,10 @@ export class NumberSummary {
   count = 0;
   /** The largest number of decimal places in any value, ignoring trailing zeros. */
   decimals = 0;
-  /** The value nearest to 0, and the value whose last digit has the lowest place. Both ignore zeros, and are null until there is one. */
+  /**
+   * `smallest` is the value nearest to 0, and `finest` is the value with the finest resolution, such as 1.005 among 2 and 0.5.
+   * Both ignore zeros, and are null until another value is added.
+   */
   smallest: Decimal | null = null;
   finest: Decimal | null = null;
   #smallestSize = Number.POSITIVE_INFINITY;
@@ -158,7 +164,7 @@ export class NumberSummary {
     if (digits === 0) return;
     const size = Math.abs(value);
     this.#countSize(size, 1);
-    // The second test is true only if the value has a digit below the last digit of `finest`.
+    // Update `smallest` and `finest` only if this value is nearer to 0, or has a digit to the right of the last digit of `finest`.
     const finerPlaces = this.#finestPlace + decimals;
     if (size < this.#smallestSize || (finerPlaces > 0 && digits % 10 ** finerPlaces !== 0))
       this.#noteExample({ digits: BigInt(digits), exponent: -decimals }, size);

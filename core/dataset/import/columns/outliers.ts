@@ -12,14 +12,18 @@ import type { Topic } from '../topics.ts';
 import { exact, needsRounding, timeLoss, timeStorage } from './precision.ts';
 import { toNumber } from './summary.ts';
 
-/** The least ratio between outliers and readings, as a power of two. The smaller ratio applies if the column needs rounding. */
+/**
+ * How many times larger than the readings an outlier must be, as a power of two. The smaller ratio applies if the column needs rounding.
+ */
 const RATIO_BITS = { rounded: 13, exact: 20 };
 /** Outliers of this magnitude are hardly ever real readings. The lower limit applies if they are also rare. */
 const ABSURD = { any: 1e12, rare: 1e6 };
 const RARE_SHARE = 0.05;
 const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
 
-/** What a second pass over the file leaves out, and what is reported about it. */
+/**
+ * The limits with which the file is read again to leave out its outliers, and the explanations (`decisions`) and questions for the owner.
+ */
 export interface Outliers {
   /** By the id of a column: numbers above this size count as missing. */
   readonly limits: Map<string, number>;

@@ -65,7 +65,10 @@ export function storedUnit(column: ColumnRecipe, spelling: string, kept: number)
   return { ...stored, unit: recordedUnit(stored, least, greatest) };
 }
 
-/** Returns a note for the owner if a column's unit is known, but proofs cannot convert its values to SI units. */
+/**
+ * Proofs about a dataset convert its values to SI units.
+ * Returns a note for the owner if this column's unit is known, but its values are too large or too finely divided for that conversion.
+ */
 export function conversionNotes(column: ColumnRecipe): Sentence[] {
   const { kind, name, unit } = column;
   const kept = kind === 'number' ? keptDecimals(column) : null;
@@ -74,7 +77,10 @@ export function conversionNotes(column: ColumnRecipe): Sentence[] {
   return [say`Proofs cannot convert the unit of "${name}", because its values are too large or too finely divided in SI units.`];
 }
 
-/** Returns how the main time column is stored. It is a number column if a gap is too long, and text if no row has a time. */
+/**
+ * Returns how the main time column is stored. It becomes a number column if the gap between two consecutive times is too long for a time
+ * column, and a text column if no row has a time.
+ */
 export function timeStorage({ earliest, latest, decimals: needed, gap: whole }: TimeSummary) {
   if (earliest === null || latest === null) return { kind: 'text', decimals: 0 } as const;
   // If the times have fractions of a second, the real gap can be up to one second longer than its whole seconds.
@@ -109,7 +115,8 @@ export function lossOf(column: ColumnRecipe): Loss | null {
       topic: ['too-large', name],
       ...say`The column "${name}" is stored as text, because its numbers are too large: from ${from} to ${to}.`,
     };
-  // The value nearest to 0 loses the most in proportion. If rounding changes any value, it changes the finest one.
+  // Choose an example of the rounding. Prefer the value nearest to 0, which loses the most in proportion.
+  // Otherwise take `finest`, the value with the most decimal places, which changes if any value does.
   const value = rounded(smallest, decimals) === null ? finest : smallest;
   const stored = rounded(value, decimals);
   if (stored === null) return null;
@@ -145,6 +152,7 @@ function rounded(value: Decimal, decimals: number): Decimal | null {
   return compareDecimals(stored, value) === 0 ? null : stored;
 }
 
+/** Formats a value with all its digits, for use in a message. */
 export function exact(value: Decimal): { readonly decimal: string } {
   const text = plainDecimal(value);
   return { decimal: text.length > 40 ? `${value.digits}e${value.exponent}` : text };

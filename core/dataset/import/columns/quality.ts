@@ -27,6 +27,7 @@ import { isValueName } from './series.ts';
 /** How often each code occurs in a column. */
 export type CodeCounts = ReadonlyMap<string, number>;
 type Table = Pick<Plan, 'layout' | 'time'>;
+/** A possible quality column. `isBesideValue` means that it describes particular values, and not the row as a whole. */
 type Mark = Pick<QualityColumn, 'column' | 'role' | 'targets' | 'isBesideValue'> & {
   /** The name may also be that of a measurement, such as `Q` or `Air quality`. */
   readonly isVague: boolean;
@@ -43,7 +44,7 @@ const NEM12_FLAG = /^([AEFNSV]\d*)?$/;
 const JUDGED = /air|luft|water|wasser|oil|gas|power|signal|link|wifi|part|teil|produ[ck]t|batch|weld|surface|print|material|sleep|road/;
 const CODE_LENGTH_MAX = 100;
 const WINCC_GOOD = 128;
-/** Wonderware marks the first value of a query with 133. */
+/** The quality codes of the Wonderware historian. The code 133 only marks the first value of a query, so it is good. */
 const wonderware: Readonly<Record<number, Verdict>> = { 0: 'good', 1: 'bad', 16: 'bad', 133: 'good' };
 /** Siemens Industrial Edge writes these codes under `qc`. */
 const edge: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'bad', 2: 'good', 3: 'good' };
@@ -109,6 +110,7 @@ export function qualitiesOf(
   });
 }
 
+/** Returns the owner's answers about which codes are good or bad. */
 export function answersIn({ codes = {}, badUnknowns = [] }: ImportOptions): Pick<QualityColumn, 'answers' | 'badUnknowns'> {
   return { answers: Object.fromEntries(Object.entries(codes).map(([code, verdict]) => [code.toLowerCase(), verdict])), badUnknowns };
 }
@@ -214,7 +216,7 @@ function affixIn(name: string, titles: ReadonlySet<string>): ReturnType<typeof m
   return null;
 }
 
-/** Returns the code in a cell. In `<-3> [SDO]`, a remark follows it. */
+/** Returns the code in a cell. For a cell such as `<-3> [SDO]`, this is the number in angle brackets, without the remark after it. */
 export function codeIn(cell = ''): string {
   const text = cell.trim().slice(0, CODE_LENGTH_MAX);
   return text.startsWith('<') ? (/^<(-?\d+)>/.exec(text)?.[1] ?? text) : text;
@@ -280,13 +282,18 @@ function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCou
   return !isBesideValue && (isPercentage || beside.hasStatistics) ? null : 'plain';
 }
 
+/**
+ * Returns what a code says about its readings, taking the owner's answers into account.
+ * Returns null if the code says nothing about their quality.
+ */
 export function verdictOf(quality: QualityColumn, code: string): Verdict {
   const { scheme, answers, badUnknowns, suspects, usual, role, isBesideValue } = quality;
   if (scheme === 'data' || code === '' || suspects?.includes(code) === false) return null;
   const number = numberIn(code);
   const known = number === null ? verdictOfWord(quality, code) : verdictOfNumber(quality, number);
   const verdict = suspects === undefined || known === 'fault' || known === 'bad' ? known : 'unclear';
-  // Do not apply the owner's answers to a column of machine states. An answer about the code 1 was meant for another column.
+  // The owner's answers apply to a code in all columns.
+  // Skip them for a column of machine states, because an answer about the code 1, for example, was meant for another column.
   if (verdict === null && !isBesideValue && role === 'status') return null;
   if (Object.hasOwn(answers, code.toLowerCase())) return answers[code.toLowerCase()] ?? null;
   return (verdict === 'unclear' || verdict === 'fault') && code !== usual && badUnknowns.includes(code) ? 'bad' : verdict;

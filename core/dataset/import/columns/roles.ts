@@ -1,7 +1,7 @@
 /**
  * Assigns roles to the columns of an imported file, and adds them to the `Plan` for reading it. *Key* columns identify a row's machine or
- * sensor, and are chosen from candidates called labels. Value columns hold the readings, and quality columns say whether a reading is good.
- * If a key is doubtful, the owner is asked.
+ * sensor. They are chosen from likely candidates (`labels`) and unlikely ones (`faint`).
+ * Value columns hold the readings, and quality columns say whether a reading is good. If a key is doubtful, the owner is asked.
  */
 
 import { say } from '../../../base/sentence.ts';
@@ -20,9 +20,9 @@ import { withSeriesUnits } from './unit-columns.ts';
 /** Internal columns that process historians export next to the value. They are not measurements. */
 const BOOKKEEPING = /^(ww\w+|vvalue|flags|internal|_numericid|id|substituted|annotated|time_ms)$/i;
 
-/** What a pass over the whole file adds to the sample. */
+/** What reading the whole file has revealed beyond the sample, which is taken from the start of the file. */
 interface Survey {
-  /** Rows with what the sample lacks: a label, or the numbers of a column. */
+  /** Extra rows that show what the sample lacks: a new machine name, or the first numbers of a column. */
   readonly rows: readonly (readonly string[])[];
   /** Windows of rows in which several machines may alternate. */
   readonly windows: readonly (readonly (readonly string[])[])[];
@@ -59,6 +59,7 @@ export function withRoles(
   return { ...plan, series: { ...series, values: series.values.filter((column) => !marks.has(column)) }, qualities };
 }
 
+/** Chooses the key, value and unit columns that split the rows into series. Returns null if the table needs no splitting. */
 function seriesIn(
   source: RowSource,
   plan: Plan,
@@ -99,6 +100,7 @@ function seriesIn(
   return { ...shared, value, unit: second === undefined ? unit : -1, values: others };
 }
 
+/** Returns the question whether the doubtful key columns really identify machines, if there are such columns. */
 export function splitQuestions({ series, layout }: Plan, { keys: given = [] }: RowSource): Question[] {
   if (series?.doubtful === undefined) return [];
   const { doubtful } = series;

@@ -65,8 +65,8 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
 }
 
 /**
- * Returns the columns of a table that `unfoldedRows` has converted to long format.
- * Sensor, value and unit are its last three columns, apart from `fileKeys`.
+ * Returns the columns of a table that `unfoldedRows` has converted to long format. Sensor, value and unit are three adjacent columns.
+ * Only the extra key columns in `fileKeys` come after them.
  */
 export function unfoldedSeries(layout: Layout, fileKeys: readonly number[] = []): SeriesColumns {
   const width = layout.width - fileKeys.length;

@@ -157,7 +157,7 @@ export class ColumnSummary {
       this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
       return;
     }
-    // Save time: in a column with many texts and no number so far, parse only the cells that may be one.
+    // To save time in a column with many texts and no number so far, parse only the cells that look like numbers.
     let number = this.texts > CACHE_MAX && this.numbers.count === 0 && !MAY_BE_NUMBER.test(text) ? null : this.#cache.get(text);
     if (number === undefined) {
       number = this.#parse(text, this.#mark);

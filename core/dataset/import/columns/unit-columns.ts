@@ -20,7 +20,10 @@ function areUnits(name: string, cells: readonly string[], measured: string): boo
   return unitWord.test(name) || cells.some(isSure);
 }
 
-/** Finds the unit column of a table with one row per sensor and time by its cells, if its name was not recognised. */
+/**
+ * In a table with one row per sensor and time, the unit column may have an unknown name.
+ * This function then finds that column by the content of its cells.
+ */
 export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns | null): SeriesColumns | null {
   if (series === null || series.unit >= 0) return series;
   const unit = names.findIndex((name, column) => {
@@ -44,7 +47,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
       const next = columns[position + 1];
       const isNext = next?.kind === 'number' && /^(value|wert)$/i.test(next.name) && columns[position - 1]?.name !== next.name;
       const column = changed[isNext ? position + 1 : lastNumber];
-      // A column with a unit of its own gets another only from a neighbour that really lists units.
+      // If the number column already has a unit, add further units only from an adjacent column in which every text is a known unit.
       const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
       if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))
         changed[column.position] = { ...column, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
@@ -63,7 +66,8 @@ function describerOf(columns: readonly ColumnRecipe[]): (position: number) => nu
   const byName = new Map(numbers.map(({ name, position }) => [name.toLowerCase(), position]));
   const values = numbers.length === 1 ? numbers : numbers.filter(({ name }) => isValueName(name));
   const isNumber = (position: number) => columns[position]?.kind === 'number';
-  // In `unit, value, unit, value`, each unit stands before its value.
+  // Decide on which side of a unit column its values lie.
+  // They are usually to the left, but in `unit, value, unit, value` they are to the right.
   const before = columns[(numbers[0]?.position ?? 0) - 1];
   const side = before !== undefined && before.kind !== 'time' && isNumber(columns.length - 1) ? 1 : -1;
   return (position) => {

@@ -19,12 +19,18 @@ import { isAmong } from './renaming.ts';
 const NAMES_SHOWN = 3;
 const EITHER = ' or ';
 
-/** A column's unit, and what to report about it. `words` builds the sentence, which columns with the same `group` share. */
+/**
+ * A column's unit, and what to report about it. `words` builds the message for the owner from the columns' names.
+ * Columns with the same `group` are reported in one message.
+ */
 interface Finding {
   readonly unit: string | null;
   readonly group?: string;
   readonly words?: (names: Sentence) => Sentence;
-  /** Set if the finding is a question. The columns' names complete its topic. Importing without an option uses `unit`. */
+  /**
+   * Set if the owner must choose among `units`. `topic` identifies the question, together with the columns' names.
+   * Until the owner answers, the import uses `unit`.
+   */
   readonly question?: { readonly topic: Topic; readonly units: readonly string[] };
 }
 
@@ -63,12 +69,15 @@ export function settleUnits(
   return columns.map((column) => ({ ...column, unit: findings.has(column) ? (findings.get(column) as Finding).unit : column.unit }));
 }
 
-/** Returns what the file says about a column's unit, in one text. An option applies to later files only while this text stays the same. */
+/**
+ * Returns the units that the file states for a column, joined into one text.
+ * A saved unit option stores this text as `insteadOf`, and applies to a later file only if that file gives the same text.
+ */
 export function fileUnitOf(column: ColumnRecipe): string {
   return distinctUnits(column).join(EITHER);
 }
 
-/** Returns the options for a preset. Each chosen unit then applies only to files that say the same as this one. */
+/** Returns the import options to save as a preset. Each chosen unit then applies only to files that state the same unit as this file. */
 export function optionsForLater({ recipe }: Reading, given: ImportOptions): ImportOptions {
   // Do not save the choice of a burst (one recording within a file), because later files would lose their other bursts.
   const { burst: _, ...importOptions } = given;
@@ -125,7 +134,8 @@ function findingOf(column: ColumnRecipe, option: UnitOption | undefined): Findin
     return { unit: unconverted(inFile), group: 'differ', words, question: { topic: ['several-units', stated.join(', ')], units } };
   }
   const finding = spellingFinding(inFile, name);
-  // The option was given for another file, or comes from a request. It does not count if this file says something else.
+  // Any option that is left here was saved for another file, or comes from a buyer's request.
+  // It must not override this file, so ask the owner if the two disagree.
   if (chosen === '' || finding.question !== undefined || covers(inFile, chosen, name)) return finding;
   const words = (names: Sentence) =>
     inFile === ''
@@ -147,6 +157,10 @@ function choicesOf(spelling: string, title: string): readonly string[] {
   return meanings.length < 2 ? [spelling] : meanings.map((code) => fraction + sureSpelling(code, title));
 }
 
+/**
+ * Interprets one spelling of a unit.
+ * The finding has a message if the unit is ambiguous or unknown, or if its meaning depends on the column's title.
+ */
 function spellingFinding(spelling: string, title: string): Finding {
   if (spelling === '') return { unit: null };
   const { unit } = withoutFraction(spelling);

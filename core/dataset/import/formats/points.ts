@@ -35,9 +35,9 @@ export interface PointOptions {
   readonly precision: Precision;
   /** The time of a line that has none. */
   readonly nowMs: number;
-  /** Whether U+FFFD stands for bytes that were not UTF-8. */
+  /** Whether the text was decoded from invalid UTF-8. A line that contains the replacement character U+FFFD is then rejected. */
   readonly isLossy?: boolean;
-  /** Returns where the values of this point go. */
+  /** Chooses another sink for the values of this point. `count` is the number of its fields. */
   readonly sinkFor?: (point: PointReader, count: number) => Pick<ReadingSink, 'add'>;
 }
 
@@ -75,7 +75,7 @@ interface Key {
 
 type Field = SeriesName & { readonly field: string };
 
-/** Passes each field of a write to `sink`. Returns the number of the first line that is not a point, or null. */
+/** Parses all lines of `text`, and passes each field to `sink`. Returns the number of the first invalid line, or null if there is none. */
 export function readPoints(text: string, options: PointOptions, sink: ReadingSink): number | null {
   const reader = new PointReader();
   let firstBad = -1;
@@ -142,7 +142,7 @@ export class PointReader {
     if (this.#endsAfterBlanks() || text.charCodeAt(this.at) === HASH) return 0;
     this.key = this.#keyOf(this.#until(SPACE, SPACE));
     if (this.#endsAfterBlanks()) return null;
-    // The fields of a bad line are still read to their end, because a line break in a text must not start a new point.
+    // Read the fields of an invalid line to their end too. A quoted value may contain a line break, which must not start a new point.
     let isValid = true;
     let count = 0;
     for (; ; this.at++) {

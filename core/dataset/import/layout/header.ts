@@ -46,7 +46,7 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
     // Prefer a row that names the time column.
-    // Above elapsed times, a line such as `Time, 09:00:00` does not count, because it gives the start time.
+    // If the data has only elapsed times, a line such as `Time, 09:00:00` gets no bonus, because it gives the start time of the recording.
     (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
     (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
   const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
@@ -75,7 +75,10 @@ function isTitled({ cells }: Row, classes: readonly CellClass[]): boolean {
   return timeName.test(cells[Math.max(0, classes.indexOf('time'))] ?? '') || namesLabel.test(cells[0] ?? '');
 }
 
-/** A label such as `Sample time` or `Index` may also be the name of a column. It marks a property only in a row of numbers. */
+/**
+ * Returns whether a row holds a property of the columns, judged by its first cell.
+ * A first cell such as `Sample time` or `Index` may also be a column's name, so it counts only in a row of numbers.
+ */
 function isProperty(row: Row): boolean {
   const [label = ''] = row.cells;
   return propertyLabel.test(label) && (isNumeric(row) || !(timeName.test(label) || /^(id|index|samples?)$/i.test(label)));
@@ -95,9 +98,10 @@ function distinctCount({ cells }: Row): number {
  */
 export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice: Row | null | undefined): Header {
   const width = classes.length;
-  // A row that is wider than the table is assumed to be a title.
-  // The row directly above the data is an exception. It may be a header that is wider because some of its columns have no data.
-  // Rows of properties may be many. They have about as many cells as the names above them, even if the rows of data get shorter.
+  // Collect the rows that may belong to the header. A row that is wider than the table is assumed to be a title, unless it is directly
+  // above the data: a header is wider if some of its columns have no data. Normally only the last `HEADER_ROWS_MAX` rows count. But many
+  // rows of properties can separate the names from the data, so we also take the whole block of similarly wide rows, from its row of names
+  // down.
   const blockWidth = above.at(-1)?.cells.length ?? 0;
   const block =
     blockWidth < width
@@ -153,7 +157,8 @@ function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   if (cells.length === 1 && classes.length > 1) return false;
   // Campbell loggers allow any text as a unit, so their row of units is recognized by its first two cells.
   if (cells[0] === 'TS' && cells[1] === 'RN') return true;
-  // A column with the name `Unit` holds text, so a label above times or numbers marks a row of units.
+  // A first cell such as `Unit` labels a row of units if the column below it holds times or numbers.
+  // If `Unit` were that column's name, the column would hold text.
   if (unitsLabel.test(cells[0] ?? '') && (classes[0] === 'time' || (classes[0] === 'number' && cells.slice(1).some(isBareUnit))))
     return true;
   // Beside `max`, `min` does not mean minutes.

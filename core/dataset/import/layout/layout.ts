@@ -1,4 +1,8 @@
-/** Detects the delimiter, titles, header and units of a table from the first and last rows of a file. */
+/**
+ * Detects the layout of a table in an imported file, from the file's first and last rows.
+ * The layout consists of the delimiter, the titles (free lines above the header), the column names, the units, and the line on which the
+ * data begins. Throughout this file, `classes` says what each column mostly holds: numbers, times or text.
+ */
 
 import { unitInName } from '../../units/titles.ts';
 import { type CellClass, classOf, looksLikeTime, timeName } from '../columns/cell-class.ts';
@@ -15,7 +19,7 @@ export const SAMPLE_ROWS = 1000;
 /** A sample is split in pieces of this many characters, until it has given enough rows. */
 const PIECE_LENGTH = 1 << 16;
 const PROPERTIES_MAX = 20;
-/** The score of a regular table of texts. Numbers and times add up to 1. */
+/** The score that `regularity` gives to a regular table with only texts. Cells with numbers and times raise the score by at most 1. */
 const UNTYPED_SCORE = 0.2;
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
@@ -175,6 +179,10 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   };
 }
 
+/**
+ * Returns the line of the first row with a time, if the rows before it have no time and the later ones do.
+ * The user is then asked whether those first rows are data.
+ */
 function firstTimed(rows: readonly Row[], classes: readonly CellClass[]): Pick<Layout, 'timedLine'> {
   const isTimed = ({ cells }: Row) => Boolean(cells[classes.indexOf('time')]);
   const first = rows.findIndex(isTimed);

@@ -62,15 +62,19 @@ async function plansOf(source: RowSource, tables: readonly FoundTable[], importO
   return new Map(models.map(({ header }, index) => [header, planOf({ ...source, first: samples[index] ?? [], last: [] }, shared)]));
 }
 
-/** Elapsed times count from the start that the table's own titles give. */
+/**
+ * Returns the time settings for one table.
+ * If the table has elapsed times, they are measured from the start time in that table's own title lines.
+ */
 function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, importOptions: ImportOptions): TimePlan {
   const start = isElapsed(time) ? startOf({ titles: above }, { ...importOptions, dateOrder: time.order }, false) : null;
   return start === null ? time : inZone({ ...time, start, offset: start.offset ?? (time.isFromZone ? null : time.offset) }, zone);
 }
 
 /**
- * For each column name, returns a label for each table. Tables with the same label share a column.
- * The label is the title that keeps overlapping tables apart with the fewest columns. Without such a title, it is the table's number.
+ * Decides which tables may share a column of the joined table. For each column name, it returns one label per table, and tables with the
+ * same label share the column. Tables that overlap in time must get different labels. We use the title line that achieves this with the
+ * fewest columns, and the tables' numbers as a last resort.
  */
 function labelsOf(tables: readonly FoundTable[], pieces: readonly Piece[]): ReadonlyMap<string, readonly string[]> {
   const ends = timesOf(tables.flatMap(({ firstRow, lastRow }) => [firstRow, lastRow]));

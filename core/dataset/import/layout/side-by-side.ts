@@ -14,6 +14,7 @@ import { asideRank, timeTitle } from '../time/candidates.ts';
 import { zonesIn } from '../time/zone-hints.ts';
 import { type Piece, unfoldedRows, valueNames } from './unfolded-rows.ts';
 
+/** The side-by-side tables of a file, and the plan for reading the file as one table. */
 export interface Sides {
   readonly plan: Plan;
   readonly pieces: readonly Piece[];
@@ -37,7 +38,7 @@ export function sidesOf(plan: Plan): Sides | null {
   const all = [time, ...rivals.filter((rival) => letters(rival) === letters(time) || asideRank(timeTitle(plan, rival)) === 0)];
   const taken = new Set(all.flatMap(({ parts }) => parts.map(({ column }) => column)));
   const isFilled = (column: number) => layout.names[column] !== '' || layout.sample.some((cells) => cells[column]);
-  // A time directly after another time, such as the end of an interval, begins no table.
+  // Each time column starts a table, unless it directly follows another time column, as the end of an interval does.
   const axes = all.filter((axis) => !taken.has(firstOf(axis) - 1)).toSorted((left, right) => firstOf(left) - firstOf(right));
   if (axes.length < 2) return null;
   const isAlike = new Set(axes.map(letters)).size === 1;
@@ -52,7 +53,7 @@ export function sidesOf(plan: Plan): Sides | null {
     return { top: layout.dataLine, bottom: Number.POSITIVE_INFINITY, plan, time: axis, names: valueNames(plan, columns) };
   });
   if (pieces.some(({ names }) => names.size === 0)) return null;
-  // `Pump time` belongs to `Pump flow`. An empty column also separates two tables.
+  // The split is certain if each time column shares a word with its values, as `Pump time` and `Pump flow` do, or follows an empty column.
   const isPaired = ({ time: axis, names }: Piece) =>
     splitIntoWords(timeTitle(plan, axis)).some(
       (word) => !timeName.test(word) && [...names.values()].some((name) => splitIntoWords(name).includes(word)),
@@ -60,7 +61,7 @@ export function sidesOf(plan: Plan): Sides | null {
   return { plan, pieces, isSure: isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstOf(piece.time) - 1)) };
 }
 
-/** Returns whether any line has different times. If none has, the tables are one table. */
+/** Returns whether the tables have different times in any line. If they never do, they can be read as one table. */
 export async function timesDiffer(source: RowSource, { plan, pieces }: Sides): Promise<boolean> {
   const meaningOf = ({ time }: Piece) => [time.offset, time.decimals, time.step, zonesIn(timeTitle(plan, time))].join();
   if (new Set(pieces.map(meaningOf)).size > 1) return true;
@@ -108,7 +109,10 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
   return onlyRows(withDecision(say`${pieces.length} tables stand side by side. Only table ${choice} is read.`), piece);
 }
 
-/** Empties the columns of the other tables, so every column keeps its number. The import leaves out empty columns without a name. */
+/**
+ * Returns the rows of one table only. The columns of the other tables are emptied instead of removed, so every column keeps its number.
+ * The import later drops empty columns without a name.
+ */
 function onlyRows(source: RowSource, { plan: { layout }, time, names, top }: Piece): RowSource {
   const isOwn = layout.names.map((_, column) => names.has(column) || time.parts.some((part) => part.column === column));
   const own = (cells: readonly (string | null)[]) => isOwn.map((is, column) => (is && cells[column]) || '');

@@ -22,7 +22,7 @@ export interface FoundTable extends TableLines {
   /** Whether the table begins at a time that the table above it covers too. */
   readonly overlaps: boolean;
   readonly firstRow: readonly string[];
-  /** The last row that is no total or remark, and its line. */
+  /** The last row of real data (not a total or a remark), and its line. */
   lastRow: readonly string[];
   lastLine: number;
 }
@@ -86,7 +86,8 @@ export class TableFinder {
     const classes = filled(row).map(classOf);
     const table = this.#found.at(-1);
     const isValue = classes.length > 1 && classes.includes('number') && (classes[0] === 'number' || classes.includes('time'));
-    // A row of data may have no number. Unlike a title with a date, it follows a header or continues a table of the same width.
+    // A row with a time and only texts can be data, or a title with a date.
+    // It counts as data if it follows a header, or continues a table, of the same width.
     const model = gap.rows.at(-1)?.cells ?? (classes.length > 1 ? table?.firstRow : undefined);
     const isTimedText =
       classes[0] === 'time' && model?.length === row.cells.length && (gap.rows.length === 0 || isText(gap.rows.at(-1) as Row, 2));
@@ -99,7 +100,8 @@ export class TableFinder {
     const lines = header.map(({ cells }) => cells.join());
     const titles = gap.rows.filter((each) => !header.includes(each)).flatMap(titleOf);
     const isTimed = classes.includes('time') || timeName.test(this.#firstName ?? '');
-    // Another sensor's name in the row explains why a time occurs again.
+    // A repeated time suggests a new table only if the row is about the same sensor, which means that its text cells match those of the
+    // table's first row.
     const isSameSensor = row.cells.every((cell, column) => classOf(cell) !== 'text' || cell === table?.firstRow[column]);
     const overlaps = table !== undefined && isTimed && gap.rows.length > 0 && isSameSensor && isWithin(row.cells, table);
     const isHeaded = header.length > 0 && (!gap.isSoft || header.some(({ cells }) => cells[0] === '' || timeName.test(cells[0] ?? '')));
@@ -166,7 +168,10 @@ function isWithin(row: readonly string[], { firstRow, lastRow }: FoundTable): bo
   return own === first || (own - first) * (last - own) > 0;
 }
 
-/** Converts the times of some rows to numbers that can be compared. A row without a date or a time of day counts by its first cell. */
+/**
+ * Converts the times of some rows to numbers that can be compared.
+ * For a row without a date or a time of day, the number in its first cell is used.
+ */
 export function timesOf(rows: readonly (readonly string[])[]): readonly number[] {
   const texts = rows.map((cells) => cells.map((cell) => cell.trim()).filter((cell, column) => column === 0 || classOf(cell) === 'time'));
   const [best] = (['day-first', 'month-first'] as const)

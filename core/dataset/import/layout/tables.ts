@@ -86,7 +86,8 @@ function suggestion(
   const restarts = tables.some(
     ({ overlaps, firstRow }, index) => overlaps && (hasTitles || firstRow[0] === tables[index - 1]?.firstRow[0]),
   );
-  // Tables with a column of sensors cannot be joined, and need not be.
+  // If a text column names the sensor of each row, repeated times do no harm.
+  // Such tables cannot be joined by time, but their rows can be read as one table.
   const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
   if (isAlike && (!restarts || isLong)) return 'none';
   const headed = tables.findLastIndex(({ top }) => top <= headerLine) + 1;

@@ -1,4 +1,7 @@
-/** Reads settings from the title lines above the header: the start time, the time zone and the placeholders for missing values. */
+/**
+ * Reads settings from the title lines of an imported file, which are the lines above the table's header.
+ * Loggers often state the start time, the time zone and the placeholders for missing values there.
+ */
 import type { ImportOptions } from '../options.ts';
 import type { Layout, TimePlan } from '../plan.ts';
 import { type Moment, TimeScanner } from '../time/times.ts';
@@ -9,7 +12,7 @@ type Titled = Pick<Layout, 'titles'>;
 /** The name of a column or of a title line that gives the time zone. */
 export const zoneName = /^(tz|tz_cd|utc.?offset|time.?zone|zeitzone)$/i;
 const startName = /start|begin|trigger/i;
-/** In running text, only a whole word counts. */
+/** Matches words for "start" in running text. Unlike `startName`, it matches only whole words. */
 const startWord =
   /(?<!\p{L})(?:start(?:ed|ing|time|zeit)?|beg[aiu]n|\p{L}*beginn|anfang|d[ée]but|in[ií][cz]io|t0)(?!\p{L})|[開开]始|시작/iu;
 const otherEvent = /(?<!\p{L})(?:end|ende|ended|fin|stop|stopped|finish|finished)(?!\p{L})|export|print|sav|modif|calib|kalib/iu;
@@ -43,7 +46,7 @@ function momentsIn({ titles }: Titled): readonly { readonly label: string; reado
     const words = line.split(/\s+|(?<=[\p{L})\]][:=])(?=\d)|(?<==)/u, LINE_WORDS_MAX).filter((word) => word !== '');
     for (let first = 0; first < words.length; first++)
       for (let end = Math.min(words.length, first + MOMENT_WORDS_MAX); end > first; end--) {
-        // A recorder gives the fraction in a cell of its own: `08:00:00`, `0.250`.
+        // Some recorders write the fraction of a second in a separate cell, as in `08:00:00`, `0.250`. Join it to the time.
         const text = words
           .slice(first, end)
           .join(' ')
@@ -90,7 +93,7 @@ function startIn(texts: readonly string[], dateOrder: ImportOptions['dateOrder']
     const likely = dateOrder ?? (isEuropean || hasPoints ? 'day-first' : 'month-first');
     const order = ([likely, 'day-first', 'month-first'] as const).find((each) => scanner.date(example, each));
     const { days, clock, nanos, hasClock } = scanner;
-    // `zoneHintOf` handles an abbreviation that has several meanings.
+    // Ignore a zone abbreviation that has several meanings, such as `CST`. `zoneHintOf` handles that case.
     const offset = scanner.ambiguousZone === null ? scanner.offset : null;
     if (order === undefined || (!hasClock && needsClock)) continue;
     const otherOrder = order === 'day-first' ? 'month-first' : 'day-first';

@@ -38,7 +38,8 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
     const { parts, offset, decimals, start } = piece.time;
     return JSON.stringify([parts.map(({ part }) => part), offset, decimals, start, zonesIn(timeNames(piece).join(' '))]);
   };
-  // Times stay as written if all tables write them alike. The whole file then settles the order of day and month, and the zone.
+  // If all tables write their times in the same format, pass those cells on unchanged.
+  // The order of day and month, and the zone, can then be detected from the whole file.
   const isAsWritten = importOptions.time === undefined && !isElapsed(model.time) && new Set(pieces.map(shapeOf)).size === 1;
   const names = isAsWritten
     ? timeNames(model).map((_, index) => sharedWords(pieces.map((piece) => timeNames(piece)[index] ?? '')))
@@ -94,13 +95,20 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], import
   };
 }
 
-/** Returns the filter that removes one table's bad values. A quality column applies only to the values of its own table. */
+/**
+ * Returns the filter that empties the values which a quality column marks as bad.
+ * Each quality column applies only to the values of its own table.
+ */
 function gapsOf({ plan, names }: Piece, levels: Gaps['levels'] = new Map()): Gaps {
   const own = plan.qualities.filter(({ column }) => names.has(column));
   const qualities = own.map((each) => ({ ...each, targets: each.targets.filter((column) => names.has(column)) }));
   return new Gaps({ ...plan, qualities, levels });
 }
 
+/**
+ * Reads the file to find the range of trusted values of each series.
+ * The filter for bad values needs these ranges to recognise placeholders such as 0.
+ */
 async function levelsOf(source: RowSource, pieces: readonly Piece[]): Promise<readonly Gaps['levels'][]> {
   if (pieces.every(({ plan }) => plan.qualities.length === 0)) return [];
   const surveys = pieces.map((piece) => gapsOf(piece));
@@ -116,7 +124,7 @@ function timeNames({ plan, time }: Piece): readonly string[] {
   return time.parts.map(({ column }) => plan.layout.names[column] ?? '');
 }
 
-/** Returns `Time` for `Pump Time` and `Fan Time`. */
+/** Returns the words that all names have in common, such as `Time` for `Pump Time` and `Fan Time`. */
 function sharedWords([first = '', ...others]: readonly string[]): string {
   const sets = [...new Set(others)].map((name) => name.split(/[\s_.]+/));
   const shared = first.split(/[\s_.]+/).filter((word) => sets.every((words) => words.includes(word)));

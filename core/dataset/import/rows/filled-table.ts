@@ -38,7 +38,7 @@ export interface TableFacts {
 }
 
 /**
- * Converts the rows and passes them to `room` in time order.
+ * Converts the rows and passes them to `destination` in time order.
  * @throws AppError `DATASET_TOO_LARGE`, or any error from reading the file
  */
 export async function fillTable(

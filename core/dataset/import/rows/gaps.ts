@@ -1,7 +1,7 @@
 /**
- * Applies the quality columns of an imported file to its rows, and counts each quality code. A value with a bad code is emptied, which
- * makes it a *gap*. If the code is only doubtful, the value is emptied only if it is a placeholder, such as a 0 far from its series'
- * *level*, the range of the other values.
+ * Applies the quality columns of an imported file to its rows, and counts each quality code. A quality column says whether the values in
+ * other columns, its *targets*, can be trusted. A value with a bad code is emptied, which makes it a *gap*. With a doubtful code, the value
+ * is emptied only if it is a placeholder, such as a 0 far from its series' *level*, the range of the other values.
  */
 
 import { isPlaceholder, type Level, looksLikePlaceholder, restsAtZero } from '../../fields/placeholders.ts';
@@ -41,7 +41,7 @@ export class Gaps {
       const code = codeIn(cells[quality.column]);
       const tally = codes.get(code) ?? this.#begin(quality, codes, code);
       const first = cells[quality.targets[0] as number];
-      // Do not count the code of an empty value, because it does not show which code is usual for readings.
+      // The counts are used to find the code that normal readings have. So do not count a code whose value is empty.
       if (quality.targets.length > 1 || first) tally.rows++;
       if (code === '0' && first && ZERO.test(first)) tally.zeros++;
       const { verdict } = tally;
@@ -110,7 +110,7 @@ export class Gaps {
 
   #begin(quality: QualityColumn, codes: Map<string, CodeTally>, code: string): CodeTally {
     const verdict = verdictOf(quality, code);
-    // Beyond the limit, codes with the same verdict are counted together.
+    // After `CODES_MAX` distinct codes, further codes share one tally for each verdict (good, bad and so on).
     const key = codes.size < CODES_MAX ? ownText(code) : ` ${verdict}`;
     const known = codes.get(key);
     if (known !== undefined) return known;

@@ -41,7 +41,7 @@ export interface JoinedSource extends RowSource {
    * The caller throws this error, unless the files cover the same time.
    */
   readonly mismatch: AppError | null;
-  /** Whether the files' time columns have become one, under one name. */
+  /** Whether the files name their time columns differently, and these have been merged into one column. */
   readonly sharesTime: boolean;
 }
 
@@ -234,6 +234,7 @@ function requireAlike(part: Part, model: Part, sharesTime: boolean): void {
   }
 }
 
+/** Returns an error if a file shares no value column with the files before it, and null otherwise. */
 function mismatchOf(parts: readonly Part[], names: readonly string[]): AppError | null {
   const [model] = parts as [Part];
   const values = [...names.keys()].filter((column) => !model.plan.time?.parts.some((part) => part.column === model.places[column]));

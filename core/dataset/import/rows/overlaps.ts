@@ -1,7 +1,7 @@
 /**
  * Handles an import of several files that cover the same time (docs/spec/import.md, "Several files"). The files may hold different
  * `sensors`, one may be a `correction` of another, or the user may want to `keep` all rows. We suggest one of these from the file names,
- * ask the user, and rearrange the rows accordingly. A file's subject is its name without ending and dates.
+ * ask the user, and rearrange the rows accordingly. A file's *subject* is its name without extension and dates.
  */
 
 import { type Sentence, say } from '../../../base/sentence.ts';
@@ -119,7 +119,10 @@ async function spansOf(source: JoinedSource, plan: Plan): Promise<Survey['spans'
 
 type FileTest = (left: JoinedFile, right: JoinedFile) => boolean;
 
-/** Finds two spans of one group that overlap. Two days that only share the row at midnight do not. */
+/**
+ * Finds two overlapping spans in one group whose files pass `isRelevant`. The overlap must exceed `minFraction` of the shorter span.
+ * So two days that only share the row at midnight do not overlap.
+ */
 function overlapIn(groups: Iterable<readonly Span[]>, counts: FileTest, share = 0): Pair | undefined {
   for (const own of groups)
     for (const [index, left] of own.entries())
@@ -210,7 +213,10 @@ function sharedTimeTest(spans: readonly Span[]): (at: number) => boolean {
   };
 }
 
-/** Where several files have a row for one time, each column keeps the cell of the last file that has this column. */
+/**
+ * Returns the rows with the corrections applied.
+ * Where several files have a row for one time, each column keeps the cell of the last file that has this column.
+ */
 function corrected({ source, plan, spans }: Survey, questions: readonly Question[]): RowSource {
   let replaced = 0;
   const isShared = new Map([...spans].map(([label, own]) => [label, sharedTimeTest(own)]));

@@ -44,7 +44,8 @@ const noNotes = {
 
 /** Derives the reading settings from the sample and the user's options. @throws AppError `DATASET_EMPTY` */
 export function planOf(source: RowSource, given: ImportOptions): Plan {
-  // For rows that `unfoldedRows` has produced, ignore the time options, because they were already applied.
+  // If the rows were made by joining several tables (`unfoldedRows`), ignore the time options, because the joining has already applied
+  // them.
   const { time: _, start: __, ...others } = given;
   const importOptions: ImportOptions = source.isUnfolded ? others : given;
   const layout =
@@ -86,7 +87,8 @@ export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
 }
 
 /**
- * Visits each data row, without its bad values. If the table has series, each visit has one value, whose sensor `sensorOf` gives.
+ * Visits each data row. Values that a quality column marks as bad are emptied.
+ * If the table is split by sensor or machine, each visit carries one value, and `sensorOf` returns its sensor.
  * @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file
  */
 export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
@@ -211,8 +213,9 @@ export function isHeader(cells: readonly string[], { names }: { readonly names: 
 }
 
 /**
- * Returns the index in `held` at which the footer starts. Data rows with a few missing cells still belong to the table.
- * So do rows with many missing cells if the table `isRagged`, and whole rows whose date does not exist.
+ * Returns the index at which the footer starts in `held`, the doubtful rows at the end of the file.
+ * Three kinds of rows still belong to the table: rows with a few missing cells, complete rows with an impossible date, and rows with many
+ * missing cells if short rows are normal in this table (`isRagged`).
  */
 function footersStart(held: readonly Row[], { layout: { width }, time }: Plan, reader: TimeReader | null, isRagged: boolean): number {
   const isData = ({ cells }: Row) => {

@@ -8,7 +8,7 @@ import type { ImportOptions } from '../options.ts';
 import type { Plan, Question, TimePlan } from '../plan.ts';
 import { TimeReader } from './reader.ts';
 
-/** These columns say when the file was made, when a value peaked, or which period was queried. */
+/** Patterns for the names of columns that say when the file was made, when a value peaked, or which period was queried. */
 const ofFile = /export|download|print|generat|extract|abgerufen|выгруз|导出|出力|ダウンロード/i;
 const ofPeak = /(?<![a-z])(max|min|maximum|minimum|peak|sunrise|sunset)(?![a-z])|_TM[xn]|最[高低大小深]|最后|최[고저대소]|^_(start|stop)$/i;
 /** These columns say when a database handled the row. They are the time of the row only if no other column varies. */
@@ -41,7 +41,8 @@ export function likeliestTime(candidates: readonly Candidate[]): number | undefi
   const first = best[0];
   const timed = best.find(({ isTimed }) => isTimed);
   if (first === undefined || timed === undefined) return first?.column;
-  // A date is enough if it tells the rows apart as well as a later time does.
+  // Prefer the first column, even without a time of day, if it has at least as many distinct values as the column with times.
+  // The exception is a column that is plainly named `time` or `timestamp`.
   return first.distinct >= timed.distinct && !plainTime.test(timed.name) ? first.column : timed.column;
 }
 

@@ -198,7 +198,7 @@ type Parts = readonly (readonly [number, TimePart])[];
 type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 
 /**
- * Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link usualNames}.
+ * Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link standardNames}.
  * A chosen column is accepted even if many of its cells are not times.
  */
 function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
@@ -265,7 +265,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   return packed === undefined ? [] : [[packed, 'hour and minute']];
 }
 
-/** Whether the times rise within each date. A column such as `Elapsed` then tells the rows of a day apart. */
+/** Whether the times rise within each date. If they do, the column serves as the time of day, even if it has a name such as `Elapsed`. */
 function ordersRows(times: readonly string[], dates: readonly string[]): boolean {
   const clocks = times.map((cell) => (scanner.time(cell) ? scanner.clock + scanner.nanos / 1e9 : Number.NaN));
   const sameDay = [...dates.keys()].filter((row) => dates[row] === dates[row - 1]);

@@ -90,8 +90,8 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     about,
     choices: [without, say`yes`],
     suggested: without,
-    // The default answer sets no option.
-    // The app applies default answers, so such an option could be saved in a preset and prevent later files from getting their times.
+    // The default answer deliberately sets no option. The app applies default answers, and can save them as settings for later files.
+    // A saved "no time column" would prevent those files from getting their times.
     answers: [{}, optionFor(columns)],
   });
   const suspects = likeliestFirst(
@@ -152,7 +152,8 @@ function looksLikeTimes({ layout, time, dates, durations }: Plan, column: number
   if (durations.get(column)?.isInSeconds || isDurationName(name, layout.names)) return false;
   if (time === null) return named ? shaped > 0 : shaped * 2 > cells.length || (column === 0 && shaped > 2);
   if (dates.some(({ parts }) => parts[0]?.column === column)) return false;
-  // In a table with one row for each day, other columns hold times of events.
+  // Check whether dates repeat.
+  // If each day has only one row, a further column of times probably records events, and is not the row's time of day.
   const days = new Set(layout.sample.map((row) => time.parts.map((part) => row[part.column]).join())).size;
   const repeats = days < layout.sample.length;
   const isBeside = time.parts.some((part) => Math.abs(part.column - column) === 1);

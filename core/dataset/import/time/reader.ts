@@ -37,6 +37,7 @@ const counts = new Map([
   ['d', { decimals: 0, step: 86_400 }],
 ]);
 
+/** Returns how a unit of elapsed time is converted to seconds, or undefined if it is not such a unit. */
 export function countIn(unit: string): Pick<TimePlan, 'decimals' | 'step'> | undefined {
   return counts.get(readUnit(unit, 'time').recorded);
 }

@@ -1,4 +1,7 @@
-/** Rewrites rare time formats into a format that `TimeScanner` can parse. This runs only after the first attempt to parse has failed. */
+/**
+ * Rewrites rare date and time formats in imported files into a format that the main parser, `TimeScanner`, can read. This runs only after
+ * the first attempt to parse has failed. A comment that consists of examples shows the input that the next pattern handles.
+ */
 
 /** Any sign may separate the parts of a date whose year has four digits: `30 01 2024`, `2024_01_30`, `30\01\2024`. */
 const oddDate = /^(?=(?:19|20)\d\d\D|\d\d?\D+\d\d?\D+(?:19|20)\d\d(?!\d))(\d{1,4})([^\p{L}\d]{1,3})(\d\d?)\2(\d{1,4})(?!\d)/u;

@@ -359,7 +359,7 @@ export function daysSince1970(year: number, month: number, day: number): number 
 export function readOffset(text: string): number | null {
   const [, sign, hours, minutes = '0'] = /^([+-])(\d{1,2})(?::?(\d\d))?$/.exec(text.trim()) ?? [];
   const offset = (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
-  // In `08:00:00-250`, the three digits are milliseconds.
+  // Reject the end of `08:00:00-250`, in which the three digits are milliseconds and not an offset.
   if (/^-\d{3}$/.test(text) && Number(minutes) % 15 !== 0) return null;
   return Number(minutes) < 60 && offset >= -12 * 60 && offset <= 14 * 60 ? offset : null;
 }

@@ -47,7 +47,8 @@ export function zonesIn(text: string): readonly string[] {
   if (/(?:UTC|GMT) ?[+-]/.test(text)) return [readOffset(offset ?? '')].flatMap((minutes) => (minutes === null ? [] : fixedZone(minutes)));
   const abbreviations = new Set(text.match(/(?<![A-Za-z])[A-Z]{3,4}(?![A-Za-z])/g));
   const meanings = [...abbreviations].flatMap((word) => zoneMeanings.get(word.toLowerCase()) ?? []);
-  // `CET` may mean one offset all year, or the local time with its summer time. `CET/CEST` means the second.
+  // `CET` alone may mean a fixed offset all year, or local time with summer time.
+  // A pair such as `CET/CEST` means local time, so list that zone first. `place` is a zone's name, such as `Europe/Berlin`.
   const both = meanings.filter(({ place, offset }) => meanings.some((other) => other.place === place && other.offset !== offset));
   const zonesOf = ({ offset, place }: ZoneMeaning) => {
     const fixed = fixedZone(offset);

@@ -30,7 +30,8 @@ const JSON_START = /^[{["]/;
 const TOPICS_IN_A_MILLISECOND_MAX = 10_000;
 const TIME_FIELDS_MAX = 20;
 /**
- * While the owner browses a broker, each position of a list up to this length is offered as a series. An example is a block of registers.
+ * While the user browses a broker to choose series, each element of a JSON list is offered as its own series, if the list is at most this
+ * long. An example is a block of registers.
  */
 const BROWSED_POSITIONS_MAX = 250;
 
@@ -57,8 +58,8 @@ export class MessageDecoder {
   readonly #qualities = new Qualities();
   readonly #names = new Names();
   /**
-   * A pick is a series that the owner chose to record.
-   * These sets hold the lists in which a position was picked, and all prefixes of the picked names.
+   * A pick is a series that the user chose to record.
+   * `#pickedLists` holds the JSON lists of which an element was picked, and `#pickedStarts` holds all prefixes of the picked names.
    */
   readonly #pickedLists: ReadonlySet<string>;
   readonly #pickedStarts: ReadonlySet<string>;
@@ -91,7 +92,10 @@ export class MessageDecoder {
     }
   }
 
-  /** Call this when the connection is lost. The caller is responsible for ending the values that count as valid until their next change. */
+  /**
+   * Call this when the connection is lost. Some machines report only changes, so their last values stay valid until the next message.
+   * The caller must end the validity of those values.
+   */
   reset(sink: ChangeSink): void {
     this.#sparkplug.reset(sink);
   }
@@ -187,7 +191,7 @@ export class MessageDecoder {
     this.#arrivalMs = ms;
     const earlier = this.#arrivals.get(topic) ?? 0;
     this.#arrivals.set(topic, earlier + 1);
-    // The last microsecond is divided into nanoseconds.
+    // A millisecond has only 1,000 microseconds, so from the 1,000th message on, the times are a nanosecond apart.
     return { ms, ns: earlier < 999 ? earlier * 1000 : Math.min(999_000 + earlier - 999, 999_999) };
   }
 }

@@ -33,7 +33,7 @@ export class Fields {
     this.hasDetails = false;
     this.hasStatistics = false;
     for (const key of keys) {
-      // Beside a current or a power, `v` is a voltage.
+      // The key `v` usually means "value". But next to a current or a power, it means a voltage.
       if (key.isValue) this.hasValue ||= key.word !== 'v' || (key.text.length === 1 && !keys.some(({ word }) => ELECTRICAL.test(word)));
       if (key.isUnit || key.suffix !== null) this.hasDetails = true;
       if (key.isStatistic) this.hasStatistics = true;

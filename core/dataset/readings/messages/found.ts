@@ -23,7 +23,10 @@ interface Doubt {
   readonly example: string;
 }
 
-/** What a message says about a value: its time, its sensor and its quality. */
+/**
+ * What a message says about a value: its time (`when`), its sensor (`identity`) and its quality.
+ * `slot` is the list entry in which the value lies, and `flag` is a quality code that casts doubt on the value.
+ */
 export interface Context {
   when: When;
   /** Whether the message states this time. */
@@ -31,8 +34,8 @@ export interface Context {
   identity: Identity;
   slot: Slot | null;
   /**
-   * Set for a value in a list entry that has its own time.
-   * The stored data may still have a series that is named after the entry's position.
+   * Set for a value in a list entry that has its own time. Such entries normally share one series.
+   * But an earlier version of Vouchsafe may have stored a series for each list position, and this field lets us continue it.
    */
   row: Slot | null;
   doubts: readonly Doubt[];
@@ -116,7 +119,7 @@ export class MessageReadings {
 
   /**
    * Records a question to the owner about how to read a long list.
-   * All lists of a topic share one question, because one rule covers them all.
+   * All lists of a topic share one question, because the answer is one setting for the whole topic.
    */
   askAboutList(reason: SetAside, { name }: SeriesName, length: number, isStored: boolean): void {
     const earlier = this.#lists;
@@ -163,7 +166,7 @@ export class MessageReadings {
     else sink.setAside(reason, { series: this.#topic, example });
   }
 
-  /** Finds the reading's series. Returns false if it is set aside. */
+  /** Assigns the reading to its sensor's series. Returns false if the reading is set aside. */
   #attribute(reading: Reading, sink: ReadingSink, sensors: Sensors): boolean {
     const { slot, row, identity, doubts } = reading.context;
     const positional = row === null ? null : moved(reading.series, row.list, row.entry);
@@ -190,8 +193,8 @@ export class MessageReadings {
   }
 
   /**
-   * Reports a doubtful reading to the owner, and returns whether to store it anyway.
-   * A series that an earlier version of Vouchsafe began is continued until the owner answers. Any other reading is set aside.
+   * Reports a doubtful reading to the owner, and returns whether to store it anyway. It is stored only if an earlier version of Vouchsafe
+   * began its series, so that an update does not interrupt that series before the owner answers. Any other doubtful reading is set aside.
    */
   #isKept(reason: SetAside, series: SeriesName, example: string, sink: ReadingSink): boolean {
     const isKept = sink.keeps?.(series.name) === true;
@@ -214,7 +217,8 @@ export class MessageReadings {
   }
 
   #note(reason: SetAside, { name }: SeriesName, example = this.#message): void {
-    // Report a very long name under its topic. Shortening the name would copy its long key once for each value below that key.
+    // For a very long series name, report the topic instead.
+    // Shortening the name would copy the whole long text, once for each affected value.
     const series = name.length > 10 * NAME_LENGTH_MAX ? this.#topic : name;
     this.#reasons.push([reason, { series, example: example.slice(0, EXAMPLE_LENGTH_MAX) }]);
   }

@@ -35,7 +35,7 @@ interface Sample {
   mixed: ReadonlyMap<string, string>;
 }
 
-/** The rows in which a field has one value. */
+/** The rows in which a field has one value, its `label`. `turns` counts the runs of consecutive rows with that label. */
 interface Group {
   readonly label: Cell;
   readonly rows: number[];
@@ -101,7 +101,7 @@ function findMixed(columns: ReadonlyMap<string, Column>): Map<string, string> {
   const mixed = new Map<string, string>();
   for (const [labelName, labels] of columns) {
     const groups = groupsOf(labels);
-    // Find a label that keeps returning for single rows, as a sensor does. A phase of a process would last for several rows.
+    // Find a label that keeps returning for single rows, as a sensor's name does. The name of a process phase would last for several rows.
     const alternating = groups.find(({ turns, rows }) => turns >= TURNS_MIN && turns > rows.length / 2);
     const field = labelName.slice(labelName.lastIndexOf('.') + 1);
     if (alternating === undefined || isState(field, groups)) continue;

@@ -39,15 +39,15 @@ export interface Job extends QualityContext {
   readonly text: string;
   readonly arrivalMs: number;
   /**
-   * Whether this topic's rule says to use the arrival time.
-   * SenML needs this flag, because the source's general time field does not apply to it.
+   * Whether this topic's own rule says to use the arrival time. `rule.time` may instead be a default for all topics.
+   * SenML messages ignore that default, so they need this separate flag.
    */
   readonly isByArrival: boolean;
   readonly names: Names;
   readonly sensors: Sensors;
   /**
-   * Returns how the source already uses a long list, regardless of the rule.
-   * `picked` and `sold` mean that the owner has chosen or sold one of the list's positions.
+   * Returns how the elements of a long list are already used as series, regardless of the rule. `picked`: the owner chose to record one.
+   * `sold`: the owner sells one. `stored`: they are already stored or shown. `nothing`: the owner chose only other series.
    */
   needOf(list: string, length: number): 'nothing' | 'picked' | 'sold' | 'stored' | undefined;
 }
@@ -171,13 +171,14 @@ export class JsonValues {
 
   #takeList(list: readonly Json[], key: Key | null, scope: Scope): void {
     const inner = { ...scope, depth: scope.depth + 1 };
-    // The parts of a sample must not get the names of the list's positions.
+    // If a sample is itself a list, name its elements `column0`, `column1` and so on.
+    // Bare numbers would collide with the series that are named after the outer list's positions.
     const prefix = scope.within === 'sample' ? 'column' : '';
     for (const [index, entry] of list.entries()) {
       if (isObject(entry)) this.#takeObject(entry, inner, index);
       else if (this.#isPair(entry)) {
         // The pair looks like a time and a value, but the message does not say so.
-        // It is set aside, because naming it by its position would create wrong series.
+        // Report it instead of storing it, because naming it by its position would create wrong series.
         this.#found.setAside('unclear-time', scope.series);
       } else this.#take(entry, key, { ...inner, series: this.#job.names.below(scope.series, prefix + index, scope.series.unit) });
     }

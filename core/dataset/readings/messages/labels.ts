@@ -44,7 +44,9 @@ const TYPE_OF_MESSAGE =
 const SAMPLE_OR_PHASE = anyOf('probe(?:nr|no|num|number|nummer) phase(?:id|nr|no|num|number|nummer|name)?');
 const ELECTRICAL_PHASE = /^(?:L[123]|[ABC])$/i;
 const LABEL_LENGTH_MAX = 80;
-/** A greater number under `sensor` or `meter` is taken for the measurement. */
+/**
+ * A number under a key such as `sensor` or `meter` may identify a device up to this limit. A greater number is taken for the measurement.
+ */
 const DEVICE_NUMBER_MAX = 16;
 
 /** Returns whether a field names the object's sensor so clearly that its value becomes part of the series' path. */
@@ -75,7 +77,10 @@ export function labelOf(path: string, value: string | number | bigint | boolean,
   return { path: shortened(path, 300), value: shortened(String(value), LABEL_LENGTH_MAX), strength };
 }
 
-/** Lists the labels of an object and of its headers. `used` are the keys that have another meaning. */
+/**
+ * Lists the labels of an object and of its headers, which are nested objects such as `tags` or `meta`.
+ * The keys in `used` already have another meaning, and are skipped.
+ */
 export function labelsIn(fields: Fields, path: string, placement: Placement, used: readonly string[]): Label[] {
   const labels: Label[] = [];
   let isPoint = fields.hasValue;
@@ -151,7 +156,7 @@ function strengthOf(key: Key, fields: Fields, isPoint: boolean, placement: Place
       if (isText || key.word.endsWith('id')) return isPoint || placement === 'entry' ? 'sure' : 'possible';
       return isPoint && isWhole ? 'possible' : null;
     case 'place':
-      // Beside an output, `source` says who has switched it.
+      // Next to a field `output`, `source` says what switched that output, so it does not identify a sensor.
       if (key.word === 'source' && fields.object.output !== undefined) return null;
       if (isText) return placement === 'entry' || key.word.startsWith('mac') ? 'sure' : 'possible';
       if (isWhole && /^(?:line|zone)$/.test(key.word) && Number(value) <= DEVICE_NUMBER_MAX) return 'possible';
@@ -174,7 +179,10 @@ function isName({ object }: Fields, { text }: Key): boolean {
   return typeof value === 'string' && typeof valueOfText(value) === 'string';
 }
 
-/** A serial number counts only beside the kind of device, as in `{"meter": "water", "id": "12345671"}`. */
+/**
+ * Returns whether an `id` is a bus address or a serial number.
+ * A serial number counts only next to the kind of device, as in `{"meter": "water", "id": "12345671"}`.
+ */
 function isHardwareId(id: string, fields: Fields): boolean {
   const isKind = (key: Key) => key.label === 'device' && key.owner === null && isName(fields, key);
   return BUS_ADDRESS.test(id) || (SERIAL_NUMBER.test(id) && fields.keys.slice(0, 100).some(isKind));
@@ -190,7 +198,10 @@ function hasIdFor(name: Key, { keys, headers }: Fields): boolean {
   return keys.slice(0, 100).some((key) => key.label === 'id' && key.word.startsWith(noun));
 }
 
-/** Among several values, `input` is a signal, and `phase` an angle or a step of the process. */
+/**
+ * Returns whether a key only looks like a part of a device.
+ * In an object with several values, `input` and `pin` are signals, and `phase` is an angle or a process step unless it is like `L1`.
+ */
 function isSwitchOrStep({ word }: Key, value: Json | undefined): boolean {
   return word === 'input' || word === 'pin' || (word === 'phase' && !ELECTRICAL_PHASE.test(String(value)));
 }

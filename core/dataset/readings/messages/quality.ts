@@ -31,7 +31,7 @@ const CODE_KEY = anyOf('code symbol name text value id');
 const TEXT_LENGTH_MAX = 300;
 /** The highest bad quality code of OPC Classic. Its codes for uncertain quality are higher, and look like percentages. */
 const CLASSIC_BAD_MAX = 32;
-/** Codes up to this one may be grades on a maker's own scale. */
+/** Codes up to this number may be grades on a manufacturer's own scale. */
 const GRADE_MAX = 10;
 const CLASSIC_WEIGHT_MAX = 20;
 
@@ -150,7 +150,8 @@ export class Qualities {
     const { hasGoodCode, hasGoodZero, percentages } = history;
     if (CLASSIC_GOOD.has(code) || (word === 'qc' && (code === 2 || code === 3))) {
       history.hasGoodCode = true;
-      // The first such code shows that earlier ones may have been misread.
+      // If this field's earlier codes were read under another convention, its first known good code shows that they may have been misread.
+      // So report that one code as unclear.
       return !hasGoodCode && (hasGoodZero || percentages > 0) ? 'unclear' : 'good';
     }
     if (code === 0 && role === 'status' && (hasGoodZero || !hasGoodCode)) {

@@ -14,7 +14,7 @@ import { exactValue, isObject, type Json, type JsonObject, Refusal, seriesBelow 
 
 /** In SenML, a time below this number of seconds is relative to now. */
 const ABSOLUTE_FROM = 2 ** 28;
-/** RFC 9100 adds 16 to version 10 for a pack with secondary units. */
+/** The supported SenML versions. 10 is the base version, and RFC 9100 adds 16 to it for a pack with secondary units. */
 const VERSION = 10;
 const VERSION_WITH_MORE_UNITS = 26;
 const VALUE_KEYS = ['v', 'vs', 'vb', 'vd', 's'];
@@ -85,7 +85,10 @@ function hasOneValue({ v, vs, vb, vd, s }: JsonObject): boolean {
   return areTyped && [v, vs, vb, vd].filter((each) => each !== undefined).length <= 1;
 }
 
-/** RFC 8428 defines `%` as a ratio from 0 to 1, but many devices send percent. The owner has to say which it is. */
+/**
+ * Returns an unambiguous spelling of a SenML unit, or null if the unit is unknown.
+ * `%` gives null, so the owner has to choose: RFC 8428 defines it as a ratio from 0 to 1, but many devices send percent.
+ */
 function spellingOf(unit: string): string | null {
   return unit === '' || unit === '%' ? null : (spellings.get(unit) ?? unit);
 }
@@ -94,7 +97,8 @@ function whenOf(base: number, offset: number, arrival: When): When {
   const seconds = base + offset;
   if (!Number.isFinite(seconds)) return 'no-time';
   if (seconds >= ABSOLUTE_FROM) return timeOfSeconds(base, offset);
-  // Nothing is measured in the future. A small positive time comes from a clock that started in 1970.
+  // A small positive time would mean "in the future", when nothing can have been measured.
+  // It really comes from an unset clock that started in 1970.
   if (seconds > 0) return 'no-time';
   if (!isTime(arrival)) return arrival;
   const before = timeOfSeconds(base, offset);

@@ -26,12 +26,15 @@ export interface Identity {
   readonly labels: readonly Label[];
   /** Equal labels give equal keys. */
   readonly key: string;
-  /** Whether the owner has named the labels. */
+  /** Whether the owner has configured which fields are labels, instead of leaving that to the detection. */
   readonly isChosen: boolean;
-  /** The paths of the labels that are not sure, and the identity without them. */
+  /**
+   * `possible` has the paths of the labels that may or may not name a sensor. `certain` is this identity without those labels.
+   * Both are null if all labels are certain.
+   */
   readonly possible: ReadonlySet<string> | null;
   readonly certain: Identity | null;
-  /** The label that may number samples or phases. */
+  /** A label that may number consecutive samples or process phases, rather than sensors. */
   readonly serial: Label | undefined;
 }
 
@@ -184,7 +187,8 @@ export class Sensors {
     if (claim === undefined) return this.#join(isChosen ? own : plain, labels, sink);
     if (!isChosen && claimed.length > 0 && conflictOf(claimed, sure) === null) return missing(plain, claimed, sure);
     claim.isShared = true;
-    // The owner may have picked the name while browsing showed only the other sensor.
+    // The owner chose to record the plain name, but another sensor has claimed it.
+    // Warn, because the owner may have seen only this sensor under that name when choosing.
     if (!isChosen && this.#picks.has(plain.name) && !this.#picks.has(own.name))
       sink.doubt?.('unclear-sensor', { series: plain.name, example: conflictOf(claimed, sure) ?? own.name });
     return this.#join(own, labels, sink);
@@ -269,7 +273,7 @@ function conflictOf(claimed: readonly Label[], labels: readonly Label[]): string
   return null;
 }
 
-/** Asks about a label that only one of two messages has. */
+/** Builds the question for a label that occurs either in the series' claim or in the current message, but not in both. */
 function missing(series: SeriesName, claimed: readonly Label[], labels: readonly Label[]): Attribution {
   const lost = claimed.find(({ path }) => !labels.some((each) => each.path === path));
   const added = labels.find(({ path }) => !claimed.some((each) => each.path === path));

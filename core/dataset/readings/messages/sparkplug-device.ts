@@ -23,11 +23,11 @@ interface Definition {
   series: SeriesName | null;
 }
 
-/** What the metrics of one message share. */
+/** What the metrics of one message share. `holds` says whether its values stay valid until their next change. */
 export interface MessageContext {
   readonly sentMs: number | undefined;
   readonly arrival: When;
-  /** When the node's message before this one arrived. */
+  /** When the previous message arrived from the edge node, the gateway that publishes for this device. */
   readonly heardMs: number;
   /** Whether the message is known to follow the remembered birth. Only then can its aliases be trusted. */
   readonly isOfBirth: boolean;
@@ -41,7 +41,7 @@ export class Device {
   /** Whether the remembered birth is still valid. False if there was no birth, or if a later birth may have been missed. */
   isCurrent = false;
   bornMs: number | undefined;
-  /** The number of remembered metrics, and one for the device. */
+  /** How much this device counts towards the memory limit: its remembered metrics, plus one. */
   size = 1;
   readonly #root: SeriesName;
   readonly #byName = new Map<string, Definition>();
@@ -64,7 +64,7 @@ export class Device {
       const definition = this.#byName.get(name) ?? (metric.name ? this.#definitionOf(metric, name, null) : 'bad-message');
       this.size++;
       if (metric.alias !== undefined) {
-        // An alias that two metrics share means neither of them.
+        // If two metrics declare the same alias, the alias is ambiguous, so mark it as unusable.
         const isShared = (this.#byAlias.get(metric.alias) ?? definition) !== definition;
         this.#byAlias.set(metric.alias, isShared ? 'no-birth' : definition);
       }
@@ -113,7 +113,8 @@ export class Device {
     } else if (definition.series !== null) {
       this.#give(metric, definition, this.#seriesOf(metric, definition, definition.series, sink), delivery);
     } else if (definition.type === TEMPLATE && (metric.isNull || metric.isBad)) {
-      // The members of this template instance have lost their values. This is rare, so all held values of the device are ended.
+      // A template instance is a metric that contains other metrics. This one is null or bad, so its members have lost their values.
+      // That is rare, so we simply end all held values of the device.
       if (!metric.isHistorical) this.loseHeld(sink, heardMs);
     }
   }
@@ -127,7 +128,7 @@ export class Device {
     const declared = this.#byName.get(name);
     if (declared !== undefined && (isOfBirth || (metric.type || declared.type) === declared.type)) return declared;
     if (declared?.series && this.#held.delete(declared.series)) sink.lose(declared.series);
-    // Usually only a birth states the unit, so the series keeps the one that it has.
+    // Usually only a birth states the unit, so reuse the unit that the series already has.
     const known = declared?.series ?? sink.known?.(seriesBelow(this.#root, name).name);
     return this.#definitionOf(metric, name, known?.unit ?? null);
   }

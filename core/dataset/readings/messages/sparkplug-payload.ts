@@ -29,7 +29,7 @@ export interface Metric {
   flag?: Flag;
   unit?: string;
   sent?: RawValue;
-  /** The members of a template's instance. A template's definition has none here. */
+  /** The nested metrics, if this metric is an instance of a template (a structured type). The list is empty for a template's definition. */
   members?: Metric[];
 }
 
@@ -187,7 +187,10 @@ function readProperties(bytes: Uint8Array, metric: Metric): void {
     metric.flag = { verdict, field: 'Quality', example: exampleOf('Quality', quality.value) };
 }
 
-/** Sparkplug defines 0 as bad, 192 as good and 500 as stale. Ignition adds its own codes, whose short forms from 256 to 1023 are not good. */
+/**
+ * Interprets a metric's quality. Sparkplug defines 0 as bad, 192 as good and 500 as stale.
+ * The SCADA system Ignition adds its own codes, of which those from 256 to 1023 are not good.
+ */
 function verdictOfQuality({ value }: RawValue): Verdict {
   if (typeof value === 'boolean') return verdictOfFlag(QUALITY, value);
   const code = value === '' ? Number.NaN : Number(value);
@@ -232,7 +235,7 @@ export function valueOfMetric(type: number, sent: RawValue | undefined): Reading
   const width = WIDTHS[type - 1];
   if (width === undefined) return null;
   const isSigned = type <= 4;
-  // In the short field, the top bit of a 64-bit type may or may not be a sign.
+  // Reject a 64-bit type that was sent in the 32-bit field with the top bit set, because that bit may or may not be a sign.
   if (width === 64 && field === 'int' && value >= 2n ** 31n) return null;
   const meant = isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
   // Encoders either stop at the type's width, or repeat its top bit up to 32 or 64 bits.

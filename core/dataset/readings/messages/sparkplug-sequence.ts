@@ -9,7 +9,9 @@ import type { Payload } from './sparkplug-payload.ts';
 import type { When } from './times.ts';
 
 const REORDER_MS = 2000;
-/** A message may overtake this many others. Duplicates are recognised as far back. */
+/**
+ * A message may arrive at most this many positions early. This is also the number of recent messages among which duplicates are recognised.
+ */
 const WINDOW = 100;
 const SEQ_COUNT = 256;
 
@@ -94,7 +96,8 @@ export class Sequence {
     const later = [...this.#early, ...this.#waiting].filter(follows);
     this.#waiting = this.#waiting.filter((message) => !follows(message));
     const steps = [...this.flush(), birth];
-    // Two births were swapped, or the node's clock was set back. Either birth may be the valid one.
+    // This birth is older than the previous one: the two were swapped in transit, or the node's clock was set back.
+    // Either birth may be the valid one, so report a gap.
     if (this.#isBeforeBirth(ms, birth.arrivalMs)) steps.push('gap');
     this.#birth = { ms, arrivalMs: birth.arrivalMs };
     this.#next = (seq + 1) % SEQ_COUNT;

@@ -1,10 +1,10 @@
 /**
- * Tracks the edge nodes and devices of Sparkplug B, an industrial MQTT protocol, and decodes their messages (docs/spec/machines.md).
- * A *birth* message declares metrics and their numeric aliases, data messages report changes, and a *death* message says that the sender is
- * offline.
- * Two invariants apply. An alias is trusted only while no message since its birth is missing, because a missed birth may assign it to
- * another metric. A value stays valid until its next change only if its node's birth was seen, because otherwise the subscription may not
- * include the node's death either.
+ * Tracks the edge nodes (gateways) and devices of Sparkplug B, an industrial MQTT protocol, and decodes their messages
+ * (docs/spec/machines.md). A *birth* message declares metrics and their numeric aliases, data messages report changes, and a *death*
+ * message says that the sender is offline. Two invariants apply.
+ * 1. An alias is trusted only while no message since its birth is missing, because a missed birth may assign it to another metric.
+ * 2. A value stays valid until its next change only if we saw its node's birth.
+ * Without that birth, our MQTT subscription may not cover the node's death either.
  */
 
 import type { ChangeSink, Message } from '../machine-readings.ts';
@@ -34,7 +34,7 @@ interface Node {
   readonly devices: Map<string, Device>;
   sequence: Sequence;
   bdSeq: bigint | null;
-  /** When its last message arrived. Until then, its values were certain. */
+  /** When the node's last message arrived. Its values are known to be valid up to this time. */
   heardMs: number;
 }
 
@@ -49,7 +49,10 @@ export class SparkplugNodes {
   /** The nodes that have buffered messages, with the size of those messages in bytes. */
   readonly #waiting = new Map<Node, number>();
   readonly #unborn = new Set<string>();
-  /** The devices whose last message was older than their birth. Their next message shows that the birth is valid. */
+  /**
+   * The devices whose last message was older than their birth.
+   * If such a device's next message is not older, its birth is confirmed as valid.
+   */
   readonly #overtaken = new WeakSet<Device>();
   #waitingBytes = 0;
   #remembered = 0;
@@ -63,7 +66,8 @@ export class SparkplugNodes {
     const match = TOPIC.exec(isCertificate ? message.topic.slice(CERTIFICATES_PREFIX.length) : message.topic);
     if (match === null) return;
     const kind = (match[2] ?? match[4]) as NodeMessage['kind'];
-    // An empty birth only deletes a retained one.
+    // Ignore an empty birth, which only deletes a retained message on the broker.
+    // Under the certificates prefix, ignore everything except births.
     if (kind === 'BIRTH' ? message.payload.length === 0 : isCertificate) return;
     const id = `${match[1]}/${match[3] ?? match[5]}`;
     const deviceId = match[6] ?? '';
@@ -118,7 +122,7 @@ export class SparkplugNodes {
     if (kind === 'DEATH' && deviceId === '') {
       this.#takeNodeDeath(node, message, sink);
     } else if (sent.isRetained || sent.topic.startsWith(CERTIFICATES_PREFIX)) {
-      // Retained data is left out. It may be older than the birth, and use the aliases of an earlier one.
+      // Ignore retained data messages. They may be older than the current birth, and use the aliases of an earlier birth.
       if (kind === 'BIRTH') this.#takeRetainedBirth(node, message, sent.isRetained, sink);
       else if (kind === 'DEATH' && !isBefore(payload.ms, node.devices.get(deviceId)?.bornMs)) this.#forget(node, deviceId, sink);
     } else if (!node.sequence.isDuplicate(sent, payload)) {
@@ -189,7 +193,8 @@ export class SparkplugNodes {
   }
 
   #takeNodeDeath(node: Node, { payload, arrivalMs }: NodeMessage, sink: ChangeSink): void {
-    // The broker may announce the death of an old session after the birth of the next.
+    // The broker may announce the death of an old session after the birth of the next session.
+    // Ignore such a death, which has a different session number (`bdSeq`).
     const bdSeq = bdSeqOf(payload);
     if (node.bdSeq !== null && bdSeq !== null && bdSeq !== node.bdSeq) return;
     this.#endSequence(node, sink);

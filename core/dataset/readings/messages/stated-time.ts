@@ -11,6 +11,7 @@ import { isTime, type Time, timeOf, type When } from './times.ts';
 import { exampleOf, isObject, type Json, valueOfText } from './values.ts';
 
 const HEADER_KEYS = ['meta', 'metadata', 'header'];
+/** How likely each kind of time field is to be the time of measurement. A higher rank wins. */
 const RANKS: Partial<Record<string, number>> = { sure: 3, weak: 3, measured: 3, updated: 2, sent: 1 };
 /** Two times that lie closer than this describe the same event. */
 const NEAR_MS = 60_000;
@@ -72,7 +73,8 @@ export function otherTimeIn(fields: Fields, isTimed: boolean, arrivalMs: number)
       const value = part.object[key.text];
       const own = rank > 0 ? timeUnder(key, value) : mayBeTime(key, value, arrivalMs) ? 'unclear-time' : null;
       if (own === null || (rank === 0 && part.describedBy(key) !== undefined)) continue;
-      // A header's `created` or `updated` is often about the device.
+      // In a nested object such as `meta`, `created` or `updated` is often about the device.
+      // So trust a time there only if its name means a measurement, or if it is close to the arrival time.
       const isClear = isTime(own) && (header === null || (rank === 3 && header.header !== null) || Math.abs(own.ms - arrivalMs) < NEAR_MS);
       const score = 2 * rank + Number(isClear);
       if (score > bestScore) best = isClear ? own : exampleOf(key.text, value);

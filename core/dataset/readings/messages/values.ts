@@ -108,8 +108,8 @@ export function valueOfText(text: string): ReadingValue | null {
 }
 
 /**
- * Returns the series for the field `part` inside `parent`. The name joins the parts with dots, and the origin with line feeds, which no
- * stored name contains. So the origin distinguishes `{"a.b": 1}` from `{"a": {"b": 1}}`.
+ * Returns the series for the field `part` inside `parent`. Its name joins the parts with dots. Its `origin`, an internal identifier, joins
+ * them with line feeds, which no stored name contains. So the origin distinguishes `{"a.b": 1}` from `{"a": {"b": 1}}`.
  */
 export function seriesBelow(parent: SeriesName, part: string, unit: string | null = null): SeriesName {
   return { name: `${parent.name}.${part}`, unit, origin: `${parent.origin}\n${part}` };

@@ -1,10 +1,10 @@
 /**
  * In a ceremony, several parties make new keys for the network's zero-knowledge proofs, so that none of them alone can forge proofs.
- * It is either led by an operator, or runs automatically under a plan that all companies have approved.
- * This class coordinates the three roles of one company's authority service: hosting the ceremony, contributing to it, and signing its
- * result (docs/spec/proving.md, "A ceremony among nodes").
- * While a ceremony is planned or waits for the companies' nodes, one task exchanges status reports with all nodes, and wakes the other
- * tasks.
+ * The ceremony has two phases, in which members and the companies' servers (nodes) take turns to contribute.
+ * It is either led by an operator, or runs automatically under a plan, a proposal that all companies have approved.
+ * This class runs in each company's key service (authority), and coordinates its three roles: hosting the ceremony, contributing to it, and
+ * signing its result (docs/spec/proving.md, "A ceremony among nodes").
+ * While a ceremony is planned or waits for the nodes, one task exchanges status reports with all nodes, and wakes the other tasks.
  */
 import { AppError } from '../../../base/app-error.ts';
 import { majorityOf } from '../../../base/quorums.ts';
@@ -100,6 +100,10 @@ export class Ceremonies {
     return { wasOpen: open.length > 0 };
   }
 
+  /**
+   * Answers another node's request for this node's status.
+   * If the ceremony's host sends an invitation with the request, this node also starts to contribute.
+   */
   report(sender: AuthorityCard, { plan, isInvited }: ReportRequest): Report {
     const { store } = this.#parts;
     const host = runningCeremony(this.#context, store)?.effects.plan.proposer ?? sender.account;
@@ -124,8 +128,8 @@ export class Ceremonies {
   }
 
   /**
-   * Closes a phase at the operator's request, once every node that can contribute has done so.
-   * Nodes of an older release sign without contributing. The nodes are invited only now, so that they do not block the members' turns.
+   * Closes a phase at the operator's request, once every node has contributed. The nodes are invited only now, so that they do not block
+   * the members' turns. A node that runs an older release cannot contribute and signs the keys anyway, so this method does not wait for it.
    */
   close(phase: 1 | 2): Progress {
     this.#requireNoPlan();

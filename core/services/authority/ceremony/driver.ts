@@ -65,7 +65,7 @@ export class CeremonyDriver {
       return this.#complete(stored, () => host.begin(beginning), signal);
     }
     if (hosted.isClosed) return this.#publish(stored, hosted, signal);
-    // Members may contribute too, so also wait until a turn that has begun is over.
+    // Members may contribute too, one at a time. So besides waiting for all nodes, wait until the current contributor has finished.
     if (busyUntilMs !== null || awaitedNodes(hosted, reports.nodes(stored.id)).length > 0) return;
     await this.#complete(stored, () => host.close(hosted.phase), signal);
   }
@@ -79,6 +79,7 @@ export class CeremonyDriver {
     }
   }
 
+  /** Deploys a market contract with the new keys, and collects the companies' signatures for a network file that lists it. */
   async #publish(stored: StoredPlan, hosted: Hosted, signal: AbortSignal): Promise<void> {
     const { followed, provider, keys } = this.#context;
     const { host, signatures } = this.#parts;

@@ -1,7 +1,7 @@
 /**
- * In a ceremony, members and nodes take turns to add randomness to the network's new proving keys.
- * Phase 1 produces the general Powers of Tau file (`powers`), and phase 2 the key for each circuit.
- * This class is the host: it stores the files, lets one party contribute at a time, and checks each contribution.
+ * In a ceremony, members and the companies' servers (nodes) take turns to add randomness to the keys for the network's zero-knowledge
+ * proofs. Phase 1 produces the general Powers of Tau file (`powers`), and phase 2 the key for each circuit. This class is the host, which
+ * runs in one company's key service (authority). It stores the files, lets one party contribute at a time, and checks each contribution.
  * Invariant: the stored state refers only to files that have been checked and are on disk. A crash loses only the running step.
  */
 import { existsSync } from 'node:fs';
@@ -149,6 +149,7 @@ export class CeremonyHost {
     });
   }
 
+  /** Gives `member` the next turn to contribute, and returns the token for its uploads. */
   lendTurn(member: Hex): { token: Hex; ceremony: Hosted } {
     const state = this.#requireState();
     if (state.isClosed) throw ceremonyNotOpen();

@@ -23,7 +23,10 @@ import { runningCeremony } from './plans.ts';
 
 const notNext = { kind: 'refuse', reason: say`it is not the next step of the approved change` } as const;
 
-/** Creates the policy. It must be registered before the policy for the other kinds of approved changes (plans). */
+/**
+ * Creates the policy. It must be registered before `planPolicy`, which handles the other kinds of approved changes.
+ * A call's `support` is the text that comes with it, and holds the id of the approved change and the proposed network file.
+ */
 export function ceremonyPolicy(context: AuthorityContext, { store, reports }: CeremonyParts, checkKeys: KeysCheck): CallPolicy {
   const { followed, provider, clock } = context;
   return {

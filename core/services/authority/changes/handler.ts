@@ -1,9 +1,9 @@
 /**
- * Each company that runs the network has an authority, which holds a share of the network's secret.
+ * Each company that runs the network has a key service, its authority, which holds a share of the network's secret.
  * A change replaces the list of authorities and gives them new shares, in five rounds that the proposing authority leads.
- * This class answers the proposer's request in each round, and asks our own operator to approve the change.
+ * This class answers the proposer's request in each round with a signed message (a piece), and asks our own operator to approve the change.
  * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list, or a larger change
- * of the nodes (a plan) that includes it.
+ * of the network (a plan) that includes it.
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
@@ -52,8 +52,8 @@ export class ChangeHandler {
     const { proposal } = request.attempt;
     const terms = termsOf(proposal);
     requireDistinct(terms.next);
-    // In the round `deal`, this authority passes its share on.
-    // Require a recent block first, because an old one could hide that the share has been replaced.
+    // In the round `deal`, this authority divides its share among the new authorities.
+    // Require a recent block first, because an outdated view of the chain could hide that the share has already been replaced.
     if (rounds[request.pieces.length] === 'deal') await this.#seat.freshness?.recentBlock();
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
@@ -88,7 +88,8 @@ export class ChangeHandler {
     let hasOpen = false;
     for (const { id, call, support } of (await this.#approvals.list()).filter(isOpen)) {
       const number = /^change (\d+) /.exec(support ?? '')?.[1];
-      // Skip proposals of contract calls. Their proposer chooses `support` freely, and could make it look like a change.
+      // We recognise a change by the text in its proposal's `support` field.
+      // Skip proposals of contract calls, because their proposer chooses that text freely, and could imitate a change.
       if (number === undefined || call !== undefined) continue;
       if (state === undefined || Number(number) > state.changes) hasOpen = true;
       else await (support === outcomeOf(state) ? this.#approvals.finish(id) : this.#approvals.drop(id));

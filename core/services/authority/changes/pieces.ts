@@ -57,6 +57,7 @@ async function contentOf(tools: Tools, change: ChangeRounds, isInvited: boolean)
   }
 }
 
+/** Returns this authority's deal, which holds one encrypted share of its secret for each new authority. */
 async function dealOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isInvited: boolean): Promise<Uint8Array> {
   const sealingKeys = change.sealingKeys.map((key) => encodeSealingKey(engine, key));
   if (change.isFounding) return keeper.foundingDeal(sealingKeys, change.contextOf(keys.account.address));
@@ -67,6 +68,7 @@ async function dealOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isI
   return deal;
 }
 
+/** Stores this authority's new share. Returns a key part made from that share, which shows that the share has arrived. */
 async function partOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isInvited: boolean): Promise<Uint8Array> {
   const { attempt, sum, next, terms, identity } = change;
   const invitation = { proposal: attempt.proposal, parameters: toHex(encodePublicParameters(engine, sum.parameters)) };

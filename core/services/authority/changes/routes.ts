@@ -87,8 +87,9 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
 
   const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
-    // A newcomer does not know the keys of other authorities, so it accepts a request from any signer. The newcomer's operator and the
-    // proposer's operator authenticate the proposal instead. They compare its short code, for example by phone.
+    // A newcomer is an authority that has no network yet. It does not know the keys of other authorities, so it accepts a request from any
+    // signer. The newcomer's operator and the proposer's operator authenticate the proposal instead. They compare its short code, for
+    // example by phone.
     if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
     return keyId;
   };

@@ -53,7 +53,7 @@ export interface Seat {
    */
   check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
   state(proposal: Proposal): Promise<AuthoritiesState>;
-  /** Returns the PKG's public parameters after the change has become final. */
+  /** Returns the key service's public parameters after the change has become final. */
   parameters(terms: ChangeTerms): Promise<Hex | undefined>;
   /** Applies the changes that have become final on the chain. A member also returns the state of the contract `Authorities`. */
   follow(): Promise<AuthoritiesState | undefined>;
@@ -158,8 +158,8 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
 
 function invitedState(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Promise<AuthoritiesState> {
   const { contract } = termsOf(proposal);
-  // Use the whole network file, because `termsOf` omits its checkpoint, and only a checkpoint forces the chain node to prove its responses.
-  // The verified block is not saved in the home, because the authority has not joined this network yet.
+  // A chain node must prove its responses only if the network file names a checkpoint, the block from which to verify. `termsOf` omits that
+  // checkpoint, so use the whole network file. The verified block is not saved, because the authority has not joined this network yet.
   const { network } = proposal.kind === 'change' ? readNetworkFile(proposal.file) : proposal;
   const provider = providerOf(network, { rpcUrl, access });
   const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);

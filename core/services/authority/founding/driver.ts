@@ -1,7 +1,7 @@
 /**
- * Drives the founding of a network by several companies. It runs in the authority service of the first founder, whose operator proposes the
- * plan (the network's settings and its founders). The driver stores the plan, invites the other founders to approve it, and retries the
- * steps in steps.ts until they succeed, even across a restart.
+ * Drives the founding of a network by several companies. The company that proposes the plan (the network's settings and its founders) is
+ * the first founder, and this class runs in its key service (authority). The driver stores the plan, invites the other founders to approve
+ * it, and retries the steps in steps.ts until they succeed, even across a restart. `words` is the plan's description for the operators.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance } from 'fastify';
@@ -27,8 +27,8 @@ import { buildNetwork, type FoundingRun, inviteFounders } from './steps.ts';
 
 const INVITE_MS = 1000;
 /**
- * The longest delay between two attempts. The delay grows because each failed attempt can leave a pending key share at every founder, and a
- * founder stores only a limited number of those.
+ * The longest delay between two attempts. The delay grows because each failed attempt can leave an unused share of the network's secret at
+ * every founder, and a founder stores only a limited number of those shares.
  */
 const RETRY_MS_MAX = 90_000;
 

@@ -1,6 +1,7 @@
 /**
- * Implements what each company's authority service does when several companies found a network (docs/spec/nodes.md). The first founder
- * sends a plan with the network's settings. This module checks the plan, asks the local operator to approve it, and starts the new chain.
+ * Implements what each company's key service (authority) does when several companies found a network (docs/spec/nodes.md).
+ * The proposing company, the first founder, sends a plan with the network's settings.
+ * This module checks the plan, asks the local operator to approve it, and starts the new chain on the company's server (node).
  * Invariants: the company's validators start only after all founders have approved the same plan.
  * The authority helps to generate the network's master secret only after the founders control those validators together.
  */
@@ -103,7 +104,7 @@ export class Founder {
       throw planInvalid(say`Not all founders have approved this plan.`);
     const provider = providerOf(network);
     const epoch = await askValidators(provider, network).finally(() => provider.destroy());
-    // Handing over control cannot change the list of validators.
+    // Each change of the validators, or of who controls them, begins a new epoch. Handing over control cannot also change their list.
     // So if epoch 1 is the hand-over, the validators are still those of the genesis document.
     if (epoch.number !== 1 || epoch.authorities !== contract)
       throw planInvalid(say`The first founder has not handed over the validators that the plan lists.`);

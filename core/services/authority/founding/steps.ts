@@ -114,6 +114,7 @@ function enterStage({ progress }: FoundingRun, stage: FoundingProgress['stage'])
   progress.stage = stage;
 }
 
+/** Deploys the contract `Authorities`, through which the founders decide together, and gives it control of the validators. */
 async function handOverChain(run: FoundingRun, site: DeploymentSite): Promise<void> {
   const { contract, next, network } = run.planned.proposal;
   if (run.progress.stage === 'approvals') enterStage(run, 'chain');

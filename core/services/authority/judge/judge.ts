@@ -59,7 +59,10 @@ const PASSED_MAX = 10_000;
 /** The memory limit of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 
-/** What an offer promises besides its dataset. */
+/**
+ * What an offer promises besides its dataset. `asked` holds the request's conditions and the positions of the offered columns.
+ * `delivery` is set if the offer sells one period of a machine's feed.
+ */
 interface Promised {
   readonly asked: JudgedFile['expected']['asked'];
   readonly preview: PreviewClaim | null;
@@ -149,7 +152,7 @@ export class Judge {
     this.#polling(() => this.#beginDue()).catch((error: unknown) => this.#logRetry(error));
   }
 
-  /** Starts judging the sales whose buyers have not confirmed in time. At most `PERSONS_AT_ONCE` sales are judged at the same time. */
+  /** Starts judging the sales whose buyers have not confirmed in time. At most `OWNERS_AT_ONCE` sales are judged at the same time. */
   async #beginDue(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
     const { access, applications } = this.#options;
@@ -178,7 +181,10 @@ export class Judge {
     this.#poll();
   }
 
-  /** Judges an offer. A failure counts only if the same step fails again on a fresh download. */
+  /**
+   * Judges an offer. A failure counts only if the same step fails again on a fresh download.
+   * A sealed (end-to-end encrypted) sale passes unchecked, because the judge cannot read its data.
+   */
   async #judgeTwice(offerId: bigint): Promise<Judgement> {
     const offer = await this.#options.trade.offer(offerId);
     if (offer === null)
@@ -245,8 +251,8 @@ export class Judge {
   }
 
   /**
-   * Reads the requirement, the positions of the offered columns, the preview and the delivery from the JSON of the request and the offer.
-   * `asked` is null if either JSON text does not match its hash on the chain.
+   * Reads what an offer promises from the published JSON of the request and of the offer (`words`).
+   * `answer` is the hash of the offered columns. `asked` is null if either JSON text does not match its hash on the chain.
    * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
    */
   async #promisedIn({ offerId, requestId }: TradeOffer): Promise<Promised> {

@@ -27,7 +27,7 @@ export interface RunningKeeper extends Keeper {
 }
 
 /**
- * Starts the keeper for an open home. Stop the keeper before closing the home.
+ * Starts the keeper for an open home, the folder with the authority's keys and data. Stop the keeper before closing the home.
  * The keeper's methods may throw AppError `AUTHORITY_KEEPER_FAILED`.
  */
 export function startKeeper(store: HomeStore): RunningKeeper {

@@ -1,10 +1,10 @@
 /**
  * Each authority (one company's key service) holds a share of the network's master secret.
- * The keeper does every computation that needs this share, a founder's secret, or a sealing secret, the one-time key that decrypts a new
- * share during an attempt to change the authorities.
- * The keeper has its own process (keeper-client.ts), because a JavaScript program can erase a secret from memory only by exiting.
+ * When the list of authorities changes, each of them gets a new share, encrypted for a one-time sealing key.
+ * The keeper does every computation that needs a share, the secret of a sealing key, or a founder's contribution to the master secret.
+ * It has its own process (keeper-client.ts), because a JavaScript program can erase a secret from memory only by exiting.
  * Invariants: no method returns one of these secrets. A sealing secret is never written to disk, and decrypts only one share.
- * The keeper saves a new share to disk before it returns a key part made from that share.
+ * The keeper saves a new share to disk before it returns a part of a private key that is made from that share.
  */
 import { concatBytes, fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Random } from '../../../base/ports.ts';

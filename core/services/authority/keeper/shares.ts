@@ -75,7 +75,8 @@ export class Shares {
 
   /**
    * Deletes the replaced and expired secrets. Returns the current share, or null if this authority has none.
-   * @param state Null if the network has no contract `Authorities`. The share is then derived from the master secret.
+   * @param state Null if the network has no contract `Authorities`.
+   * Its single key service then still stores the whole master secret, from which the share is derived.
    */
   current(state: AuthoritiesState | null): Promise<KeyShare | null> {
     const engine = this.#engine;

@@ -75,8 +75,9 @@ export class PkgAdmissions {
   }
 
   /**
-   * Returns whether the authority can pay a new member's starting coins.
-   * Until the network's creator hands control over to the authorities, only the operator's own key can spend from the treasury.
+   * Returns whether this service (the authority) can pay a new member's starting coins.
+   * They come from the network's treasury, which at first only the key of the network's creator can spend.
+   * The authorities can do so after the creator has handed control to them, and the chain has then recorded a network file.
    */
   async #paysCoins(): Promise<boolean> {
     const { authorities } = this.#context;

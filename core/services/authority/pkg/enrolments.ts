@@ -231,8 +231,9 @@ export class PkgEnrolments {
           reusableEnrolment(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ??
           nextExpiry(earlier?.enrolment.expiry, nowMs, seconds);
         const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
-        // Always sign the enrolment again.
-        // A stored signature may be for an old `EntityRegistry`, because the split (pkg-split.ts) deploys a new registry.
+        // Always sign the enrolment again, because a signature is valid for only one `EntityRegistry` contract.
+        // A network deploys a new registry when it divides its single PKG among several companies (pkg-split.ts), so a stored signature may
+        // be for the previous registry.
         const entry = await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
         kept.set(pseudonym.pseudonym, entry);
         response.push(entry);
@@ -250,9 +251,9 @@ export class PkgEnrolments {
   }
 
   /**
-   * Returns the new expiry of each enrolled pseudonym that gains a role.
-   * The registry contract accepts a new enrolment only if it expires later than the current one.
-   * The expiry is computed from the chain's entry, so an authority that missed the earlier enrolment signs the same expiry as the others.
+   * Returns the new expiry of each enrolled pseudonym that gains a role. The registry contract accepts a new enrolment only if it expires
+   * later than the current one. If several companies run the PKG, their services (authorities) must all sign the same expiry. It is
+   * therefore computed from the chain's entry, which also works for an authority that missed the earlier enrolment.
    */
   async #expiriesForNewRole(pseudonyms: readonly Pseudonym[], nowMs: number): Promise<Map<Hex, number>> {
     const { chain, limits } = this.#options;

@@ -83,8 +83,8 @@ export class KeptMembers {
   }
 
   /**
-   * Returns whether the member counts as admitted to the network.
-   * An unrevoked pseudonym on the chain proves this, because only a majority of the authorities can enrol one.
+   * Returns whether the member counts as admitted to the network. One unrevoked account (pseudonym) of the member on the chain proves this,
+   * because only a majority of the authorities can enrol an account.
    */
   async #isAdmitted({ applicationId, enrolments, isKept }: Application): Promise<boolean> {
     if (this.#enrolled.has(applicationId) || (isKept && enrolments.length === 0)) return true;
@@ -181,8 +181,8 @@ export class KeptMembers {
   }
 
   /**
-   * Resets a kept member to pending after another company reports it as revoked, so that our operator decides.
-   * The revocation alone is not enough, because this authority may know none of the revoked pseudonyms.
+   * Resets an automatically approved member to pending after another company reports it as revoked, so that our operator decides.
+   * We cannot rely on the revocation on the chain, because it names only pseudonyms, and this authority may know none of them.
    */
   #release(applicantKey: Hex): Promise<void> {
     const { applications, log } = this.#context;

@@ -38,7 +38,7 @@ const storedName = z.strictObject({
   isKept: z.literal(true).optional(),
 });
 type StoredName = z.infer<typeof storedName>;
-/** A member has one pending name at most, so only decisions make this list grow. */
+/** All names of one member. At most one of them is pending, so the member cannot make this list grow without the operator's decisions. */
 const documentSchema = z.strictObject({ version: z.literal(1), applicationId: hexOfLength(16), names: z.array(storedName) });
 const namesDocument = documentFamily('pkg-names-', documentSchema);
 
@@ -89,8 +89,8 @@ export class PkgNames {
   }
 
   /**
-   * Adopts a name that other companies have confirmed. The name is confirmed automatically only if a majority confirmed it, and this
-   * authority also approved the member on the other companies' word. Otherwise it needs our operator's decision.
+   * Adopts a name that other companies have confirmed. The name is confirmed automatically only if a majority confirmed it, and the member
+   * itself was approved here because other companies had approved it (`isKept`). Otherwise the name needs our operator's decision.
    */
   keep({ applicantKey, name }: MemberName, hasMajority: boolean): Promise<void> {
     const { applications } = this.#context;

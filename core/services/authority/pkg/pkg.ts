@@ -50,8 +50,8 @@ export interface PkgConfig
   readonly card?: AuthorityCard | undefined;
   readonly sender: TransactionSender;
   /**
-   * The local index of the chain, which lists the enrolled accounts.
-   * Without it, the authority sends no allowances for transaction fees, and issues no access tokens for the chain.
+   * The local index of the chain, which lists the members' accounts.
+   * Without it, the authority neither sends small amounts of coins to empty accounts (allowances), nor issues access tokens for the chain.
    */
   readonly index?: ChainIndex;
   readonly limits?: Partial<EnrolmentLimits>;

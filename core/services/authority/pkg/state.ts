@@ -29,7 +29,10 @@ const applicationSchema = z.strictObject({
   roles: z.int(),
   reason: z.string(),
   enrolments: z.array(signedEnrolmentSchema),
-  /** Set if this authority approved the member because other companies had approved it (kept-members.ts). */
+  /**
+   * Set if several companies run the PKG, and this company's service (its authority) approved the member because the others had done so
+   * (kept-members.ts).
+   */
   isKept: z.literal(true).optional(),
   /** The member's latest request for a further role (roles.ts). */
   roleRequest: roleStatusSchema.optional(),

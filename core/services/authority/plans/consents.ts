@@ -57,7 +57,11 @@ export function addConsentRoute(app: FastifyInstance, base: AuthorityBase, store
   });
 }
 
-/** Checks another company's plan before the operator sees it. @throws AppError `PLAN_INVALID` */
+/**
+ * Checks another company's plan before the operator sees it.
+ * If the plan holds this company's card (its signed addresses and keys), that card must be current.
+ * @throws AppError `PLAN_INVALID`
+ */
 export async function checkPlan(
   base: AuthorityBase,
   state: NetworkState | undefined,

@@ -98,6 +98,10 @@ export class PlanDriver {
     turn.hasSucceeded = true;
   }
 
+  /**
+   * Returns the schedule of the plan's current step.
+   * For a new step, this company's position among the approvers decides when it may first try.
+   */
   #turnAt(stored: StoredPlan, step: PlanStep): StepSchedule {
     const { id, effects, record } = stored;
     stored.step = describePlanStep(effects, step);
@@ -117,6 +121,10 @@ export class PlanDriver {
     return turn;
   }
 
+  /**
+   * Executes one step. `list` and `settle` publish a new network file, `pay` sends coins to a joining company, `order` changes the
+   * validators, and `authorities` gives the companies new shares of the network's secret.
+   */
   async #perform(stored: StoredPlan, step: PlanStep, file: string): Promise<void> {
     switch (step.kind) {
       case 'list':

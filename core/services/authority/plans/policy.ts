@@ -28,8 +28,8 @@ import { orderEffectOf, paymentCall, readStep } from './state.ts';
 import type { PlanStore } from './store.ts';
 
 /**
- * Creates the signing policy for the steps of plans.
- * Register it before the general policies, because they would show each step to the operator as a separate proposal.
+ * Creates the signing policy for the steps of plans. A call's `support` is the text that comes with it, and holds the plan's id and any new
+ * network file. Register this policy before the general policies, because they would show each step to the operator as a separate proposal.
  */
 export function planPolicy(context: AuthorityContext, store: PlanStore): CallPolicy {
   return {
@@ -38,7 +38,8 @@ export function planPolicy(context: AuthorityContext, store: PlanStore): CallPol
       if (named === null) return null;
       const stored = store.running().find(({ id }) => id === named.id);
       if (stored === undefined || !store.isApproved(stored)) return { kind: 'wait' };
-      // Accept only a short deadline, so that nobody can save our signature and use it later, when the validators are less healthy.
+      // A step may be safe only while enough validators are running.
+      // So accept only a call with a short deadline, and nobody can save our signature to use it at a worse time.
       const latest = Math.max(blockSeconds, context.clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS;
       if (await isNextStep(context, stored.effects, { call, text: named.file, latest })) return { kind: 'sign' };
       return { kind: 'refuse', reason: say`it is not the next step of the approved change` };

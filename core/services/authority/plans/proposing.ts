@@ -64,8 +64,8 @@ export function changeFor({ cards: given, remove }: PlanRequest, own: Plan['card
   // A company whose card is in the request does not leave, because a successor may have the same name as the leaving company.
   const leaving = companies.filter(({ name, account }) => remove.includes(name) && !isGiven(account)).map(({ account }) => account);
   const unknown = remove.find((name) => companies.every((company) => company.name !== name));
-  // Add our own card where it is needed. A network's first plan needs every company's card.
-  // A company that runs the network alone needs its card too, because the validators on that card are not yet in the validator list.
+  // Add our own card in two cases. If the network file lists no nodes yet, the plan needs every company's card.
+  // If our company runs the network alone, the validators on its card are not yet in the validator list.
   const needsOwn = content.nodes === undefined || content.authorities.members.length === 1;
   const addsOwn = own && needsOwn && !isGiven(own.authority.account) && !leaving.includes(own.authority.account);
   return { cards: addsOwn ? [own, ...given] : given, leaving, unknown };

@@ -70,8 +70,8 @@ function addListRoute(app: FastifyInstance, base: AuthorityBase, store: PlanStor
 }
 
 /**
- * Returns a task that ends expired plans, records the operator's approvals, and notifies the company's node of the validators and storage
- * nodes that the running plans need.
+ * Returns a task that ends expired plans and records the operator's approvals.
+ * The task also reports which validators and storage nodes the running plans need, so that the company's server (its node) can start them.
  */
 function createUpkeepTask({ home }: AuthorityBase, store: PlanStore): () => Promise<void> {
   let assigned: string | undefined;

@@ -1,6 +1,7 @@
 /**
- * A plan is an approved change to the network with several steps, such as adding or removing a company. This module finds a plan's next
- * step from the chain that this authority has verified, and builds the contract calls that the companies sign for each step.
+ * A plan is an approved change to the network with several steps, such as adding or removing a company.
+ * This module runs in each company's key service (authority).
+ * It finds a plan's next step from the verified state of the chain, and builds the contract calls that the companies sign for each step.
  */
 import { type CallEffect, orderEffect, paymentEffect } from '../../../adapters/chain/contracts/call-effects.ts';
 import { askValidators } from '../../../adapters/chain/validators/epoch-reader.ts';

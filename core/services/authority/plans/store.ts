@@ -184,6 +184,7 @@ export class PlanStore {
     throw approvalsFull();
   }
 
+  /** Shows the plan to the operator as a proposal, or updates that proposal. `words` is the description that the operator reads. */
   async #ask({ id, effects, record: { consents } }: StoredPlan): Promise<void> {
     await this.#approvals.ask({
       id,
@@ -208,13 +209,14 @@ export class PlanStore {
   }
 }
 
+/** Whether the plan has all necessary approvals. In contrast, `PlanStore.isApproved` says only whether our own company has approved it. */
 export function isAgreed({ effects, record }: StoredPlan): boolean {
   return missingApprovals(effects, record.consents).count === 0;
 }
 
 /**
- * Returns the keys that may temporarily read a closed chain: the request keys and storage keys of the companies in approved plans.
- * These companies need the access while they join or leave.
+ * In a closed network, outsiders cannot read the chain, but a company needs that access while it joins or leaves.
+ * Returns the keys that therefore get temporary access: the request keys and storage keys of the companies in approved plans.
  */
 export function readersOf(store: PlanStore): { key: Hex; untilMs: number }[] {
   return store

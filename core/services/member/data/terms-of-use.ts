@@ -1,6 +1,7 @@
 /**
- * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
- * Invariant: the buyer pays only after agreeing to the offer's terms, and after the buyer's home has stored the text of those terms.
+ * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them. Invariant: the buyer pays only after
+ * agreeing to the offer's terms, and after the text of those terms is stored in the buyer's home (its data folder). An offer names its
+ * terms only by their hash. The text of custom terms is kept at the storage nodes, which the code calls proxies.
  */
 
 import { z } from 'zod';
@@ -48,7 +49,8 @@ export async function saveTerms(openHome: LocalHome, typed: string | null): Prom
 }
 
 /**
- * Refuses a version 1 dataset. An offer uses a version 2 copy with another id, so the terms of the original would not apply to it.
+ * Refuses a dataset in the old version 1 format.
+ * Such a dataset is offered as a version 2 copy with another id, so terms attached to the original would not apply to the offer.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
 export async function requireVersion2Dataset(openHome: LocalHome, datasetId: Hex): Promise<void> {
@@ -62,7 +64,7 @@ export async function requireVersion2Dataset(openHome: LocalHome, datasetId: Hex
 
 /**
  * Returns the hash of a dataset's terms, or null.
- * A part inherits the current terms of the dataset from which it was cut, until its own are set or removed.
+ * A dataset that was cut from another one (a part) inherits the current terms of its source, until its own terms are set or removed.
  */
 export async function termsOfDataset(openHome: LocalHome, datasetId: Hex): Promise<Hex | null> {
   const { documents } = openHome;
@@ -72,7 +74,7 @@ export async function termsOfDataset(openHome: LocalHome, datasetId: Hex): Promi
   return part ? termsOfDataset(openHome, part.sourceId) : null;
 }
 
-/** Gives a dataset the terms of the first predecessor whose terms were set or removed. */
+/** Copies the terms from the first of `predecessors` (earlier, similar datasets) for which the owner has set or removed terms. */
 export async function inheritTerms({ documents }: LocalHome, datasetId: Hex, predecessors: readonly Hex[]): Promise<void> {
   for (const predecessor of predecessors) {
     const choice = await documents.load(attachedTermsDocument(predecessor));

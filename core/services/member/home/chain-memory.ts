@@ -1,6 +1,7 @@
 /**
- * Lets a home notice that the network was restored from a backup, and has lost its latest blocks. The home remembers the blocks on which
- * its documents rely, and the transaction nonces that it has used. If the chain index finds such a block missing, a *loss* is stored here.
+ * Lets a home (one member's stored keys and data) notice that the network was restored from a backup, and has lost its latest blocks.
+ * The home remembers the blocks on which its documents rely, and the transaction nonces that it has used.
+ * If the chain index finds such a block missing, a *loss* is stored here.
  * Trading then waits until the home has reconciled its records with the chain (docs/spec/reconciliation.md).
  */
 import { z } from 'zod';
@@ -22,7 +23,10 @@ const lossSchema = z.strictObject({
   foundAtMs: z.number(),
   /** The time of the newest block that the home knew before the loss. */
   blockSeconds: z.number(),
-  /** Whether the home has used up its old nonces, and has the file of the restored network. */
+  /**
+   * Whether the first stage of the recovery is done: the home has used up the nonces of its lost transactions, and has the restored
+   * network's configuration file.
+   */
   isPrepared: z.boolean(),
 });
 export type Loss = z.infer<typeof lossSchema>;
@@ -88,6 +92,7 @@ export class ChainMemory implements ChainDependent {
     if (this.loss !== null) throw networkRestored();
   }
 
+  /** Called when the index has read the chain up to `head`. Remembers that block if the new blocks concern one of the member's accounts. */
   async noteRead(head: BlockMark, accounts: readonly Hex[] | 'all'): Promise<void> {
     this.#checkedBlock = head.number;
     const isKnown = this.blocks.some(({ number }) => number >= head.number);

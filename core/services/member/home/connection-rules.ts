@@ -1,7 +1,8 @@
 /**
- * Rates a member's connection to the three parts of its network: the chain, the authorities and the storage nodes. The input is each host's
- * last answer or failure, which connection.ts collects. A part is working, limited, down or unknown, depending on how many of its hosts
- * answer. These functions do no input or output (docs/spec/health.md#the-connection).
+ * Rates a member's connection to the three parts of its network: the blockchain, the authorities (which admit members and issue keys) and
+ * the storage nodes (which hold the encrypted data). The input is each host's last answer or failure, which connection.ts collects.
+ * A part is working, limited, down or unknown, depending on how many of its hosts answer.
+ * These functions do no input or output (docs/spec/health.md#the-connection).
  */
 import { connectionFault, firewallRemedy } from '../../../adapters/http/connection/connection-reason.ts';
 import type { AppError } from '../../../base/app-error.ts';
@@ -50,8 +51,8 @@ export function authoritiesPart(hosts: readonly HostEvidence[], majority: number
 }
 
 export function storagePart(hosts: readonly HostEvidence[], threshold: number, nowMs: number): ConnectionPartView {
-  // An offer needs `2 * threshold - 1` storage nodes, and a delivery needs `threshold`.
-  // A network of version 1 can have fewer nodes than such an offer needs, so the number is capped.
+  // `threshold` storage nodes must work together to deliver data, and making an offer needs `2 * threshold - 1`.
+  // A network that was set up for version 1 of the protocol can have fewer nodes than that, so the number is capped.
   const needed = { working: Math.min(storageQuorum(threshold), hosts.length), limited: threshold };
   return servicePart(hosts, needed, (addresses) => say`No storage node answers at ${addresses}.`, nowMs);
 }

@@ -1,7 +1,7 @@
 /**
  * Tracks whether a member's program can reach its network, for the connection status that the user sees.
- * It probes the authorities and storage nodes, and keeps each host's last answer or failure, called the *evidence*.
- * The chain's evidence comes from the chain index, and connection-rules.ts turns all of it into a state.
+ * It probes the authorities (which admit members and issue keys) and the storage nodes, and keeps each host's last answer or failure,
+ * called the *evidence*. The chain's evidence comes from the chain index, and connection-rules.ts turns all of it into a state.
  * Invariant: evidence is never stored, so each start begins with `unknown`.
  */
 import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
@@ -30,7 +30,7 @@ interface ConnectionPorts {
 export class Connection {
   readonly #ports: ConnectionPorts;
   readonly #storageNodes: readonly ProxyClient[];
-  /** By the kind of service and its URL. */
+  /** Each host's evidence, keyed by the kind of service and its URL. */
   readonly #evidence = new Map<string, Evidence>();
   readonly #closed = new AbortController();
   #probing: Promise<unknown> | undefined;
@@ -43,7 +43,7 @@ export class Connection {
   }
 
   /**
-   * Whether a members-only chain has refused this home because it has not joined yet.
+   * Whether a members-only chain has refused this program because its user has not joined yet.
    * The connection then works, and only the approval is missing.
    */
   get awaitsAccess(): boolean {
@@ -113,7 +113,7 @@ export class Connection {
   }
 
   async #probeAuthorities(): Promise<void> {
-    // A majority is not enough, because the user must hear of each host that a firewall blocks.
+    // Wait for every authority instead of only a majority, because the user must hear of each host that a firewall blocks.
     const isEnough = () => false;
     await this.#ports.pkg
       .listed()

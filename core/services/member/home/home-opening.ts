@@ -1,5 +1,5 @@
 /**
- * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as a `OpenHome`.
+ * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as an `OpenHome`.
  * The home holds a signed *network file*, which lists the network's services and its public parameters for encryption.
  * The file's signer and those parameters are checked on opening, before anything is encrypted or paid.
  */
@@ -32,7 +32,7 @@ interface JoiningConfig extends OpenHomeConfig {
 
 /**
  * Opens a home that was left behind by an interrupted attempt to join a network.
- * Returns undefined if no such home exists for this network and recovery phrase, or if the user has already applied to the PKG.
+ * Returns undefined if no such home exists for this network and recovery phrase, or if the user has already applied for membership.
  */
 export async function unlockUnfinishedHome(config: JoiningConfig): Promise<OpenHome | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
@@ -129,7 +129,7 @@ async function assemble(config: OpenHomeConfig, store: HomeStore, { isJoining = 
 
 /**
  * Returns parameters that are decoded on first use.
- * Decoding is slow because it checks their group membership, and a command that only reads never needs them.
+ * Decoding is slow because it checks that each value lies in the right cryptographic group, and a command that only reads never needs them.
  */
 function decodedOnUse(engine: PairingEngine, encoded: Uint8Array): PublicParameters {
   const decoded = once(() => decodePublicParameters(engine, encoded));

@@ -1,7 +1,8 @@
 /**
  * A member's client for the network's *authorities*, the services that admit members and together act as the private key generator (PKG).
- * Through it, a member applies for membership, has its pseudonyms enrolled and its name confirmed, and collects decryption keys.
- * Most calls go to all authorities (the *panel*) and need a majority. The panel can change, so the client follows the list on the chain.
+ * Through it, a member applies for membership, has its pseudonyms (blockchain accounts) enrolled and its name confirmed, and collects
+ * decryption keys. Most calls go to all authorities (the *panel*) and need a majority.
+ * The panel can change, so the client follows the list on the chain.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
@@ -62,7 +63,7 @@ export const reportedDelegatesDocument = singleDocument('delegates-reported', re
 const REPORT_MS = 3000;
 const REPORT_INTERVAL_MS = 10 * 60_000;
 
-/** Returns the name with which the member joined, or null if the home has not stored it. */
+/** Returns the name with which the member joined, or null if the home (the member's data folder) has not stored it. */
 export async function joinedName(documents: Documents): Promise<string | null> {
   return (await documents.load(applicantDocument))?.name ?? null;
 }
@@ -81,7 +82,8 @@ export class MemberAuthorities implements TradePkg {
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey> {
     return this.#withCurrent((authorities) => {
       const [pkg] = authorities.panel.members;
-      // If the network has no `Authorities` contract, its PKG may run the first release. That release has no HTTP route for key parts.
+      // A key is normally combined from parts that the authorities return. A network without an `Authorities` contract has a single PKG,
+      // which may run the first release. That release has no HTTP route for key parts, so ask for the whole key.
       if (authorities.panel.state === null && pkg !== undefined)
         return authorities.clientOf(pkg).identityKey(keys, identity, this.#options);
       return this.#collector.collect(authorities, { keys, identity, offerId: null });
@@ -92,7 +94,10 @@ export class MemberAuthorities implements TradePkg {
     return this.#withCurrent((authorities) => this.#collector.collect(authorities, { keys, identity, offerId: offerId.toString() }));
   }
 
-  /** Returns the starting coins that most authorities grant. An authority that is offline or older counts as granting none. */
+  /**
+   * Returns the starting coins that most authorities grant.
+   * An authority that is offline, or runs a release without this feature, counts as granting none.
+   */
   async startingCoins(): Promise<{ wei: string; isAgreed: boolean } | null> {
     const authorities = this.listed();
     const { values } = await authorities.ask((client, _, signal) => client.grantedCoins(this.#options.applicant, signal));
@@ -205,7 +210,7 @@ export class MemberAuthorities implements TradePkg {
       });
     };
 
-    // A majority is not enough, because spare signatures keep the name valid when an authority leaves.
+    // Wait for every authority instead of only a majority, because spare signatures keep the name valid when an authority leaves.
     return { panel: authorities.panel, ...(await authorities.ask(askOne, () => false)) };
   }
 

@@ -1,7 +1,7 @@
 /**
  * Builds the errors that a user sees when joining a network or renewing a membership fails. A member trades under pseudonyms, and each
  * needs an *enrolment*: a statement with an expiry date, signed by the network's key service (PKG). Some errors concern a *delegate*, a
- * separate home that uses one pseudonym on an unattended computer, and whose enrolment only its member can renew.
+ * separate installation that uses one pseudonym on an unattended computer, and whose enrolment only its member can renew.
  */
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -92,7 +92,10 @@ export function roleMissing(address: Hex, role: keyof typeof roleLabels): AppErr
   });
 }
 
-/** `left` is the number of pseudonyms that were asked for and are not enrolled. */
+/**
+ * The error for pseudonyms that lack the coins for their enrolment fee.
+ * `left` is the number of requested pseudonyms that are still not enrolled.
+ */
 export function enrolmentUnfunded(addresses: readonly Hex[], left: number): AppError {
   return unfunded(addresses, say`Accounts (pseudonyms) that are not registered yet: ${left}.`, { left });
 }
@@ -122,7 +125,7 @@ export function membershipRevoked(): AppError {
   });
 }
 
-/** `expires` is the last valid second of the enrolment. */
+/** The error for a delegate whose enrolment ends soon or has ended. `expires` is the last valid second of the enrolment. */
 export function delegateExpiring(expires: number): AppError {
   const day = new Date(1000 * expires).toISOString().slice(0, 10);
   return new AppError('DELEGATE_EXPIRING', {
@@ -151,7 +154,7 @@ export function clocksDiffer(): AppError {
   });
 }
 
-/** `ends` holds the last valid second of each enrolment. It is empty for a revoked member. */
+/** The error for a failed renewal. `ends` holds the last valid second of each enrolment. It is empty for a revoked member. */
 export function notRenewed(cause: AppError, ends: readonly number[], nowMs: number): AppError {
   return new AppError(
     'IDENTITY_NOT_RENEWED',

@@ -1,7 +1,8 @@
 /**
- * Manages a person's membership in one network. The person first applies to the network's authorities (the PKG) under a real name.
- * Once approved, each of the person's pseudonyms gets an *enrolment*: a signed statement with an expiry date, which is recorded on the
- * chain and must be renewed. A delegate (a home without the recovery phrase) can neither apply nor renew.
+ * Manages a person's membership in one network. The person first applies under a real name to the network's authorities, which together
+ * form its key service (PKG). Once approved, each of the person's pseudonyms (blockchain accounts) gets an *enrolment*: a signed statement
+ * with an expiry date, which is recorded on the chain and must be renewed. The state is stored in the home, the member's data folder. A
+ * delegate (an unattended home that acts for a member, without the recovery phrase) can neither apply nor renew.
  * Invariant: the home lists a pseudonym only after its enrolment is final on the chain.
  */
 
@@ -101,14 +102,17 @@ export class Membership {
     return this.#enrolling(() => this.#add(found));
   }
 
-  /** Marks the home as having shares, so that older programs refuse it. */
+  /**
+   * Marks the home as having shares (data given to chosen partners).
+   * Releases that do not know shares would mishandle them, and the mark makes those releases refuse to open the home.
+   */
   async noteShares(): Promise<void> {
     if (!this.#identity.hasShares) await this.#changeIdentity((identity) => ({ ...identity, hasShares: true }));
   }
 
   /**
-   * Marks the home as having sealed shares, so that version 0.3.0 refuses to open it.
-   * Call this before the first document of such a share is saved.
+   * Marks the home as having sealed (end-to-end encrypted) shares. Version 0.3.0 would treat their data as unsealed, and the mark makes it
+   * refuse to open the home. Call this before the first document of such a share is saved.
    */
   async noteSeals(): Promise<void> {
     if (!this.#identity.hasSeals) await this.#changeIdentity((identity) => ({ ...identity, hasSeals: true }));
@@ -122,7 +126,10 @@ export class Membership {
     if (!this.#identity.hasAdaptedFeeds) await this.#changeIdentity((identity) => ({ ...identity, hasAdaptedFeeds: true }));
   }
 
-  /** Marks the home as having an archive, so that older programs refuse it. */
+  /**
+   * Marks the home as having an archive of finished purchases.
+   * Older releases would miss those purchases, and the mark makes them refuse to open the home.
+   */
   async noteArchive(): Promise<void> {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));
   }
@@ -257,7 +264,10 @@ export class Membership {
       await this.#enrolling(() => pkg.report(applicationId, pseudonyms.length, keysOf, clock.nowMs()));
   }
 
-  /** Enrols the pseudonyms that a restored chain lacks. Authorities that have lost the application get it again. */
+  /**
+   * Enrols again the pseudonyms that the chain has lost in a restore from a backup.
+   * Authorities that have lost the application get it again.
+   */
   enrolLost(): Promise<void> {
     return this.#enrolling(async () => {
       const terms = await this.terms();
@@ -348,7 +358,7 @@ export class Membership {
     const terms = await this.terms();
     const live = terms.filter(({ isRevoked }) => !isRevoked);
     const seconds = Math.min(secondsMax, ...live.map(timeOf));
-    // Cache the time only if all pseudonyms were found, because a lagging node may not know the newest one yet.
+    // Cache the time only if all pseudonyms were found, because a lagging blockchain server may not know the newest pseudonym yet.
     if (terms.length === count && (next?.count !== count || next.seconds !== seconds))
       await ifWritable(() => documents.save(nextDocument, { version: 1, count, seconds }));
     return live.filter((term) => nowSeconds >= timeOf(term));
@@ -431,7 +441,7 @@ export class Membership {
     return this.#changeIdentity((identity) => ({ ...identity, pseudonyms }));
   }
 
-  /** @throws AppError `IDENTITY_NOT_APPLIED`, `DELEGATE_CANNOT` */
+  /** Returns the stored id of the membership application. @throws AppError `IDENTITY_NOT_APPLIED`, `DELEGATE_CANNOT` */
   applicationId(): Hex {
     const { applicationId } = this.#identity;
     if (applicationId !== null) return applicationId;

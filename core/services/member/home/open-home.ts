@@ -1,8 +1,8 @@
 /**
- * A member's open home: the central object through which the app and the command line act on one network. It holds the member's identity,
- * keys and stored documents. It also wires up the clients for the chain, the storage nodes (proxies) and the authorities (PKG), the prover,
- * and the outbox, which stores each signed transaction before sending it.
- * Invariant: the recovery phrase and the keys derived from it stay in this process and in the encrypted home.
+ * A home is the encrypted folder with one member's keys and data. Once unlocked, it becomes an `OpenHome`, the central object through which
+ * the app and the command line act on one network. It holds the member's identity, keys and stored documents. It also wires up the clients
+ * for the chain, the storage nodes (proxies) and the authorities (PKG), the prover, and the outbox, which stores each signed transaction
+ * before sending it. Invariant: the recovery phrase and the keys derived from it stay in this process and in the encrypted home.
  */
 
 import { join } from 'node:path';
@@ -115,13 +115,13 @@ export class OpenHome {
   readonly record: RecordReader['record'];
   readonly records: RecordReader['records'];
   readonly documents: Documents;
-  /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
+  /** The local database of the blockchain's events. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
   /** Holds the access tokens for a closed network, whose chain is not public. Every connection of this home to the chain needs it. */
   readonly access = new ChainAccess(() => readerKeys(this, keySigner(applicantKey(this.#seed))));
   readonly memory: ChainMemory;
   readonly chain: ChainReader;
-  /** The markets of version 2. */
+  /** Reads the market contracts of the current trade protocol (version 2), which hold requests, offers and their money. */
   readonly trade: Markets;
   readonly blockClock: BlockClock;
   readonly outbox: Outbox;
@@ -211,7 +211,8 @@ export class OpenHome {
   }
 
   /**
-   * Looks for a newer network file and stores it. If this method returns true, the caller must reopen the home.
+   * Looks for a newer network file (the signed list of the network's services and contracts) and stores it.
+   * If this method returns true, the caller must reopen the home.
    * @param isNeeded If false, the method gives up after a short timeout. Slow services then cannot delay work that needs no network.
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
@@ -246,7 +247,10 @@ export class OpenHome {
     };
   }
 
-  /** Whether the chain has earlier work of this home. A delegate is enrolled by its member, so only its own transactions count. */
+  /**
+   * Whether the chain has earlier work of this home.
+   * A delegate (see {@link delegate}) is enrolled by its member, so only its own transactions count.
+   */
   async #hasHistory(): Promise<boolean> {
     const { address } = this.keysOf(0).account;
     if (this.delegate !== undefined) return (await this.#provider.getTransactionCount(address)) > 0;
@@ -268,7 +272,11 @@ export class OpenHome {
     await this.#checked;
   }
 
-  /** Checks the ceremony's contributions to a market's proving keys, by default the newest market's. @throws AppError `CEREMONY_*` */
+  /**
+   * Members create the keys for proofs together, in a ceremony.
+   * This checks their contributions to a market's keys, by default the newest market's.
+   * @throws AppError `CEREMONY_*`
+   */
   checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
     return this.#checkingKeys(async () => {
       const { checkContributions } = await import('../../ceremony/checks.ts');
@@ -277,7 +285,7 @@ export class OpenHome {
     });
   }
 
-  /** Cleans up the dataset folders after a crash, and encrypts the data of earlier releases. */
+  /** Cleans up the dataset folders after a crash, and encrypts any data that earlier releases stored unencrypted. */
   readonly prepareFolders = once(async () => {
     await this.world.settleFolders(this.home, await datasetIdsIn(this.documents));
     const { onSealing, onUnreadable = () => undefined, onNotSealed = onUnreadable } = this.#config;
@@ -290,7 +298,10 @@ export class OpenHome {
     return this.#tables;
   }
 
-  /** The home's trades and datasets of version 1. Undefined if the network never had that version. */
+  /**
+   * The home's trades and datasets of version 1, the first release's trade protocol and data format.
+   * Undefined if the network never had that version.
+   */
   get version1(): Promise<Version1 | undefined> {
     this.#version1 ??= openVersion1(this, () => this.tables.then(() => this.world.openFirstFiles(this.home, this.#store.folderKey)));
     return this.#version1;
@@ -349,7 +360,7 @@ export class OpenHome {
     return datasetPaths.received(this.home, offerId);
   }
 
-  /** Returns the keys of one of the user's pseudonyms. */
+  /** Returns the keys of one of the user's pseudonyms (accounts on the blockchain). */
   readonly keysOf = (index: number): PseudonymKeys => {
     const known = this.#keys.get(index) ?? pseudonymKeys(this.#seed, index);
     this.#keys.set(index, known);

@@ -31,15 +31,24 @@ const holderSchema = z.strictObject({
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
   /**
-   * Set once the home has shares. An older program would ignore which buyers need the owner's approval.
+   * Set once the home has shares (data given to chosen partners). An older program would ignore which buyers need the owner's approval.
    * It cannot parse an identity with this field, so it refuses to open the home.
    */
   hasShares: z.literal(true).exactOptional(),
-  /** Version 0.3.0 would sell and buy sealed data as if it had no seal, so this field makes it refuse the home. */
+  /**
+   * Set once the home has sealed (end-to-end encrypted) shares.
+   * Version 0.3.0 would sell and buy their data as if it had no seal, so this field makes that version refuse the home.
+   */
   hasSeals: z.literal(true).exactOptional(),
-  /** Version 0.3.0 knows no converted or optional columns and no skipped periods, so this field makes it refuse the home. */
+  /**
+   * Set once a feed (readings sold period by period) has converted or optional columns, or skipped periods.
+   * Version 0.3.0 knows none of these, so this field makes that version refuse the home.
+   */
   hasAdaptedFeeds: z.literal(true).exactOptional(),
-  /** An older program would miss the archived purchases, so this field makes it refuse the home too. */
+  /**
+   * Set once finished purchases have been moved into an archive.
+   * An older program would miss the archived purchases, so this field makes it refuse the home too.
+   */
   hasArchive: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),

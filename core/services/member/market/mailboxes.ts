@@ -1,8 +1,7 @@
 /**
  * Sends and reads signed messages, called letters, through a mailbox at the storage nodes (docs/spec/mailboxes.md).
  * One member, the *opener*, creates the mailbox and decides which *guests* may write.
- * Each author has one letter there, and replaces it with one that has a higher serial number.
- * This file stores nothing in the home.
+ * Each author has one letter there, and replaces it with one that has a higher serial number. This file stores nothing locally.
  * Nodes can withhold a letter and show an older one, so the caller must remember each author's newest serial.
  */
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -77,8 +76,10 @@ export async function readLetters(
 }
 
 /**
- * Replaces the pseudonym's letter, and returns it. The opener's first letter opens the mailbox. The call is safe to repeat.
- * @throws AppError `MAILBOX_CLOSED`, `MAILBOX_NOT_ADMITTED`, `MAILBOX_UNKNOWN`, `MAILBOX_LETTER_TOO_LARGE`, and those of {@link readLetters}
+ * Replaces the letter of one of the member's accounts (a pseudonym), and returns the new letter. `box` is its encrypted content.
+ * The opener's first letter opens the mailbox. The call is safe to repeat.
+ * @throws AppError `MAILBOX_CLOSED`, `MAILBOX_NOT_ADMITTED`, `MAILBOX_UNKNOWN`, `MAILBOX_LETTER_TOO_LARGE`, and those of
+ * {@link readLetters}
  */
 export async function sendLetter(
   openHome: TradingHome,
@@ -98,7 +99,7 @@ export async function sendLetter(
   if (opening === undefined) throw unknownMailbox();
   const storedSerial = letters.find(({ author }) => author === account.address)?.serial ?? 0;
   // The serial is at least the current time.
-  // It then exceeds what readers have seen, even if both the home and the nodes have forgotten the last serial.
+  // It then exceeds what readers have seen, even if both this computer and the nodes have forgotten the last serial.
   const serial = Math.max(Math.floor(openHome.clock.nowMs()), storedSerial + 1, (options.sentSerial ?? 0) + 1);
   const rules = isOpener ? (options.rules ?? rulesIn(letters)) : null;
   const letter = signLetter(account, sources.deployment, mailbox, { opening, serial, rules, box: toHex(box) });
@@ -110,7 +111,7 @@ export async function sendLetter(
 }
 
 /**
- * Returns the ids of the pseudonym's own mailboxes that need a reading, with one request to each node.
+ * Returns the ids of the pseudonym's own mailboxes that have changed and must be read again, with one request to each node.
  * `known` maps each id to the `state` of its last reading, or to null. A mailbox that the nodes have lost counts as changed.
  * @throws the errors of {@link readLetters}
  */

@@ -46,7 +46,7 @@ export function watchChain(member: MemberContext): Task {
     if (isOnline === value || closing.aborted) return;
     isOnline = value;
     changed(...(isOnline ? ownTopics : []), 'network');
-    // A newer network file may list chain nodes that answer.
+    // Look for a newer network file (the signed list of the network's services), because it may list blockchain servers that answer.
     tasks.network.wake();
     if (!isOnline) return;
     tasks.notices.wake();
@@ -83,8 +83,8 @@ export function watchChain(member: MemberContext): Task {
     }
     if (isOnline && changes.events.length > 0) tasks.notices.wake();
 
-    // With several authorities, a new network file is approved on the chain, so an event announces it.
-    // A single authority can just sign a new file, so we ask it from time to time, which needs no call to the chain.
+    // Authorities are the services that govern the network. If there are several, a new network file is approved on the chain, so an event
+    // announces it. A single authority can just sign a new file, so we ask it from time to time, which needs no call to the chain.
     if (changes.authorities) tasks.network.wake();
     else if ((openHome.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
   });

@@ -23,10 +23,10 @@ import type { Call } from '../work/member-context.ts';
 
 type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
 
-/** Issues and withdraws admissions at the maker's own node. */
+/** Issues and withdraws admissions at the maker's own node, the server on which it runs the network's services. */
 export interface NodeAdmissions {
   admit(order: AdmissionOrder): Promise<Admission>;
-  /** Whether this admission is open or used. */
+  /** Whether this admission is still valid for use (`open`) or has been used, so that its file needs no new admission. */
   isGood(admissionId: string): boolean;
   withdrawIfOpen(admissionId: string | null): Promise<void>;
 }

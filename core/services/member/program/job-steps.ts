@@ -42,7 +42,7 @@ export async function resumeJob(member: MemberContext, job: Job, caller: Attenda
 
 /** Whether a job that has failed can never succeed, and has no money locked. */
 async function isObsolete(openHome: ReadingHome, { kind, id }: Job, { code }: AppError): Promise<boolean> {
-  // A listing deletes its offers when they have ended or are withdrawn.
+  // A listing (data on sale at a fixed price) makes offers automatically, and deletes them when they have ended or are withdrawn.
   // Another task may have added a job for such an offer in the meantime.
   if (kind === 'offer') return code === 'OFFER_UNKNOWN';
   const state = kind === 'purchase' ? (await loadPurchase(openHome, id))?.state : undefined;
@@ -55,7 +55,8 @@ async function isObsolete(openHome: ReadingHome, { kind, id }: Job, { code }: Ap
 
 async function advanceJob(member: MemberContext, job: Job, caller: Attendant): Promise<Outcome> {
   const { kind, id, decided } = job;
-  // A deletion skips the renewal below. It needs no valid enrolment, and must not wait for the network before it removes the files.
+  // A deletion skips the renewal of the membership below.
+  // It needs no valid enrolment, and must not wait for the network before it removes the files.
   if (kind === 'deletion') return advanceDeletion(member, id as Hex, caller);
 
   await renewFirst(member, caller.signal);
@@ -65,7 +66,8 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
   if (kind === 'dataset' && (await loadDeletion(documents, id as Hex)) !== undefined) return done;
   if (kind === 'dataset') return publishDataset(member, job, watch, caller);
   if (kind === 'requirement') {
-    // A draft from version 1 of the market has no request document. It is published only when the user asks.
+    // A draft that was made for the first release's market contract (version 1) has no request document.
+    // It is published only when the user asks.
     if (!(await hasDocument(documents, requestDocument(id)))) return done;
     watch.begin('prove');
     await publishRequest(openHome, id as Hex, watch);
@@ -108,8 +110,8 @@ async function recordFirst({ openHome, agenda }: MemberContext, datasetId: Hex, 
   if (await isReady()) return;
   const name = { kind: 'dataset', id: datasetId } as const;
   await agenda.attend(name, caller).finally(async () => {
-    // Cancelling the offer also pauses the dataset's job.
-    // If the dataset belongs to a feed, no list shows it, so the user could not resume the job. We therefore resume it here.
+    // Cancelling the offer also pauses the dataset's job. If the dataset was created automatically by a feed, no list shows it, so the user
+    // could not resume the job. We therefore resume it here.
     if (caller.signal.aborted && agenda.view(name)?.entry.paused && (await requireDataset(openHome, datasetId)).ofFeed)
       await agenda.add(name);
   });

@@ -1,7 +1,7 @@
 /**
- * Assembles a member's program from an open home. The program validates and handles every operation of an owner or buyer (see
- * core/operations). It also runs the agenda, the stored queue of jobs such as offers and purchases. The app, the command line and the tests
- * all use this program.
+ * Assembles a member's program from an open home, the unlocked folder with the member's keys and data. The program validates and handles
+ * every operation of an owner or buyer (see core/operations). It also runs the agenda, the stored queue of jobs such as offers and
+ * purchases. The app, the command line and the tests all use this program.
  */
 
 import { isAppError } from '../../../base/app-error.ts';
@@ -38,7 +38,7 @@ const background = once(() => import('./background.ts'));
 export interface MemberProgram {
   readonly member: MemberContext;
   readonly call: Call;
-  /** Opens the journal of a source for reading. */
+  /** Opens the stored readings (the journal) of a source, which is a connection to a machine or folder. */
   journalOf(source: string): Promise<JournalReader>;
   /** Starts the background work. Without it, the program does only what its calls ask for. */
   begin(): Promise<void>;
@@ -121,7 +121,7 @@ export async function openProgram(
 }
 
 /**
- * Prints pending warnings and reports the member's pseudonyms, before a command makes its first call.
+ * Prints pending warnings and reports the member's accounts to the network's authorities, before a command makes its first call.
  * In the app, the background work does this.
  */
 export async function prepareForCommand({ openHome, host }: MemberContext): Promise<void> {
@@ -141,7 +141,10 @@ const sendingOperations: readonly OperationName[] = [
   'identity.enrol',
 ];
 
-/** Stand-in handlers for a network that never had version 1 of the market. No command calls the other operations of version 1 there. */
+/**
+ * Version 1 is the first release's market contract, which has operations of its own.
+ * These are stand-in handlers for a network that never had it. No command calls the other operations of version 1 there.
+ */
 const withoutVersion1: Partial<Handlers> = {
   'version1.owns': () => false,
   'version1.listed': () => ({ version1: false, version2: true }),
@@ -176,7 +179,8 @@ function createCall(member: MemberContext, handlers: Handlers, onSent: () => voi
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
     if (operations[name].kind === 'query') {
       const { openHome } = member;
-      // A window does not wait for a slow chain. A command does, and only some of its queries then accept old data.
+      // The app gets old data instead of waiting for a slow chain.
+      // A command waits, and only the queries in `offlineQueries` fall back to old data.
       if (!isCommand) return openHome.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });
       return openHome.index.reading(offlineQueries.includes(name) ? () => orStoredIndex(openHome, handle) : handle);
     }

@@ -22,7 +22,7 @@ export interface Restored {
   readonly hasPseudonyms: boolean;
 }
 
-/** Fetches a home's pseudonyms, datasets and trades from the network. */
+/** Restores a member's accounts, datasets and trades from the network into its home (its data folder), and closes the home again. */
 export async function restored(config: OpenHomeConfig, options: RestoreOptions = {}): Promise<Restored> {
   const { openHome, report } = await restoreHome(config, options);
   await openHome.close();
@@ -92,7 +92,7 @@ export class ReopeningProgram {
 
   async #reopenAfter<Result>(work: () => Promise<Result>): Promise<Result> {
     await this.#calls.idle();
-    // A job may be waiting for a transaction at chain nodes that the new network file has replaced, so we cut the connection after a
+    // A job may be waiting for a transaction at blockchain servers that the new network file has replaced, so we cut the connection after a
     // timeout.
     const index = this.#program?.member.openHome.index;
     const cutOff = setTimeout(() => index?.provider.destroy(), STOP_MS);

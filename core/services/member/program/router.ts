@@ -35,7 +35,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   /** Declares a feature that has handlers, but no background work. */
   const plain = <Some>(open: () => Promise<Some>) => feature(async () => ({ handlers: await open() }));
 
-  // The features begin in this order.
+  // The features start their background work in the order of these declarations.
   const reconciliation = feature(async () => new (await import('../recovery/reconciliation/reconciliation.ts')).Reconciliation(member));
   const listings = feature(async () => (await import('../selling/listings/listings.ts')).openSelling(member, onFault));
   const orders = feature(async () => (await import('../buying/orders/orders.ts')).openOrders(member));
@@ -150,7 +150,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
     },
 
     async close(): Promise<void> {
-      // A feature that failed to open has reported that to its caller.
+      // Skip the features that failed to open. Their errors were already reported when they were opened.
       const open = (await Promise.allSettled(opened)).flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
       await Promise.all(open.map((each) => each.close?.().catch(onFault)));
     },

@@ -1,4 +1,8 @@
-/** Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once. */
+/**
+ * Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once.
+ * The events come from the index, the local database of the blockchain.
+ * Trades are on the current market contract (`tradeMarket`), or on the first release's (`sharingMarket`, called version 1).
+ */
 
 import type { Hex } from '../../../base/bytes.ts';
 import { isFree } from '../../../base/coins.ts';
@@ -63,7 +67,7 @@ async function orderOf({ openHome }: MemberContext, requestId: Hex): Promise<Ord
 
 /**
  * Whether an offer's change needs no notification here. Orders and subscriptions notify their buyer themselves.
- * Their owner is notified only of a failure, or of the payment for a listed dataset.
+ * For their trades, the data's owner is notified only of a failure, or of the payment for a listed dataset.
  */
 async function isQuiet(member: MemberContext, { requestId, owner, state }: TradeOffer): Promise<boolean> {
   const order = await orderOf(member, requestId);

@@ -1,7 +1,7 @@
 /**
  * Lets a member finish and view the trades that it made with version 1 of the market contract, in networks that once used that version.
- * This file wraps the current (version 2) handlers.
- * A call about an old request or offer goes to the code of version 1, and lists show the entries of both versions.
+ * This file wraps the current (version 2) handlers. A call about an old request or offer goes to the code of version 1, and lists show the
+ * entries of both versions. In this code, a buyer's request is also called a requirement, and `words` is its published JSON description.
  */
 
 import { isAppError } from '../../../base/app-error.ts';
@@ -72,7 +72,7 @@ function refuseEvidence(): never {
   );
 }
 
-/** Returns the handlers that need both versions for a trade of version 1. */
+/** Returns the handlers for old trades that also need current code, for example to check the owner's name or to publish an old draft. */
 function changedHandlers(member: MemberContext, version1: Version1, own: OwnHandlers, version2: Version2Handlers): Partial<Handlers> {
   const { openHome } = member;
   const discard: OwnHandlers['requirement.discard'] = async (request, context) => {
@@ -122,7 +122,7 @@ function changedHandlers(member: MemberContext, version1: Version1, own: OwnHand
   };
 }
 
-/** A link can name a request or an offer of which the home has no record, so these handlers try both versions. */
+/** A link can name a request or an offer of which the member has no local record, so these handlers try both versions. */
 function lookups(member: MemberContext, version1: Version1, version2: Version2Handlers): Partial<Handlers> {
   const inVersion2 = async <View>(request: Parameters<Version1['owns']>[0], unknownCode: ErrorCode, find: () => View | Promise<View>) => {
     if (await version1.owns(request)) return undefined;

@@ -1,7 +1,8 @@
 /**
- * The core types of a member's program, the software that an owner or buyer runs. `MemberContext` is the shared state that every feature receives:
- * the open home, the job queue (the agenda) and the scheduler. `MemberHost` is the app or command in which the program runs, and which
- * receives its events. `Handlers` are the functions that implement its operations.
+ * The core types of a member's program, the software that an owner or buyer runs.
+ * `MemberContext` is the shared state that every feature receives: the open home (the unlocked folder with the member's keys and data), the
+ * job queue (the agenda) and the scheduler. `MemberHost` is the app or command in which the program runs, and which receives its events.
+ * `Handlers` are the functions that implement its operations.
  */
 
 import type { KeptSources } from '../../../adapters/sources/kept-sources.ts';
@@ -26,7 +27,10 @@ export { secondsView } from '../../../operations/shapes.ts';
 export { whileOnline } from '../../../sharing/chain/while-online.ts';
 export type { Notice };
 
-/** The kinds of data that the app's windows must reload after a chain event that concerns the member's own pseudonyms. */
+/**
+ * The kinds of data that the app's windows must reload after a chain event that concerns the member's own pseudonyms, its accounts on the
+ * chain.
+ */
 export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
 
 /** The subject of notifications that concern the membership itself. */
@@ -57,11 +61,11 @@ export interface MemberEvents {
   };
   /** The roles that the member has on the chain. */
   readonly roles: readonly RoleName[];
-  /** Whether the member watches a folder. */
+  /** Whether the member watches a folder for new files to import. */
   readonly watching: boolean;
   /** The ids of the queued shares and listings that the host can send now, oldest first. */
   readonly 'sales-due': readonly string[];
-  /** The network has a newer file. The host must close the program and open it again. */
+  /** A newer network file, the signed list of services and contracts, is in force. The host must close the program and open it again. */
   readonly renewed: Record<string, never>;
 }
 
@@ -104,7 +108,7 @@ export interface MemberContext {
   /** Limit how many purchases, and how many downloads of listings, the background work runs at a time. */
   readonly throttles: Readonly<Record<'purchases' | 'listings', Throttle>>;
   readonly health: HealthMonitor;
-  /** The latest warning about each company's authority. */
+  /** The latest warning about each company's authority, the service that admits members and issues their keys. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */
   readonly closing: AbortSignal;

@@ -1,6 +1,6 @@
 /**
- * Runs the front of a company's node: the server that accepts members' connections on the public port, and forwards them to the node's
- * services. If the node has changed its address, the front also keeps serving the former ports.
+ * Runs the front of a node, the set of services that one company operates. The front is the server that accepts connections on the public
+ * port, and forwards them to those services. If the node has changed its address, the front also keeps serving the former ports.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -77,7 +77,8 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
     const sealed = await certificatesIn(homeDocuments(store));
     const certificateOf = (endpoint: NodeEndpoint): FrontOptions['certificates'] => {
       const host = hostnameOf(endpoint);
-      // The certificate files of a former host may be gone.
+      // `places` holds the node's current address, followed by its former ones.
+      // The certificate files of a former address may have been deleted.
       const hasFiles = endpoint.tls !== undefined && (endpoint === places[0] || existsSync(endpoint.tls.certificate));
       const tls = hasFiles ? endpoint.tls : sealed.find((entry) => entry.host === host)?.pair;
       return tls === undefined ? [] : [{ host, tls }];

@@ -1,9 +1,10 @@
 /**
- * Starts and stops the validators of a company's node as the network needs them.
- * They wait until the company founds a network or is invited to one, and then follow the chain without voting until it lists them.
- * A validator runs while its home has `genesis.json`. The first three normally always run, and the others only when needed.
- * A node that created its own network and is still its only company needs just the first one, as its chain endpoint, because the validators
- * from `network create` do all the voting.
+ * Starts and stops the validators of a node, the set of services that one company runs. The validators wait until the company founds or
+ * joins a network, and then follow the chain without voting until the chain lists them. Each validator has its own folder (its *home*), and
+ * runs while that folder contains `genesis.json`. The first one is the *endpoint*, through which programs read the chain. Normally the
+ * first three always run, and the others only when needed.
+ * A node that created its own network also runs the *original* validators, which the command `network create` made.
+ * While that node is the network's only company, the original validators do all the voting, so only the endpoint is needed besides them.
  */
 
 import { existsSync } from 'node:fs';
@@ -26,7 +27,7 @@ import type { RoleContext } from './context.ts';
 import { serviceIn } from './services.ts';
 import { chainHashIn, chainSource, prepareValidator } from './validator-chain.ts';
 
-/** A replaced validator keeps running for this long, because a peer that missed the change may know only this one. */
+/** A replaced validator keeps running for this long, because it may be the only validator known to a peer that missed the change. */
 const RETIRE_MS = 60_000;
 const COMPARE_MS = 5_000;
 
@@ -45,7 +46,7 @@ class Validators {
   readonly #context: RoleContext;
   readonly #gate: ChainGate;
   readonly #supervised = new Map<string, Stoppable & { current(): Running | undefined }>();
-  /** The consensus key, the genesis hash and the time of the last use of each home. */
+  /** The next three maps hold, for each validator's home, its consensus key, its genesis hash, and when it was last needed. */
   readonly #keys = new Map<string, string>();
   readonly #chains = new Map<string, string | undefined>();
   readonly #neededAtMs = new Map<string, number>();
@@ -59,7 +60,8 @@ class Validators {
 
   async start(): Promise<void> {
     const { home, names, log, scheduler } = this.#context;
-    // The gate controls access to a closed chain, so it must know the network before any validator listens.
+    // In a closed network, only authorised callers may read the chain.
+    // The gate enforces this, so it must know the network before any validator listens.
     this.#gate.update(await dutiesIn(join(home, 'validators')));
     for (const name of names) {
       const listed = await jsonIn(join(home, name, 'validator.json'), listedValidatorSchema);
@@ -87,7 +89,8 @@ class Validators {
     if (source === undefined) return;
     const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
     const alwaysNeeded = (await isAloneIn(home)) ? 1 : groupMembersMin;
-    // Stop all validators of an abandoned chain before their shared ledger is deleted.
+    // A different genesis hash means that the node has abandoned that chain.
+    // Stop all validators of that chain first, because they share one ledger, which is then deleted.
     for (const name of validatorHomes) if (this.#chains.get(name) !== source.hash) await this.#end(name);
     for (const [position, name] of validatorHomes.entries()) {
       const isNeeded = position < alwaysNeeded || wanted.includes(this.#keys.get(name) as string);
@@ -103,8 +106,8 @@ class Validators {
   }
 
   /**
-   * Stops the validators from `network create` once the chain does not list them.
-   * One with a public port keeps running, because members with an old network file may still use it.
+   * Stops each original validator (from `network create`) once the chain does not list it.
+   * A validator with a public port keeps running, because members with an old network file may still connect to it.
    */
   async #retireFirstValidators(listed: readonly string[] | undefined, nowMs: number): Promise<void> {
     for (const [name, kept] of [...this.#supervised].filter(([each]) => !validatorHomes.includes(each))) {

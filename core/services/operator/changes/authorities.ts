@@ -1,7 +1,8 @@
 /**
  * Lets an operator add, remove and replace authorities, the companies' key services that each hold a share of the network's master secret
- * (docs/spec/authorities.md, "Changing the list"). Every change gives all authorities new shares. The first change also completes the
- * hand-over, in which the network's creator passes control of the treasury and the validators to the authorities.
+ * (docs/spec/authorities.md, "Changing the list"). Every change gives all authorities new shares.
+ * The first change also completes the hand-over, in which the network's creator passes control of the treasury (the network's coins) and
+ * the validators to the authorities. `home` is the company's folder, and `lock` is the passphrase or key that decrypts the keys in it.
  */
 
 import { Wallet } from 'ethers';

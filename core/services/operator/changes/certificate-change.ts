@@ -1,5 +1,7 @@
 /**
- * Replaces the network's certificate authority (CA), and the certificates of the services in the network's folder.
+ * Replaces the network's own TLS certificate authority (CA), and the certificates of the services in the network's folder.
+ * Programs learn the CA from the network file, the signed list of the network's services, whose field `authority` holds it.
+ * Each service keeps its certificate in its own encrypted folder, its *home*, and "sealing" a certificate means storing it there.
  * Invariant: each of those homes holds its next certificate before any service sees the file that names the new CA.
  */
 
@@ -27,8 +29,8 @@ import { networkShape } from '../founding/creation.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 /**
- * This document exists until the operator's command has seen the renewal finish.
- * Repeating the command after the last approval therefore does not begin a second renewal.
+ * Records a renewal in progress, until the operator's command has seen it finish. A renewal may wait for other companies' approvals, after
+ * which the operator repeats the command. This document keeps that repeated command from beginning a second renewal.
  */
 const renewalDocument = singleDocument('certificate-renewal', z.strictObject({ version: z.literal(1), code: z.string() }));
 
@@ -45,7 +47,8 @@ interface Renewal {
 }
 
 /**
- * Renews the certificates, or resumes a renewal. `onSealed` gets the fingerprint that the other companies see in the proposal.
+ * Renews the certificates, or resumes a renewal.
+ * Once the new certificates are stored, `onSealed` gets the new CA's fingerprint, which the other companies also see in the proposal.
  * @throws AppError `CERTIFICATES_NOT_RENEWED`, `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`, `SERVICE_*`
  */
 export async function renewCertificates(home: string, lock: DocumentLock, onSealed: (code: string) => void): Promise<Renewal> {
@@ -85,7 +88,10 @@ export async function renewCertificates(home: string, lock: DocumentLock, onSeal
   }
 }
 
-/** Lists the services in the network's folder. An authority that was created on its own has its own CA, which stays. */
+/**
+ * Lists the services in the network's folder. `isCertified` marks those with a certificate from the network's CA.
+ * A key service (`pkg`) that was created separately has its own CA, and is not affected.
+ */
 async function servicesIn(home: string) {
   const { pkg, proxies, validators } = networkFolders(home, await networkShape(home));
   const described = [pkg, ...proxies, ...validators.flat()].filter(existsSync).map(async (folder) => {
@@ -132,7 +138,8 @@ async function publishIssuer(home: string, operator: HomeStore, known: HeldNetwo
     return await publishNetworkFile({ home, operator, known, intent, isFree: true, build: async (content) => ({ ...content, authority }) });
   } catch (error) {
     if (!isAppError(error, 'SERVICE_UNREACHABLE') && !isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-    // The operator's authority may have switched its certificate before it could report the success.
+    // The publication may have succeeded anyway: the operator's key service may have switched to its new certificate before it could
+    // respond.
     const latest = await renewedNetwork(home);
     if (!isSameIssuer(latest.network.authority, authority)) throw error;
     return distributeNetworkFile(home, latest.text);

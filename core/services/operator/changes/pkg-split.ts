@@ -50,8 +50,8 @@ export async function splitPkg(
 ): Promise<ChangedAuthorities & { readonly backups: readonly KnownBackup[] }> {
   await inOperatorHome(home, lock, (operator) => moveToNewContracts(home, operator, split, signal));
   const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
-  // Wait until the services have the new network file.
-  // Once the old PKG is gone, members with an older file can learn about the new authorities only from the proxies.
+  // Wait until the services have the new network file, the signed list of services and contracts.
+  // Once the old PKG is gone, members with an older file can learn about the new authorities only from the storage nodes.
   await servicesBehind(await distributeNetworkFile(home, (await networkIn(home)).text));
   return { ...changed, backups: await knownBackups(join(home, 'pkg')) };
 }
@@ -76,7 +76,7 @@ const moveToNewContracts = withChainErrors(async (home: string, operator: HomeSt
       network = await publishNetworkFile({ home, operator, known, intent: 'split', build, signal });
     } else {
       if ((await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).changes > 0) return;
-      // An interrupted run may have written the new network file to only some of the homes.
+      // An interrupted run may have written the new network file to only some of the services' folders.
       await distributeNetworkFile(home, known.text);
     }
     await servicesBehind(network);
@@ -89,7 +89,7 @@ const moveToNewContracts = withChainErrors(async (home: string, operator: HomeSt
 
 /**
  * Checks the whole plan of the split, and returns the PKG's card, which is its entry in the list of authorities.
- * This check must catch a mistyped address now, because the next step replaces the current market.
+ * This check must catch a mistyped address now, because the next step replaces the market, the contract in which members trade.
  */
 async function checkedPkgCard(home: string, network: Network, split: PkgSplit, signal: AbortSignal | undefined): Promise<AuthorityCard> {
   if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);

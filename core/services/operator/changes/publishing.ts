@@ -1,8 +1,8 @@
 /**
  * Publishes the next version of the network file, the signed list of a network's services and contracts. At first, the operator's signature
- * is enough. Once the operator has handed control over to the companies' authorities, a majority of them must approve the file by recording
- * its hash on the chain.
- * Invariant: this module saves a draft of the file in the operator's home before any service sees the file.
+ * is enough. Once the operator has handed control over to the authorities (the companies' key services), a majority of them must approve
+ * the file by recording its hash on the chain.
+ * Invariant: this module saves a draft of the file in the operator's encrypted store before any service sees the file.
  * A retry therefore publishes the same file, and does not deploy the contracts again.
  */
 import { existsSync } from 'node:fs';
@@ -100,12 +100,12 @@ export function withMarket(content: Content, market: Content['contracts']['marke
   return { ...content, contracts: { ...content.contracts, markets: [...content.contracts.markets, market] } };
 }
 
-/** Writes the current network file to `home`, and to the homes of the services inside that folder. */
+/** Writes the current network file to the folder `home`, and to the subfolders of its key service (`pkg`) and storage nodes (proxies). */
 export async function distributeNetworkFile(home: string, text: string): Promise<Network> {
   const { network } = readNetworkFile(text);
   const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
-  // Skip the storage nodes if the folder is a node, because there a network file would also start a spare storage node that no market
-  // lists.
+  // A company that runs its services together, as a *node*, may have a spare storage node that the network does not use.
+  // A network file in its folder would start that storage node, so skip the storage nodes in this case.
   for (const folder of [home, ...(isNode(home) ? [] : proxies), pkg].filter(existsSync))
     await writeFileAtomically(join(folder, 'network.json'), utf8(text));
   return network;

@@ -64,7 +64,8 @@ async function networkOf(home: string): Promise<{ readonly network: Network; rea
 }
 
 /**
- * Upgrades the network, whose chain must be running. Safe to repeat. The PKG and the proxies read the new network file at their next start.
+ * Upgrades the network, whose chain must be running. Safe to repeat.
+ * The key service (PKG) and the proxies read the new network file at their next start.
  * @throws AppError `NETWORK_PROXIES_FEW`, `CHAIN_*`, `SERVICE_*`
  */
 export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () => undefined }: Upgrade): Promise<Network> {
@@ -128,9 +129,9 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
 }
 
 /**
- * Returns the proxies with their chain accounts.
- * If all proxies have their homes inside the folder `home`, the function also adds proxies until there are (2 * threshold).
- * An offer needs receipts from (2 * threshold - 1) proxies. With one proxy more, owners can still make offers while one proxy is offline.
+ * Returns the proxies with their chain accounts. If every proxy has its data folder (its home) inside `home`, also adds proxies until there
+ * are (2 * threshold). The threshold is the number of proxies needed to deliver data, and an offer needs signed promises from (2 *
+ * threshold - 1) of them. With one proxy more, owners can still make offers while one proxy is offline.
  */
 async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);

@@ -1,6 +1,7 @@
 /**
- * Creates a network: its keys, public parameters, chain, contracts and proving keys, and the homes of its validators, its key service (PKG)
- * and its storage nodes (proxies).
+ * Creates a network: its keys, public parameters, blockchain, contracts and proving keys.
+ * Each validator, each storage node (proxy) and the key service (PKG, or authority) gets a *home*, an encrypted folder for its keys and
+ * data. The network's coins start in the *treasury*, the operator's account.
  * Invariant: the signed network file, which describes the network to its members, is written last.
  * Until then, an interrupted creation resumes with the same keys.
  */
@@ -86,8 +87,8 @@ export interface NetworkPlan {
    */
   readonly firstPort: number;
   /**
-   * If set, all validators are listed at this one peer address, as in a company's node. They listen on loopback, and share two ledgers.
-   * `otherPorts` are reserved, so no service gets one of them.
+   * Set if all validators will run in one process. They are then listed at this one peer address, listen on loopback, and share two copies
+   * of the chain (ledgers). `otherPorts` are reserved, so no service gets one of them.
    */
   readonly sharedPeers?: { readonly host: string; readonly port: number; readonly otherPorts: readonly number[] };
   /** Set if other companies are co-founders of the network. */
@@ -218,7 +219,8 @@ async function prepareSite(
   enterStage(plan, 'circuits');
   const circuits = await networkCircuits(folders.artifacts, onStep);
   enterStage(plan, 'chain');
-  // Validators that always run in one process share one key, so a start hashes the passphrase only once for them.
+  // With `sharedPeers`, all validators run in one process.
+  // Their homes then share one encryption key, so that the process needs the slow passphrase hash only once when it starts.
   let first: HomeStore | undefined;
   const openValidator = async (folder: string) => {
     const store = await open(folder, plan.sharedPeers && first);

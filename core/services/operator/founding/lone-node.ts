@@ -1,8 +1,9 @@
 /**
- * Handles `ownNetwork.foundNode` (`node up --found`), with which one company hosts a network alone (docs/spec/nodes.md).
- * It creates the network, and converts its folder into a node, which serves members on a single port.
- * For a new network, it also performs the hand-over, which moves control from the operator's keys to the contract `Authorities`.
- * Invariant: the folder's network file lists the node only after the hand-over. Until then, a repeated call resumes the work.
+ * Handles `vouchsafe node up --found`, with which one company hosts a network alone (docs/spec/nodes.md).
+ * It creates the network in the folder `home`, and converts that folder into a *node*, which runs all services behind a single port.
+ * For a new network, it also performs the *hand-over*, which moves control from the operator's keys to the contract `Authorities`.
+ * Invariant: the network file (the signed list of services) names the node only after the hand-over.
+ * Until then, a repeated call resumes the work.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -46,8 +47,8 @@ import { initNetwork } from './init.ts';
 type FoundNodeOptions = OperatorRequest<'ownNetwork.foundNode'> & { readonly home: string; readonly lock: DocumentLock };
 
 /**
- * One storage node is enough to deliver data. They all run in one process, so a higher threshold would protect nothing.
- * The second storage node exists to repair the first one's files.
+ * The threshold is the number of storage nodes (proxies) that must cooperate to deliver data. Here they all run in one process, so a
+ * threshold above 1 would protect nothing. The second storage node exists to repair the first one's files.
  */
 const storage = { proxies: nodeStorageMax, threshold: 1 };
 
@@ -63,8 +64,8 @@ export async function foundNode(order: FoundNodeOptions, log: (line: string) => 
   const held = lockHome(home, 'node.lock');
   try {
     await createNode({ ...order, ...ports, isFounder: true });
-    // Write the services' settings again, in case an earlier run crashed right after writing `node.json`.
-    // Without them, the validators would create a third ledger beside the two that they share.
+    // Write the services' settings again, in case an earlier run crashed right after writing `node.json`. The node's validators are meant
+    // to share two copies of the chain (ledgers). Without these settings, they would create an unnecessary third copy.
     await writeRoleFiles(home, await readNode(home));
     const known = await networkIn(home);
     await giveEndpointLedger(home, known);
@@ -97,7 +98,8 @@ async function prepareNetwork(order: FoundNodeOptions, log: (line: string) => vo
   const hasNetwork = existsSync(join(home, 'network.json'));
   const present = hasNetwork ? await presentAuthority(home, lock) : undefined;
   const name = checkedName({ ...order, name: order.name ?? present?.name }, undefined);
-  // Only this computer uses the validators' port at first, so any free one will do.
+  // Use the default validator port if it is free.
+  // Otherwise 0 selects any free port, which is enough because only this computer uses that port at first.
   const usual = (await canListen(LOOPBACK, defaultPorts.validatorPort)) ? undefined : 0;
   const wanted = order.validatorPort || (await sharedPeerPort(home)) || (order.validatorPort ?? usual);
   const { place } = await initialEndpoint({ ...order, validatorPort: wanted, isFounder: true }, present);
@@ -122,8 +124,9 @@ async function sharedPeerPort(home: string): Promise<number | undefined> {
 }
 
 /**
- * Moves the ledger of the odd-numbered validator groups into the home of the node's chain endpoint, which shares that ledger.
- * This home remains when the original validators' homes are removed.
+ * Gives a ledger (a copy of the chain) to the node's *endpoint*, the validator that answers members' queries.
+ * The endpoint shares one ledger with the odd-numbered groups of the network's original validators.
+ * That ledger moves into the endpoint's folder, because the original validators' folders may be removed later.
  */
 async function giveEndpointLedger(home: string, { network }: HeldNetwork): Promise<void> {
   const ledger = join(home, endpointHome, 'ledger');
@@ -140,8 +143,9 @@ async function listAndHandOver(home: string, lock: DocumentLock, known: HeldNetw
   const { card } = settings;
   const { networkKey } = await readOperatorKeys(home, lock);
   const listed = listedAlone(sharedContentOf(known.text), card);
-  // List only the node's chain endpoint, because no member knows the original ports.
-  // The node's root certificate also becomes the network's, because version 0.1.0 trusts only that one for a chain endpoint.
+  // The network is new, so no member knows the validators' individual ports, and the file lists only the node's endpoint.
+  // The node's root certificate also becomes the network's root (`authority`), because version 0.1.0 accepts no other root certificate when
+  // it reads the chain.
   const chain = { ...listed.chain, rpcUrls: listed.chain.rpcUrls.slice(0, 1) };
   const content = { ...listed, serial: listed.serial + 1, chain, authority: card.authority.authority, closed: true as const };
   const file = signNetworkFile(content, fromHex(networkKey));

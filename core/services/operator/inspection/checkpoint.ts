@@ -1,7 +1,7 @@
 /**
- * A checkpoint is a block that the network file names, and from which programs start verifying the chain.
- * This module finds out whether the network's checkpoint is missing, or outdated because the validators have changed, and lists the steps
- * that the operator must take to publish one.
+ * Tells a network's operator whether the network needs a new checkpoint, and which steps remain to publish it.
+ * A checkpoint is a trusted block from which programs start verifying the chain.
+ * It is named in the network file, the signed list of the network's services, and becomes outdated when the validators change.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isRefusal } from '../../../adapters/chain/connection/chain-failure.ts';
@@ -20,7 +20,7 @@ type Step = CheckpointView['steps'][number];
 
 interface Service {
   readonly name: string;
-  /** Null if the service does not answer. */
+  /** Whether the service runs a release that supports checkpoints. Null if the service does not answer. */
   readonly isUpdated: boolean | null;
 }
 
@@ -58,8 +58,8 @@ const isCurrent = withChainErrors(
   async (home: string, network: Network, provider: ChainProvider, { height }: Checkpoint): Promise<boolean> => {
     const epoch = await askValidators(provider, network);
     if (epoch.startHeight === height) return true;
-    // When a network is founded, handing control to the authorities begins epoch 1 without changing the validators, so the checkpoint is
-    // still current.
+    // A new epoch normally means a new list of validators. But epoch 1 also begins when the network's creator passes control to the
+    // authorities (the companies' key services). If the validators stayed the same, the checkpoint is still current.
     return epoch.number === 1 && isDeepStrictEqual(epoch.validators, (await genesisIn(home, network)).validators);
   },
 );
@@ -79,8 +79,8 @@ async function stepsBeforeFirst(network: Network, provider: ChainProvider): Prom
 }
 
 /**
- * Builds a step that asks the operator to update these services.
- * A single unreachable service does not block the step, because a removed validator stays in the network file.
+ * Builds a step that asks the operator to update these services. `isDone` is null if the result is unknown.
+ * An unreachable service does not block the step unless all are unreachable, because a removed validator stays in the network file.
  */
 function updateStep(task: Sentence, services: readonly Service[]): Step {
   const namesOf = (wanted: boolean | null) => services.filter(({ isUpdated }) => isUpdated === wanted).map(({ name }) => name);

@@ -1,6 +1,6 @@
 /**
- * Inspects a network without needing any private key.
- * The inspection queries all validators and verifies their blocks against the genesis document.
+ * Lets an operator inspect a network's blockchain: the status of its validators, its throughput, and the content of its blocks.
+ * Blocks are verified against the genesis document, which lists the first validators. The inspection needs no private key.
  */
 
 import { existsSync } from 'node:fs';
@@ -46,7 +46,10 @@ interface InspectedTransaction extends TransactionCall {
   readonly value: bigint;
 }
 
-/** Reads the genesis document from `home`. A company that runs only an authority may lack it, and fetches it from a validator. */
+/**
+ * Reads the genesis document from the company's folder `home`.
+ * A company that runs no validator may lack the file, and then fetches the document from a validator.
+ */
 export function genesisIn(home: string, network: Network): Promise<GenesisDocument> {
   const file = join(home, 'genesis.json');
   return existsSync(file) ? readGenesisFile(file) : genesisOf(network);
@@ -78,7 +81,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
     survey: () => surveyNetwork(network, members),
     /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
     async pace(fromMs: number) {
-      // In a closed network, the operator reads only from its own node.
+      // A closed network restricts who may read its chain, so there the operator asks only its own company's server.
       const urls = network.closed ? chainNodesOf(network).slice(0, 1) : network.chain.rpcUrls;
       const responses = await askAll(urls, (url, signal) => validatorAt(network, url, signal).pace(fromMs));
       return mergePaces(responses.flatMap((response) => (response.status === 'fulfilled' ? [response.value] : [])));

@@ -1,9 +1,9 @@
 /**
- * The document that authorities exchange to found a network, or to change the list of authorities (docs/spec/formats-authorities.md).
- * An authority is one company's service that holds a share of the network's master secret.
- * In each round of the exchange, authorities add signed messages, called pieces. One run through all rounds is called an attempt.
- * Invariant: when an authority signs a piece, it also signs a hash of the attempt and of the pieces from all earlier rounds.
- * So the proposer cannot replace those earlier pieces later.
+ * The document that authorities exchange to found a network, or to change the list of authorities (docs/spec/formats-authorities.md). An
+ * authority is one company's service that holds a share of the network's master secret. In each round of the exchange, authorities add
+ * signed messages, called pieces. One run through all rounds is called an attempt. Invariant: when an authority signs a piece, it also
+ * signs a hash of the attempt and of the pieces from all earlier rounds. So the proposer cannot replace those earlier pieces later.
+ * A card holds an authority's name, URL and public keys.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -46,7 +46,8 @@ export const proposalSchema = z.discriminatedUnion('kind', [
     contract: hexOfLength(20),
     next: z.array(authorityCard).min(1).max(authoritiesMax),
   }),
-  // `file` is the network file that takes effect with the change. That file contains the new list of authorities.
+  // `file` is the network file (the signed list of services and contracts) that takes effect with the change.
+  // That file contains the new list of authorities.
   z.strictObject({ kind: z.literal('change'), number: z.int().positive(), file: z.string().max(NETWORK_FILE_BYTES_MAX) }),
 ]);
 export type Proposal = z.infer<typeof proposalSchema>;

@@ -65,7 +65,7 @@ export function requireOnlyListChanged(known: string, proposed: string, next: Ca
     throw changeInvalid(say`The proposed network file is outdated, or changes more than the list of authorities.`);
   const present = readNetworkFile(known).network.authorities?.members ?? [];
   // If an authority's account stays in the list, the other keys in its card must not change.
-  // Otherwise the proposer could put its own keys into another authority's card, and then act as a judge in that authority's name.
+  // Otherwise the proposer could put its own keys into another authority's card, and then decide disputed sales in that authority's name.
   for (const { name, account, requestKey, messageKey } of present)
     if (next.some((card) => card.account === account && (card.requestKey !== requestKey || card.messageKey !== messageKey)))
       throw wrongCard(name);

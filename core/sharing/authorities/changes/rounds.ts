@@ -238,7 +238,8 @@ export class ChangeRounds {
 
   #presentCommitment(position: number, parameters: PublicParameters): GtElement {
     const { changes, shares, accounts } = this.state;
-    // Before the first change, no shares exist, and a single key service (the PKG) holds the whole secret.
+    // A network can begin with a single key service (the PKG) that holds the whole secret.
+    // Before its first change there are no shares, so the deal is checked against the public parameters.
     if (changes === 0) return parameters.zc;
     const { deal } = decodePublishedShares(this.#engine, fromHex(shares), accounts.length);
     return sealedCommitment(this.#engine, deal[position] as SealedShare);

@@ -1,8 +1,10 @@
 /**
  * A machine maker's background work for one customer that it has invited to a fleet (a table with the readings of many similar machines).
- * The two sides exchange encrypted status messages, called letters, through a mailbox at the storage nodes. Each step reads the customer's
- * letters, adds the offered machines to the fleet, and sends the maker's reply. The invitation is bound to the first pseudonym that writes.
- * Any other writer, except that customer's gateways, is a "second use" and cannot add machines.
+ * The two sides exchange encrypted status messages, called letters, through a mailbox at the storage nodes.
+ * The customer offers each machine as a share: a feed of readings that is given to the maker, and described in a signed listing.
+ * Each step reads the customer's letters, adds the offered machines to the fleet, and sends the maker's reply.
+ * The invitation is bound to the first blockchain account that writes a letter.
+ * Any other writer, except that customer's gateways (its unattended computers), is a "second use" and cannot add machines.
  * Invariant: a change is stored before a letter reports it, and each step is safe to repeat.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -71,7 +73,10 @@ export class Customer {
     this.#context.member.changed('subscriptions');
   }
 
-  /** Returns the slot with this machine name. A slot is the maker's record of one machine of the customer, and of its feeds. */
+  /**
+   * Returns the slot with this machine name. A slot is the maker's record of one machine of the customer, and of its feeds.
+   * The slots are stored in `record.places`.
+   */
   placeOf(name: string): MachineSlot | undefined {
     return this.record.places.find((slot) => nameKey(slot.name) === nameKey(name));
   }
@@ -109,8 +114,8 @@ export class Customer {
   }
 
   /**
-   * Marks a joined machine as removed if the maker has left its share, which shows in the share's invitation being gone.
-   * The caller must hold the mutex.
+   * Marks a joined machine as removed if the maker has cancelled that machine's share.
+   * Each share has an accepted invitation of its own, which cancelling deletes. The caller must hold the mutex.
    */
   async noteRemovals(): Promise<void> {
     if (!this.record.places.some(({ state }) => state === 'joined')) return;
@@ -120,7 +125,7 @@ export class Customer {
   }
 
   /**
-   * Leaves a machine's share and marks the machine as removed, so that it does not rejoin automatically.
+   * Cancels a machine's share and marks the machine as removed, so that it does not rejoin automatically.
    * After a crash, a machine can be in the fleet without a slot, so the slot is created if necessary. The caller must hold the mutex.
    */
   async keepOut({ name, listingId }: Machine, caller: CallContext): Promise<void> {
@@ -160,7 +165,8 @@ export class Customer {
     if (isOwnNewer) await this.#adoptOwn(own);
     const guests = letters.filter((letter) => letter !== own);
     if (!this.isWithdrawn) await this.#takeLetters(fleet, guests, caller);
-    // An empty digest makes the program send its letter again.
+    // The maker's letter is sent whenever its digest differs from the stored digest.
+    // If the mailbox lacks the current letter, store an empty digest to send the letter again.
     const isCurrent = isStored && !isOwnNewer;
     await this.save({
       mailboxState: state,
@@ -281,8 +287,8 @@ export class Customer {
   }
 
   /**
-   * Frees a slot by leaving its share. The state is stored first, because `noteRemovals` would otherwise conclude from the missing
-   * invitation that the maker has removed the machine.
+   * Frees a slot by cancelling the machine's share. The state is stored first, because `noteRemovals` would otherwise conclude from the
+   * missing invitation that the maker has removed the machine.
    */
   async #free(slot: MachineSlot, caller: CallContext): Promise<void> {
     if (slot.state === 'joined') await this.saveSlot({ ...slot, state: 'free' });

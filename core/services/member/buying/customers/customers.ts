@@ -34,7 +34,8 @@ import { describeCustomer } from './views.ts';
 
 const POLL_MS = 20_000;
 /**
- * For this long after a withdrawal, the maker sends it again if the mailbox has lost it. Afterwards the storage nodes may drop the mailbox.
+ * For this long after a withdrawal, the maker sends the notice of withdrawal again if the mailbox has lost that notice.
+ * Afterwards the storage nodes may drop the mailbox.
  */
 const WITHDRAWAL_KEPT_MS = 90 * DAY_MS;
 
@@ -188,8 +189,8 @@ export class Customers implements Feature<'customer.'> {
     const { openHome } = this.#context.member;
     const { tableId } = requireFleet(this.#context.subscriptions, request.name);
     const name = earlier?.name ?? request.customer;
-    // Only a customer's first mailbox key is derived.
-    // Later keys are random, because a restored home could otherwise issue a stolen key again.
+    // A customer's first mailbox key is derived from the maker's account.
+    // Keys of later invitations are random, because a maker who has restored a backup could otherwise issue a stolen key again.
     const key = earlier ? toHex(openHome.random.bytes(32)) : firstKeyOf(openHome.keysOf(FLEET_PSEUDONYM).account, tableId, name);
     const record: CustomerRecord = {
       version: 1,

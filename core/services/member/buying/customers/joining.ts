@@ -1,7 +1,7 @@
 /**
  * Adds a machine that an invited customer has offered to the machine maker's fleet. The customer offers each machine as a share (a feed
  * that is given to one partner), in a status message called a letter. This code runs in the maker's program: it checks the feed's listing
- * against the fleet's template, adds the machine, and accepts the share.
+ * (its signed description) against the fleet's template (the required columns and period), adds the machine, and accepts the share.
  */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -31,7 +31,7 @@ export interface CustomerContext {
   readonly fleets: Fleets;
 }
 
-/** An offered machine, with the address of the pseudonym whose letter offers it. */
+/** An offered machine, with the blockchain address of the author of the letter that offers it. */
 export interface Offered extends OfferedMachine {
   readonly author: Hex;
 }
@@ -83,7 +83,8 @@ async function checkAndAdd(context: CustomerContext, joining: Joining, caller: C
   const { author, share } = offered;
   const { terms } = customer;
   const machine = machineNameOf(customer.name, offered.name);
-  // The ids of shares are public, and a copied one would displace another customer's invitation.
+  // Refuse a share id that already belongs to another listing.
+  // Share ids are public, and a copied id would displace another customer's invitation.
   const sameId = (await invitationRecords(openHome)).find((record) => record.share.shareId === share.shareId);
   if (sameId !== undefined && sameId.share.listingId !== share.listingId) return 'unusable';
 

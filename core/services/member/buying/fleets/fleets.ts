@@ -94,8 +94,8 @@ export class Fleets implements Feature<'fleet.'> {
   }
 
   /**
-   * Turns on the columns with check results if the fleet's table is still empty, because no program depends on its layout yet.
-   * Returns whether the fleet now has these columns.
+   * Adds the columns that show whether the readings met the template, but only if the fleet's table is still empty, because no program
+   * depends on its layout yet. Returns whether the fleet now has these columns.
    */
   addCheckColumnsIfNew(name: string): Promise<boolean> {
     return this.#subscriptions.mutex(async () => {
@@ -153,7 +153,8 @@ export class Fleets implements Feature<'fleet.'> {
     const into = checkedPath(request.path ?? current?.into ?? '');
     if (isCsvPath(into))
       throw invalidDestination(say`A fleet's table cannot be a CSV file.`, say`Choose a folder or a bucket for the deliveries.`);
-    // Compare the paths too, because an empty table does not show which feed it belongs to.
+    // Refuse a path that another fleet or subscription uses.
+    // Inspecting the table is not enough, because an empty table does not show which feed it belongs to.
     if (into !== current?.into && this.#subscriptions.tables().includes(into))
       throw invalidDestination(say`Another fleet or subscription keeps its table there.`);
     return { ...(await chooseDestination(this.#member, fleetTable(shape, null), request, current)), into };

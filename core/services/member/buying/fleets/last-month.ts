@@ -27,7 +27,10 @@ interface Counted extends Omit<LastMonth, 'findings'> {
 
 const cache = new WeakMap<Subscription, { readonly inputs: string; readonly counted: Counted }>();
 
-/** Returns the figures of one machine. `viewed` holds the machine's subscriptions with their snapshots, newest first. */
+/**
+ * Returns the figures of one machine. `subscriptions` holds the machine's subscriptions, newest first.
+ * Each comes with a snapshot of its state, whose `books` record the offers and payments.
+ */
 export async function summarizeLastMonth(member: MemberContext, viewed: readonly SubscriptionWithSnapshot[]): Promise<LastMonth> {
   const [newest] = viewed;
   if (newest === undefined) return { deliveredPercent: null, metTemplate: null, findings: [], lastArrivalMs: null };

@@ -1,6 +1,7 @@
 /**
  * Looks up a buyer's fleets and their machines by name, and checks whether a feed may be added to a fleet. A fleet collects many feeds in
- * one table, in which each feed appears as a named machine. A feed must fit the fleet's template, and can belong to only one machine.
+ * one table, in which each feed appears as a named machine. A feed is a machine's readings, delivered one period (such as an hour) at a
+ * time. It must have the columns and period of the fleet's template, and can belong to only one machine.
  */
 
 import { knownAs } from '../../../../adapters/export/growing/refusals.ts';
@@ -55,7 +56,10 @@ async function findActive(subscriptions: readonly Subscription[]): Promise<Subsc
   return undefined;
 }
 
-/** Returns the version of a feed that this home buys, or otherwise the newest. A subscribed feed needs no link, even if it is unlisted. */
+/**
+ * Returns a feed's listing (the owner's signed description) in the version that this member buys, or otherwise in the newest version.
+ * An unlisted feed can be read only with its link, but for a subscribed feed the id is enough, because the subscription stores the link.
+ */
 export async function readFeed({ openHome }: MemberContext, { all }: Subscriptions, idOrLink: string) {
   const wanted = listingNameIn(idOrLink)?.listingId;
   const subscribed = all.filter(({ listingId }) => listingId === wanted);

@@ -86,7 +86,7 @@ export async function machineView(context: FleetContext, machine: Machine): Prom
 function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): Promise<View> {
   const { index } = member.openHome;
   const readAll = async () => {
-    // Update the chain index first. This wakes the subscriptions that new blocks affect.
+    // First update the index, the local database of blockchain events. This wakes the subscriptions that new blocks affect.
     await index.revision();
     return read();
   };
@@ -172,7 +172,8 @@ async function describeMachine(context: FleetContext, status: MachineStatus, hel
   const { books } = snapshot;
   const budget = limitsOf(snapshot).budget ?? 0n;
   const left = budget - books.paidWei(subscriptionId) + uncountedWei(snapshot);
-  // Show no partner code for an invited customer's machine, because that customer has compared the maker's code instead.
+  // The partner code is what a buyer reads to the owner by phone to prove who it is.
+  // An invited customer has checked the maker's own code instead, so its machines show no partner code.
   const hasCode = customer === null && isActiveSubscription(snapshot);
   const isPaying = !snapshot.subscribed.isFree && isActiveSubscription(snapshot);
   return {
@@ -191,7 +192,7 @@ async function describeMachine(context: FleetContext, status: MachineStatus, hel
   };
 }
 
-/** Adds up the payments of every subscription in the books, including those that a restored home has no record of. */
+/** Adds up the payments of every subscription in the books, including subscriptions whose local record is missing after a restore. */
 function costOf(snapshots: readonly Snapshot[]) {
   const booksById = new Map<Hex, FeedBooks>();
   for (const { books } of snapshots) for (const { subscriptionId } of books.requests.values()) booksById.set(subscriptionId, books);

@@ -1,7 +1,7 @@
 /**
  * The background work for one invitation to a share that this member has accepted.
  * A share is a dataset or feed that an owner gives to a chosen partner, and this code runs on the partner's side.
- * It waits until the home has joined the network, and then orders the dataset or subscribes to the feed.
+ * It waits until the member has joined the network, and then orders the dataset or subscribes to the feed.
  * It also rereads the owner's signed listing, to learn whether the owner has confirmed this partner or ended the share.
  */
 import { mkdir } from 'node:fs/promises';
@@ -58,6 +58,7 @@ export interface Buying {
   readonly subscriptions: Subscriptions;
 }
 
+/** How far the share's delivery has come. `obstacle` is the error that currently blocks it. */
 interface Progress extends Partial<InvitationView>, Partial<Pick<PartnerFacts, 'offer' | 'refusal'>> {
   readonly state: InvitationView['state'];
 }
@@ -66,6 +67,10 @@ const PAUSE_MS = { joining: 3000, unconfirmed: 15_000, running: 60_000, machine:
 
 export const isOver = ({ state }: Progress): boolean => ['delivered', 'ended', 'stopped'].includes(state);
 
+/**
+ * One accepted invitation.
+ * In its record, `askedWith` is the id of the order or subscription that fetches the data, or null before there is one.
+ */
 export class Invitation {
   record: InvitationRecord;
   readonly task: Task;
@@ -73,11 +78,11 @@ export class Invitation {
   readonly #buying: Buying;
   #readAtMs = 0;
   #readVersion = 0;
-  /** The state and the number of deliveries after the last round. Windows are notified when it changes. */
+  /** The state and the number of deliveries after the last round. The user interface is notified when this value changes. */
   #lastProgress = '';
   /**
-   * The code that the partner reads to the owner by phone.
-   * It is cached, because computing it for a delegate checks a signature, which takes milliseconds, and a fleet's page shows many codes.
+   * The code that the partner reads to the owner by phone. A delegate (an unattended installation that acts for the partner) must check a
+   * signature to compute it. That takes milliseconds, and a fleet's page shows many codes, so the code is cached.
    */
   #code: string | undefined;
 
@@ -283,7 +288,7 @@ export class Invitation {
   }
 
   /**
-   * Returns whether the home has an enrolled pseudonym.
+   * Returns whether this member has a pseudonym, which is an account that is enrolled in the network.
    * A one-off command tries to enrol the first pseudonym here, while a long-running program has a separate task for that.
    */
   async #isMember(): Promise<boolean> {
@@ -297,7 +302,7 @@ export class Invitation {
     return isUnasked && (await this.#readiness()) === 'waiting';
   }
 
-  /** Returns what the home lacks before it can order or subscribe, or `waiting` if it lacks nothing. */
+  /** Returns what the member lacks before it can order or subscribe, or `waiting` if it lacks nothing. */
   async #readiness(): Promise<InvitationView['state']> {
     const { pseudonyms, chain, applied } = this.#member.openHome;
     const { share, consent, viaDelegate } = this.record;

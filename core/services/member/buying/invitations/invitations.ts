@@ -1,8 +1,8 @@
 /**
  * Handles the operations with which a member accepts, lists and removes invitations to shares. A share is a dataset or feed that an owner
  * gives to one chosen partner, and this is the partner's side. Each accepted invitation is stored and gets a background task, which fetches
- * the data. An invitation can also be handed over to a delegate, a separate home that works for the member on an unattended computer
- * (docs/spec/shares.md).
+ * the data. An invitation can also be handed over to a delegate, a separate installation that works for the member on an unattended
+ * computer (docs/spec/shares.md).
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../../base/app-error.ts';
@@ -61,8 +61,8 @@ export class Invitations implements Feature<'invitation.'> {
     },
     'invitation.handOver': ({ shareId, delegate }) => this.#handOver(this.#require(shareId).record, delegate as Hex),
     'invitation.list': (request, { isCommand }) => {
-      // Also refresh a single share for which the owner has confirmed this partner only by name.
-      // The user may be watching its page while the owner confirms the code.
+      // A command always gets fresh data. The app gets it for a single share whose owner has confirmed this partner only by name, because
+      // the user may be watching that page while the owner confirms the partner's code.
       const isAwaited = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
       return mapConcurrently(this.#listed(request), 4, (each) => (isCommand || isAwaited(each) ? refreshedView(each) : each.view()));
     },
@@ -84,7 +84,10 @@ export class Invitations implements Feature<'invitation.'> {
     for (const { task } of this.#all) task.start();
   }
 
-  /** Returns the partner code of the invitation that made a subscription, or null if there is none or the owner has confirmed a partner. */
+  /**
+   * Returns the code that the partner reads to the owner by phone, for the invitation that made this subscription (`askedWith` is the id of
+   * an invitation's subscription or order). Returns null if there is no such invitation, or if the owner has confirmed a partner.
+   */
   codeOf(subscriptionId: Hex): string | null {
     return this.#all.find(({ record }) => record.askedWith === subscriptionId && confirmationOf(record) === 'none')?.code ?? null;
   }
@@ -230,12 +233,13 @@ export class Invitations implements Feature<'invitation.'> {
 
   /**
    * Checks that the invitation's mandate (the permission for a delegate to use it) was signed by this delegate's own member.
-   * Otherwise the home would show a stranger's code, and the owner would confirm that stranger.
+   * Otherwise the delegate would show a stranger's code, and the owner would confirm that stranger.
    */
   async #requireOwnMandate({ key, mandate }: InvitedShare): Promise<void> {
     if (mandate === undefined) return;
     const { documents, delegate } = this.#member.openHome;
-    // A delegate created by version 0.1.0 knows only its payout address, which by default is the pseudonym that funds it.
+    // Find the member's account that funds this delegate.
+    // Version 0.1.0 did not store that account, so fall back to the payout address, which by default is the same.
     const [funder = delegate?.payout] = await predecessorsIn(documents);
     if (principalOf(key, mandate.delegate, mandate.signature) === funder) return;
     throw shareError(
@@ -246,8 +250,8 @@ export class Invitations implements Feature<'invitation.'> {
   }
 
   /**
-   * Returns the invitation with a mandate that lets a delegate use it.
-   * The pseudonym that funds the delegate signs, because the delegate knows no other pseudonym of the member.
+   * Returns the invitation with a mandate that lets a delegate use it. A member can have several accounts (pseudonyms).
+   * The account that funds the delegate signs, because the delegate knows none of the others.
    */
   async #handOver({ share, consent, destination }: InvitationRecord, delegate: Hex) {
     const { openHome } = this.#member;

@@ -1,6 +1,6 @@
 /**
  * The purchase steps that orders and subscriptions run without asking the user: checking the buying rules just before a transaction is
- * signed, receiving the data, and fetching data that is paid but missing from this home.
+ * signed, receiving the data, and fetching data that is paid but missing from this home (the folder with the member's keys and data).
  * Each purchase runs as a job of the agenda, the member's queue of background jobs.
  */
 
@@ -22,7 +22,7 @@ import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 
 /**
  * Returns a check to run just before a transaction is signed.
- * The check waits until the chain index has all earlier transactions of the account (rule B9), and then calls `refusal`.
+ * The check waits until the local index of the blockchain has all earlier transactions of the account (rule B9), and then calls `refusal`.
  * It throws `RULE_OBJECTS` if `refusal` gives a reason, and otherwise returns the nonce to sign with.
  */
 export function signingGuard(
@@ -68,8 +68,8 @@ export async function isStillServed({ trade }: ReadingHome, offerId: string): Pr
 }
 
 /**
- * Fetches the data of a paid purchase that this home lacks.
- * This happens if another computer bought it, or if it failed the check here and the judges found it correct (rule B12).
+ * Fetches the data of a paid purchase that this home lacks. This happens if another computer bought it, or if it failed the check here but
+ * the judges, who decide unconfirmed sales, found it correct (rule B12).
  */
 export async function fetchPaid(member: MemberContext, offerId: string, caller: Caller): Promise<void> {
   const { openHome } = member;
@@ -87,7 +87,7 @@ export async function fetchPaid(member: MemberContext, offerId: string, caller: 
 
 /**
  * Records the transaction nonces that another computer has used for this account.
- * If the network is restored from a backup, this home must use up those nonces too (rule L4).
+ * Restoring the network from a backup can make those nonces unused again, and this home must then use them up too (rule L4).
  */
 async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberContext, offerId: string, signal: AbortSignal): Promise<void> {
   const offer = (await index.provider.follower?.requiresProofs()) ? await trade.offer(BigInt(offerId)) : null;
@@ -100,8 +100,8 @@ export const notFromOwner = say`The data fails its check: the owner has not seal
 
 /**
  * Returns why the home lacks the checked data of a purchase, or null if it has the data. The purchase is either paid or kept (received, but
- * its sale was lost in a restore of the network). For sealed data, this also checks that the owner signed it for `sealedFor`, because a
- * forged chain could present any earlier purchase as this delivery.
+ * its sale was lost in a restore of the network). For sealed (end-to-end encrypted) data, this also checks that the owner signed it for the
+ * listing and period in `sealedFor`, because a forged chain could present any earlier purchase as this delivery.
  */
 export async function whyAbsent(openHome: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
   const work = await loadPurchase(openHome, offerId);

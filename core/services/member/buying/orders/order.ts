@@ -1,7 +1,7 @@
 /**
  * Carries out a buyer's order of one listed dataset. The order publishes a request on the chain, waits for the owner's offer, buys it
  * automatically if it matches the listing, and then closes the request (docs/spec/subscriptions.md). The order's state is always read from
- * the chain, so a home that was restored from a backup does not buy twice.
+ * the chain, so a buyer whose local data was restored from a backup does not buy twice.
  */
 
 import { isAppError } from '../../../../base/app-error.ts';
@@ -86,7 +86,7 @@ export class Order {
     return undefined;
   }
 
-  /** Returns why the order waits, or why the home lacks its data. */
+  /** Returns why the order waits, or why its data is not on this computer. */
   async #reason(state: OrderView['state'], bought: IndexedOffer | undefined, open: IndexedOffer[]): Promise<LocalizedText | null> {
     const { openHome } = this.#member;
     const { listing } = this.record;
@@ -115,7 +115,9 @@ export class Order {
     const buyers = [keysOf(pseudonymIndex).account.address];
     if ((await confirmationFor(this.#member.openHome, this.record.requestId)) === 'other') return otherPartner.why;
     if (listing.partnersOnly) return awaitsApproval;
-    // Outside shares, an owner limits the open offers to one buyer, and a subscription's unbought deliveries count too (rule O4).
+    // An owner limits how many offers it keeps open for one buyer, unless that buyer is an invited partner.
+    // A subscription's unbought offers count too, so they can block this order (rule O4).
+    // A request's published JSON description, `words`, shows whether it belongs to a subscription.
     const hasRoom = await index.read((tables) => {
       const offers = tables.offers({ buyers, owners: [owner], states: ['open'] }).items;
       const open = offers.filter(({ requestId }) => orderIn(tables.request(requestId)?.words ?? '')?.subscription !== undefined);
@@ -151,10 +153,12 @@ export class Order {
     const { openHome } = this.#member;
     const requestId = this.#newestRequest;
     const isOnChain = (await openHome.trade.request(requestId)) !== null;
-    // Ask the chain and the outbox instead of the stored request, because a restored backup may show a published request as a draft.
+    // Ask the chain and the outbox (the queue of this member's transactions) instead of the stored request, because a restored backup may
+    // show a published request as a draft.
     if (isOnChain && !(await openHome.outbox.has(`publish-${requestId.slice(2)}`))) return;
     if (this.record.successors !== undefined) {
-      // Close the earlier requests first, so that a restored backup which knows only those buys nothing.
+      // This request replaces earlier requests of the order.
+      // Close those first, so that a restored backup which knows only them buys nothing.
       await this.#close((await this.#read()).openRequests.filter((id) => id !== requestId));
       if ((await this.#read()).bought !== undefined) return;
     }
@@ -199,7 +203,10 @@ export class Order {
     }
   }
 
-  /** Publishes the request again on the newest market, if the order's market has lost storage nodes. Returns whether it did. */
+  /**
+   * A network can have several market contracts, each with its own list of storage nodes.
+   * If nodes of this order's market have been retired, this publishes the request again on the newest market. Returns whether it did.
+   */
   async #moveToNewestMarket(caller: Caller): Promise<boolean> {
     const { openHome } = this.#member;
     if (openHome.network.markets.length === 1) return false;
@@ -222,7 +229,10 @@ export class Order {
     await runPurchase(this.#member, String(offer.offerId), caller, rule).catch(ignoreRefusal);
   }
 
-  /** Reads the order's requests and offers from one block. */
+  /**
+   * Reads the order's requests and offers from one block.
+   * In the result, `wanted` is the open offer that matches the listing and should be bought.
+   */
   #read() {
     const { index, clock } = this.#member.openHome;
     return index.read((tables, cursor) => {

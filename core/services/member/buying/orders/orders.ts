@@ -115,6 +115,7 @@ export class Orders implements Feature<'order.'> {
   }
 }
 
+/** Returns the orders whose data is not on this computer. */
 async function withoutData({ openHome }: MemberContext, orders: readonly Order[]): Promise<Order[]> {
   const received = (await unarchivedPurchases(openHome)).filter(({ offerId }) => hasReceived(openHome, offerId));
   const requestIds = new Set(received.map(({ requestId }) => requestId));
@@ -141,7 +142,7 @@ async function draftOrder({ openHome }: MemberContext, known: KnownListing, pseu
 }
 
 /**
- * Searches the chain for an already bought order of this listing that the home has no record of, for example after a restore from a backup.
+ * Searches the chain for an already bought order of this listing that has no local record, for example after a restore from a backup.
  * Returns a record with the version of the listing that was bought.
  */
 async function adoptOrder(
@@ -160,7 +161,7 @@ async function adoptOrder(
       const bought = (await index.offers({ requestId, states: ['sold', 'paid'] })).items.at(-1);
       if (bought?.datasetId !== datasetId || !(await canSupplyData(member, String(bought.offerId)))) continue;
       const known = await readListing(openHome, link, order.version);
-      // Orders are sorted by their deadlines. Compute the original one, because closing the request has shortened it on the chain.
+      // Orders are sorted by their deadlines. Compute the original deadline, because closing the request has shortened it on the chain.
       const deadline = atSeconds + requestTimes.life;
       return { version: 1, ...known, pseudonymIndex, requestId, deadline, isCancelled: false };
     }
@@ -191,7 +192,7 @@ async function placeOrder(order: Order, waitSeconds: number, caller: Caller): Pr
   };
   if (waitSeconds > 0)
     await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal }).catch(async (error: unknown) => {
-      // Only a command cancels the order. In the app, the background task retries, and the order shows the error.
+      // On the command line, an error cancels the order. In the app, the background task retries instead, and the order shows the error.
       if (caller.isCommand) await giveUp(error);
     });
   return order.view();

@@ -1,7 +1,7 @@
 /**
- * Finds and checks a subscriber's *kept* deliveries. A delivery is one bought period of a feed.
- * It is called kept if its data has arrived, but its sale was lost because the network was restored from a backup
- * (docs/spec/reconciliation.md). The chain may know nothing of such a delivery, so the checks use only what is stored in the home.
+ * Finds and checks a subscriber's *kept* deliveries. A delivery is one bought period of a feed. It is called kept if its data has arrived,
+ * but its sale was lost because the network was restored from a backup (docs/spec/reconciliation.md). The chain may know nothing of such a
+ * delivery, so the checks use only what is stored in the home, the folder with this member's keys and data.
  */
 import type { PaidDelivery } from '../../../../adapters/export/growing/shapes.ts';
 import { assert } from '../../../../base/assert.ts';
@@ -20,8 +20,8 @@ import { loadOrigin, storedPositions } from '../received/origin.ts';
 import { isFree, lostPayments } from './lost-payments.ts';
 
 /**
- * Returns the order under which the data of an offer was bought.
- * The request is read from the home, or from the chain if another computer published it.
+ * Returns the order (the listing, version and subscription) under which the data of an offer was bought. The order is part of `words`, the
+ * request's published JSON description. The request is read from the home, or from the chain if another computer published it.
  */
 export async function orderOfReceived(home: ReadingHome, offerId: string): Promise<Order | null> {
   const requestId = (await loadOrigin(home, offerId))?.requestId;

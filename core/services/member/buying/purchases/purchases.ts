@@ -1,6 +1,8 @@
 /**
  * The buyer's side of a single purchase: fetch the encrypted data, lock the price, decrypt and check the data, and confirm the payment.
- * This file connects the purchase's state machine to the home and the chain, and also verifies and exports received data.
+ * This file connects the purchase's state machine to the home (the member's data folder) and the blockchain, and also verifies and exports
+ * received data. In a published offer, `words` is the JSON description, and `answer` is the hash of the offered columns.
+ * A sealed offer is end-to-end encrypted, so that only the owner and its chosen partners can read the data.
  * Progress is stored as a `BoughtWork`, and every step is safe to repeat after a crash.
  */
 
@@ -95,7 +97,9 @@ export function loadPurchase({ documents }: LocalHome, offerId: string): Promise
   return documents.load(boughtDocument(offerId));
 }
 
-/** Lists all purchases, including the archived ones. This takes long for a subscriber. */
+/**
+ * Lists all purchases, including the archived ones. This is slow for a subscriber, because each period of a feed is a purchase of its own.
+ */
 export async function loadAllPurchases(openHome: LocalHome): Promise<BoughtWork[]> {
   const { prefix } = boughtDocument;
   const names = new Set([...(await openHome.documents.list(prefix)), ...archivedDocuments(openHome.home, prefix)]);
@@ -153,7 +157,8 @@ export async function advanceBuying(
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner: recorder, datasetRoot, ciphertextHash }) => {
-      // If the data is already stored, keep the owner against whom it was checked. A forged chain must not be able to replace that owner.
+      // If the data is already stored, keep the owner's address that was used to check it.
+      // A forged chain must not be able to replace that owner.
       const owner = (hasReceived(openHome, id) ? (await loadOrigin(openHome, id))?.owner : undefined) ?? recorder;
       const { words: soldDescription } = await openHome.trade.publishedOffer(offerId);
       const delivery = deliveredPeriod.safeParse(deliveryIn(soldDescription)).data;
@@ -168,7 +173,7 @@ export async function advanceBuying(
         await saveOrigin(openHome, id, { ...origin, hasFalsePreview: true });
         return FALSE_PREVIEW;
       };
-      // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
+      // `tables.receive` creates the purchase's folder only after it has unpacked and checked the data.
       // So if the folder exists, only the offer's claims are left to check.
       if (hasReceived(openHome, id)) return checkClaims();
 

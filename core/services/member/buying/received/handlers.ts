@@ -1,6 +1,6 @@
 /**
  * Handles the operations on data that a buyer has already received: listing it, verifying its hashes again, saving or exporting it to a
- * file, and showing where it came from.
+ * file, and showing where it came from. In the results, `words` is the description of the request for which the data was bought.
  */
 
 import { replacing } from '../../../../adapters/system/atomic-file.ts';
@@ -68,7 +68,10 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
   };
 }
 
-/** Lists received data, newest first. `older` is the data from an earlier market. Works offline. */
+/**
+ * Lists received data, newest first.
+ * The caller can add `older`: data that was bought through a market contract that the network has since replaced. Works offline.
+ */
 export async function listReceived(
   member: MemberContext,
   request: RequestOf<'received.list'>,
@@ -96,13 +99,13 @@ export async function listReceived(
 }
 
 type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
-/** Cached by offer id, because these facts never change and a search needs those of every purchase. */
+/** Caches each purchase's file name, size and columns by offer id, because they never change and a search needs them for every purchase. */
 const factsCache = new WeakMap<MemberContext, Map<string, FileFacts>>();
 
 async function receivedView(member: MemberContext, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
-  // For a sealed listing, show its title only if the owner has signed the data for it.
-  // A forged chain could present any purchase as the answer to the order.
+  // Sealed (end-to-end encrypted) data carries the owner's signature for one listing. Show a listing's title only if the data is signed for
+  // that listing. A forged chain could present any purchase as the answer to the order.
   const sealedFor = listing && sealedForOf(listing, null);
   const listingTitle = !sealedFor || (await isReceivedFor(member.openHome, offerId, sealedFor)) ? listing?.title : undefined;
   const known = factsCache.get(member) ?? new Map<string, FileFacts>();

@@ -140,7 +140,8 @@ function tradeLines({ owner, confirmed, requirement, request, datasetId, receive
 /** Returns the text of terms of use. The indent stops an owner's text from passing for a line of the note, such as a confirmed name. */
 async function indentedTerms(openHome: TradingHome, terms: Hex, { spoken }: NoteLocalization): Promise<string> {
   const text = await termsText(openHome, terms).then(verbatim, (error: unknown) => {
-    // A restored home must fetch the text again. If that fails, the buyer still gets the file, and the note has only the terms' hash.
+    // After a restore, the text of the terms may be missing locally and must be fetched again.
+    // If that fails, the buyer still gets the file, and the note has only the terms' hash.
     if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
     return error.sentences.what;
   });

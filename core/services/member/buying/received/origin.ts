@@ -1,6 +1,7 @@
 /**
- * Stores the origin of bought data in the buyer's home: who sold it, for which request, and what the offer stated about it. With this local
- * copy, the program can show where the data came from, and write the note that accompanies an exported file, even while it is offline.
+ * Stores the origin of bought data in the buyer's home (its data folder): who sold it, for which request, and what the offer stated about
+ * it. With this local copy, the program can show where the data came from, and write the note that accompanies an exported file, even while
+ * it is offline.
  */
 
 import { z } from 'zod';
@@ -56,8 +57,9 @@ export interface Origin extends StoredOrigin, KnownRequest {
 const mappingDocument = documentFamily('answer-', z.strictObject({ version: z.literal(1), positions: z.array(z.int().min(0)).nullable() }));
 
 /**
- * Returns the positions of the requested columns in a bought offer, or null if the offer's description does not match its proof.
- * The first call reads the chain and stores the result. @throws AppError `CHAIN_UNREACHABLE`
+ * Returns the positions of the requested columns in a bought offer, or null if the offer's JSON description (`words`) does not match the
+ * proved hash of its columns (`answer`). The first call reads the chain and stores the result.
+ * @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function provedPositions(
   { documents, trade }: ReadingHome,
@@ -86,7 +88,10 @@ export async function loadOrigin(openHome: LocalHome, offerId: string): Promise<
   return openHome.record(originDocument(offerId));
 }
 
-/** Returns the origin of received data, or null for a version 1 trade. */
+/**
+ * Returns the origin of received data.
+ * Returns null for data that was bought with the older version 1 of the trade protocol, which stored no origin.
+ */
 export async function originOf(openHome: TradingHome, offerId: string): Promise<Origin | null> {
   const stored = await openHome.documents.load(originDocument(offerId));
   if (stored === undefined) return null;

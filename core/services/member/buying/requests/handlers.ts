@@ -59,7 +59,8 @@ async function publish(member: MemberContext, request: RequestOf<'requirement.pu
     );
 
   const exclusiveUntil = request.exclusiveUntil ?? (request.exclusiveDays === 0 ? 0 : deadline + request.exclusiveDays * DAY_SECONDS);
-  // Text that was pasted into a form can contain invisible characters.
+  // `words` holds the request's title and conditions.
+  // Input from the app is parsed again to clean it, because text that was pasted into a form can contain invisible characters.
   const requirement = context.isCommand ? request.words : requirementDescriptionView.parse(request.words);
   const lacksCoins = request.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
   const work = await saveRequestDraft(
@@ -67,7 +68,8 @@ async function publish(member: MemberContext, request: RequestOf<'requirement.pu
     requirement,
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
-    // Commands must be online to save a draft. Otherwise a script would repeat its failed command, and publish the request twice.
+    // On the command line, no draft is saved while offline.
+    // Otherwise a script would repeat its failed command, and the request would be published twice.
     { worksOffline: !context.isCommand },
   );
   member.changed('requirements');

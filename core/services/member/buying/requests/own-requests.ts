@@ -1,6 +1,7 @@
 /**
- * Builds the list of a buyer's own requests for data, and the view of a single request. The code also calls a request a requirement.
- * The requests stored in the home are combined with their state and offers on the chain. Offline, the list shows only what is stored.
+ * Builds the list of a buyer's own requests for data, and the view of a single request. The locally stored record of each request
+ * (`RequestWork`) is combined with its state and offers on the blockchain. Offline, the list shows only what is stored. The code also calls
+ * a request a requirement, and the field `words` holds the published JSON description of a request or offer.
  */
 
 import type { Hex } from '../../../../base/bytes.ts';

@@ -1,6 +1,7 @@
 /**
- * Drafts, publishes and loads a buyer's own requests for data. A request is first saved in the home as a draft. Publishing then proves that
- * its conditions (the requirement) can be met, and sends it to the market contract. Every step is safe to repeat after a crash.
+ * Drafts, publishes and loads a buyer's own requests for data. A request is first saved as a draft in the home, the member's data folder.
+ * Publishing then proves that its conditions (the requirement) can be met, and sends it to the market contract.
+ * Every step is safe to repeat after a crash.
  */
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../../adapters/proving/prove-statement.ts';
@@ -87,8 +88,8 @@ export async function publishDraft(openHome: TradingHome, work: RequestWork, wat
 }
 
 /**
- * Whether a request is on an old market contract, where it gets no more offers.
- * Such a market dates from before the key service (PKG) was split among several authorities. Works offline.
+ * Whether a request is on a replaced market contract, where it gets no more offers. A network can start with a single key service and later
+ * split that service among several companies. It then moves to a new market. Works offline.
  */
 export function isMarketClosed(openHome: LocalHome, work: RequestWork): boolean {
   const market = marketOfRequest(openHome, work);

@@ -1,5 +1,5 @@
 /**
- * Moves finished deliveries into the home's archive.
+ * Moves finished deliveries into the archive of the home (the member's data folder).
  * A subscription buys a feed one period (such as an hour) at a time, and each of these deliveries leaves several files in the home.
  * The hourly cleanup task archives them, so that the files do not pile up (docs/spec/formats-files.md, "The archive").
  */
@@ -17,7 +17,10 @@ import { dropCiphertexts, isFinished } from '../purchases/bought-ciphertexts.ts'
 import { unarchivedPurchases } from '../purchases/purchases.ts';
 import type { Subscription } from './subscription.ts';
 
-/** How many deliveries are archived at once. A home with fewer deliveries gets no archive, so earlier releases can still open it. */
+/**
+ * How many deliveries are archived at once.
+ * Early releases cannot open a home that has an archive, so none is created for fewer deliveries than this.
+ */
 const BATCH = 200;
 /**
  * Progress is shown for at least this many deliveries, because archiving them takes seconds.
@@ -27,7 +30,7 @@ const SHOWN_MIN = 1000;
 /** In these states, a purchase still needs the key of its data. The network gives out that key for only 30 days after the payment. */
 const statesWithoutKey: readonly BoughtWork['state'][] = ['found', 'fetched', 'bought'];
 
-/** Archives the finished deliveries of all subscriptions, if at least `least` are waiting. */
+/** Archives the finished deliveries of all subscriptions, if at least `minCount` are waiting. */
 export async function archiveFinished(
   member: MemberContext,
   all: readonly Subscription[],
@@ -39,7 +42,8 @@ export async function archiveFinished(
   const works = await unarchivedPurchases(openHome);
   // A crash or a restored backup can leave a delivery in both the archive and the documents.
   if (archive.reopen(works.map(({ offerId }) => offerId))) for (const subscription of all) await subscription.reloadBooks();
-  // Earlier releases left the ciphertexts of finished purchases. Deleting them first makes room on a full disk.
+  // A finished purchase does not need its encrypted download, but earlier releases did not delete it.
+  // Deleting these files first makes room on a full disk.
   await dropCiphertexts(openHome, works.filter(isFinished), signal);
 
   const periods = await openHome.index.reading(() => waitingPeriods(member, all));

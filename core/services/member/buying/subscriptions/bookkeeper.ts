@@ -1,6 +1,7 @@
 /**
- * Maintains a subscriber's *books* for one feed: an in-memory record of the requests, offers and payments of one pseudonym.
- * A subscription decides from its books what to buy next. The books are built from the local chain index.
+ * Maintains a subscriber's *books* for one feed: an in-memory record of the requests, offers and payments of one buyer account.
+ * A feed is a machine's readings, delivered one period (such as an hour) at a time. A subscription decides from its books what to buy next.
+ * The books are built from the index, the local database of blockchain events.
  * After the first full read, only the requests and offers that new blocks have changed are read again.
  */
 
@@ -20,6 +21,10 @@ import type { ReadingHome } from '../../home/ports.ts';
 import { splitOffers } from '../purchases/archived-offers.ts';
 import { keptPeriods } from '../purchases/kept-deliveries.ts';
 
+/**
+ * Converts an indexed offer into an entry of the books.
+ * The offer's `words` is its published JSON description, and `answer` is the hash of its offered columns.
+ */
 export function feedOffer(tables: IndexTables, offer: IndexedOffer, subscriptionId: Hex): FeedOffer {
   const { offerId, market, state, owner, price, dueAt, answer, words } = offer;
   return {
@@ -51,7 +56,7 @@ export class Bookkeeper {
   #books: FeedBooks | undefined;
   /**
    * The periods whose data has arrived, but whose sale was lost in a restore of the network.
-   * They are read once, because only the reconciliation after such a restore adds to them, and it reopens the program.
+   * Only the recovery from such a restore adds to this list, and that recovery reopens the program, so reading the list once is enough.
    */
   #kept: KeptPeriod[] | undefined;
 

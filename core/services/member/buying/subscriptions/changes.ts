@@ -1,7 +1,7 @@
 /**
- * Changes a running subscription: either its limits (budget and end time), or the version of the feed's listing that the buyer accepts.
- * A change applies in this home at once.
- * It is also published as a new request on the chain, from which the buyer's other computers learn of it.
+ * Changes a running subscription, a buyer's standing order for a feed of readings. The buyer can change the limits (budget and end time),
+ * or accept a new version of the feed's listing, which states its price and columns. A change applies on this computer at once. It is also
+ * published as a new request on the blockchain, from which the buyer's other computers learn of it.
  */
 import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';

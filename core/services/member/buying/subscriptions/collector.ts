@@ -1,8 +1,8 @@
 /**
  * Brings a subscription's paid data into the buyer's table, a Delta table or CSV file that other programs read. A feed is bought in
- * numbered periods, such as hours. Each *fill* fetches the paid periods that the home lacks, compares them with the table, writes the
- * missing ones, and then repairs or compacts the table (docs/spec/deliveries.md).
- * Invariant: a paid period that has been compared with the table is either in the table, or in `gaps`.
+ * numbered periods, such as hours. Each *fill* fetches the paid periods that are missing from the home (the member's data folder), compares
+ * them with the table, writes the missing ones, and then repairs or compacts the table (docs/spec/deliveries.md). Invariant: a paid period
+ * that has been compared with the table is either in the table, or in `gaps`.
  */
 
 import { join } from 'node:path';
@@ -56,8 +56,8 @@ export class Collector implements TableWriter {
   readonly #member: MemberContext;
   readonly #checks: TemplateChecks;
   /**
-   * The free periods that a fleet's table already has from another feed of the same machine.
-   * Nothing is lost by skipping them, so they do not count as gaps.
+   * A fleet's table collects many machines, and a machine's feed can be replaced. These are the free periods that the table already has
+   * from another feed of the same machine. Nothing is lost by skipping them, so they do not count as gaps.
    */
   readonly #repeated = new Set<number>();
   /** The paid periods that the table has. */
@@ -75,7 +75,7 @@ export class Collector implements TableWriter {
   /** Whether the next fill must compare the table, even if nothing new is paid. */
   #isStale = true;
   #fillTask: Task | undefined;
-  /** How many payments the books had when the table was last filled. */
+  /** How many payments the books (the subscription's record of offers and payments) had when the table was last filled. */
   #filledCount = 0;
 
   /** `beforeUpkeep` runs before a compaction, while each new delivery still has a file of its own. */
@@ -314,7 +314,8 @@ export class Collector implements TableWriter {
     const refusalUnder = async (listing: Listing) =>
       (await (payment.kept ? refusalOfKept : refusalOfSale)(openHome, payment, snapshot, listing)) ??
       (fleet ? misfitIn(fleet, listing) : null);
-    // Most versions differ only in price or terms. So try the current one first, which needs no call to the storage nodes.
+    // The period may have been bought under another version of the listing.
+    // Most versions differ only in price or terms, so check against the current version first, which needs no call to the storage nodes.
     const refusal = await refusalUnder(record.listing);
     if ((refusal === null && fleet === undefined) || version === record.listing.version) return refusal;
     const bought = await this.#readVersion(record, version);
@@ -339,6 +340,7 @@ export class Collector implements TableWriter {
   }
 }
 
+/** Returns why a paid offer is not a valid delivery of `listing`, or null if it is valid. */
 async function refusalOfSale(
   openHome: ReadingHome,
   { offerId, subscriptionId }: PaidPeriod,

@@ -29,7 +29,7 @@ export interface FleetMembership extends FleetRequirements {
   readonly machine: string;
   readonly tableId: Hex;
   readonly checkColumns?: true | undefined;
-  /** The machine's earlier feeds have supplied the periods before this one. */
+  /** The first period (numbered time span) to buy from this feed. The machine's earlier feeds have supplied the periods before it. */
   readonly firstPeriod?: number | undefined;
 }
 
@@ -67,6 +67,10 @@ export function fleetTable({ tableId, template, checkColumns }: FleetShape, mach
   return { listingId: tableId, fleet: { tableId, machine }, columns: columns.map(seriesOf), cadence, checkColumns };
 }
 
+/**
+ * Returns what the table writer needs to know about a feed's table, or null if the user has chosen no table.
+ * `into` is the table's path or bucket address.
+ */
 export function targetOf(listing: Listing, { into, compact = false, bucket = null, fleet }: Destination): GrowingTarget | null {
   if (into === null) return null;
   const content = fleet === undefined ? feedTable(listing) : fleetTable(fleet, fleet.machine);

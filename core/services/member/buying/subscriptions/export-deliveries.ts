@@ -1,7 +1,7 @@
 /**
- * Exports a time range of a subscription's data into one file, or does the same for all machines of a fleet.
- * The data comes from the deliveries (bought periods) stored in the home, and not from the buyer's output table.
- * Periods that cannot be exported are reported as warnings.
+ * Exports a time range of a subscription's data into one file, or does the same for a fleet (a group of similar machines). A subscription
+ * buys readings one period, such as an hour, at a time. The export reads the program's own copies of these deliveries, and not the buyer's
+ * output table. Periods that cannot be exported are reported as warnings.
  */
 import { resolve, sep } from 'node:path';
 import type { FeedStretch } from '../../../../adapters/export/deliveries.ts';

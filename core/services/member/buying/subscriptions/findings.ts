@@ -33,8 +33,8 @@ export function findingsOf(subscription: Subscription, snapshot: Snapshot, first
   if (fleet === undefined) return [];
   const { results } = subscription.checks;
   const missed = results === undefined ? [] : missedPeriods(results, first, last);
-  // Report no skipped periods for an invited customer's machine.
-  // Such a machine withholds nothing, but a period that lacks readings arrives after later ones.
+  // A machine that has joined by a customer's invitation withholds no period. It only sends an incomplete period late, after newer periods,
+  // which would look like a skip. So report no skipped periods for such a machine.
   const withheld = fleet.customer === undefined ? skippedPeriods(subscription, snapshot, first, last) : [];
   return [...missed, ...withheld]
     .sort(([left], [right]) => left - right)

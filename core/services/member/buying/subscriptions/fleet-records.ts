@@ -1,7 +1,7 @@
 /**
  * Stores a buyer's fleets. A fleet collects the feeds of many similar machines in one table, whose columns its template defines
  * (docs/spec/fleets.md). One document holds the table's location and all the machines, so they switch to another table atomically.
- * Invariant: a feed's listing belongs to at most one machine.
+ * Invariant: a listing (the published entry that identifies a feed) belongs to at most one machine.
  */
 
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -23,7 +23,10 @@ const machineSchema = z.strictObject({
   earlier: z.array(hexOfLength(32)),
   /** Set if the machine has joined by this customer's invitation. Its periods are then checked against the template. */
   customer: z.string().optional(),
-  /** The present feed is bought from this period on, because the table has the earlier ones. */
+  /**
+   * A feed is bought in numbered periods, such as hours.
+   * The present feed is bought from this period on, because the table has the earlier periods.
+   */
   firstPeriod: z.int().optional(),
 });
 export type Machine = z.infer<typeof machineSchema>;

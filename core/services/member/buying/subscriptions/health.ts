@@ -1,7 +1,7 @@
 /**
- * Connects a subscription to the health monitor, which tells the user when data stops arriving.
- * This file gathers the facts, such as the state of the connections and the time of the last delivery, and `subscriptionHealth` judges
- * them. The chain's facts come from the local index as it is, without a new poll.
+ * Connects a subscription to the health monitor, which tells the user when data stops arriving. This file gathers the monitor's inputs,
+ * called facts, such as the state of the connections and the time when data last arrived. `subscriptionHealth` derives the health from
+ * them. Facts about the blockchain come from the index, its local database, without a new poll.
  */
 
 import type { HealthView } from '../../../../operations/health.ts';

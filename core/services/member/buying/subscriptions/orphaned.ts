@@ -1,7 +1,8 @@
 /**
- * Finds the member's subscriptions that are unfinished on the chain, but that no home on this computer runs. This happens after a restore
- * from the recovery phrase, which brings back the keys but not the stored subscriptions. Each one belongs to a pseudonym, or to a delegate
- * (a separate home that ran unattended for the member). A pseudonym's subscription can be rebuilt from its requests and continued.
+ * Finds the member's subscriptions that are unfinished on the blockchain, but missing from the home (the member's data folder).
+ * This happens after a restore from the recovery phrase, which brings back the keys but not the stored subscriptions.
+ * Each subscription belongs to a pseudonym (one of the member's own accounts), or to a delegate (a separate installation that ran
+ * unattended for the member). A pseudonym's subscription can be rebuilt from its published requests and continued.
  */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -29,7 +30,7 @@ interface FoundSubscription {
   readonly holder: DelegateRecord | number;
   readonly first: number;
   readonly limits: Limits;
-  /** A request for the accepted version. */
+  /** A request that names the version of the feed that the buyer has accepted. */
   readonly request: FeedRequest;
   readonly books: FeedBooks;
 }

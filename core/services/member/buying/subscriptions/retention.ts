@@ -1,7 +1,7 @@
 /**
- * Frees disk space for subscriptions with a `keepDays` limit. Each delivery (one bought period of a feed) is stored in the home and also
- * written to the buyer's table. This file deletes the home's copy once it is old enough and the table is known to have it
- * (docs/spec/deliveries.md, "The home's copy"). The record of the purchase stays, so its data is never fetched again.
+ * Frees disk space for subscriptions with a `keepDays` limit. Each delivery (one bought period of a feed) is stored in the home (the
+ * member's data folder) and also written to the buyer's table. This file deletes the home's copy once it is old enough and the table is
+ * known to have it (docs/spec/deliveries.md, "The home's copy"). The record of the purchase stays, so its data is never fetched again.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -21,7 +21,10 @@ import { targetOf } from './destination.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
-/** Deleting from the archive blocks the process, and temporarily needs as much space as it frees. So a batch is small. */
+/**
+ * How many copies are deleted at once. Older copies are packed in an archive.
+ * Deleting from it blocks the process, and temporarily needs as much space as it frees, so a batch is small.
+ */
 const BATCH = 20;
 
 interface Copy {

@@ -21,7 +21,7 @@ import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 
 export interface Snapshot extends SubscriptionSnapshot {
-  /** The sold offers whose data has failed its check in this home. */
+  /** The sold offers whose data has failed its check on this computer. */
   readonly refused: ReadonlySet<string>;
   readonly isOwnerRevoked: boolean;
   readonly isFeedEnded: boolean;

@@ -2,7 +2,8 @@
  * Runs one subscription, which automatically buys each period (such as an hour) of a feed (docs/spec/subscriptions.md).
  * Each round of its background task keeps a request open on the chain, buys at most one offered period, and writes the paid data into the
  * buyer's table. Decisions are based on the *books*: the subscription's requests, offers and payments on the chain.
- * Invariant: it publishes and buys only through a guard, which checks the rules again at the moment of signing.
+ * The home is the folder with this member's keys and data. A fleet is a group of machines whose feeds share one table.
+ * Invariant: the subscription publishes and buys only through a guard, which checks the rules again at the moment of signing.
  */
 
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -367,8 +368,8 @@ export class Subscription {
       });
 
     const work = await loadPurchase(this.#member.openHome, offerId);
-    // Skip an offer that this home has already bought. An external chain can lose a purchase without the home being reconciled.
-    // Buying again would do nothing, and the rounds would repeat without a pause.
+    // Skip an offer that this home has already bought. A blockchain that Vouchsafe does not run can lose a purchase while the local record
+    // still shows it as finished. Buying again would do nothing, and the rounds would repeat without a pause.
     if (work?.state === 'ended' && work.outcome !== 'unsold') {
       const reason = say`This computer has bought this offer, but the chain shows it as open.`;
       this.setAside.set(offerId, { reason, atMs: this.#member.openHome.clock.nowMs() });
@@ -390,7 +391,10 @@ export class Subscription {
     }
   }
 
-  /** Notifies the user of new warnings, and returns the pause before the next round. */
+  /**
+   * Notifies the user of new warnings, and returns the pause before the next round.
+   * `record.told` holds the keys of the warnings that were already announced.
+   */
   async #finishRound(): Promise<number | null> {
     const { agenda, openHome, throttles, closing } = this.#member;
     const snapshot = await this.snapshot();

@@ -1,7 +1,7 @@
 /**
  * Handles the operations that add, list, change and stop subscriptions. A subscription is a buyer's standing order for a feed: it buys each
- * new period of data, and writes it into a table. This class holds all subscriptions of a home, starts their background tasks, and holds
- * the records of the fleets, which group several feeds into one table (docs/spec/subscriptions.md).
+ * new period of data, and writes it into a table. This class holds all subscriptions of one member, starts their background tasks, and
+ * holds the records of the fleets, which group several feeds into one table (docs/spec/subscriptions.md).
  */
 
 import { type Hex, toHex } from '../../../../base/bytes.ts';
@@ -101,7 +101,7 @@ export class Subscriptions implements Feature<'subscription.'> {
       }),
     'subscription.stop': ({ subscriptionId }, caller) =>
       this.#change(subscriptionId, async (subscription) => {
-        // Save first, so this home buys nothing more even if the chain is unreachable.
+        // Save first, so this computer buys nothing more even if the chain is unreachable.
         await subscription.save({ isStopped: true });
         await subscription.task.mutex(() => subscription.reconcileRequests(caller));
       }),
@@ -119,7 +119,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     return this.#byListing.get(listingId) ?? [];
   }
 
-  /** Returns the paths and addresses of all tables. */
+  /** Returns the folder paths and bucket addresses of all output tables. */
   tables(): string[] {
     return [...this.all.map(({ record }) => record), ...this.fleets.all].flatMap(({ into }) => into ?? []);
   }
@@ -200,7 +200,7 @@ export class Subscriptions implements Feature<'subscription.'> {
   }
 }
 
-/** Returns the only subscription whose id begins with `typed`. */
+/** Returns the only subscription whose id begins with `idPrefix`. */
 function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly One[], typed: string): One {
   const start = `0x${typed.toLowerCase().replace(/^0x/, '')}`;
   const [found, other] = start === '0x' ? [] : all.filter(({ subscriptionId }) => subscriptionId.startsWith(start));

@@ -1,7 +1,7 @@
 /**
  * Regularly checks a buyer's output table for lost or damaged files. One watcher serves all subscriptions that write into the table, its
- * *writers*, of which a fleet has one for each machine. The watcher wakes the writers whose data is missing, and one writer if the table
- * needs *upkeep* (repair or compaction). See docs/spec/deliveries.md, "Repair".
+ * *writers*. A fleet (a table that collects many machines) has one writer for each machine. The watcher wakes the writers whose data is
+ * missing, and one writer if the table needs *upkeep* (repair or compaction). See docs/spec/deliveries.md, "Repair".
  */
 
 import { contentIdOf, type GrowingTarget, type Holdings, type TableStatus } from '../../../../adapters/export/growing/shapes.ts';
@@ -22,7 +22,10 @@ const CHECK_MS = { disk: 40_000, bucket: 30 * 60_000 };
 const FAILURE_MS = 120_000;
 
 export interface TableWriter {
-  /** Returns whether the table has lost any of the writer's periods. A snapshot that the writer has checked before is skipped. */
+  /**
+   * Returns whether the table has lost any data that this writer has written.
+   * `snapshotId` identifies the table's current state, and a state that the writer has checked before is skipped.
+   */
   findLosses(snapshotId: string, signal: AbortSignal): Promise<boolean>;
   /** Asks the writer to write its missing data. The writer then also does the table's upkeep, and shows any error. */
   wake(): void;
@@ -83,6 +86,10 @@ export class TableWatcher {
     this.#failures.clear();
   }
 
+  /**
+   * Looks up which of the given periods (numbered time spans of a feed) the table holds.
+   * If another writer has just failed to read the table, this throws that writer's error.
+   */
   async holdings(writer: TableWriter, target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
     const holdings = await withTableLock(this.#member.openHome, target, (tables) => {
       const failure = this.#failureOfOther('read', writer);
@@ -136,7 +143,7 @@ export class TableWatcher {
     if (needsUpkeep) this.#nextWriter()?.wake();
   }
 
-  /** Picks the writers in rotation, because one writer's fill can fail before it reaches the table. */
+  /** Picks the writers in rotation, because a particular writer may keep failing at an earlier step, and never reach the table. */
   #nextWriter(): TableWriter | undefined {
     this.#wakeCount++;
     return [...this.#writers][this.#wakeCount % this.#writers.size];

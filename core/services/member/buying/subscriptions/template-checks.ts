@@ -1,8 +1,8 @@
 /**
  * Checks a machine's delivered data against its fleet's template, which says what value ranges and how many readings are expected. This is
  * needed where the feed itself does not promise them, as with the machines of invited customers. Each period (such as an hour) is checked
- * once, and the user is notified of values outside their range (docs/spec/fleets.md, "Invited machines").
- * Invariant: a period's result is stored before its rows reach the table. The home's copy is deleted only after that.
+ * once, and the user is notified of values outside their range (docs/spec/fleets.md, "Invited machines"). Invariant: a period's result is
+ * stored before its rows reach the table. The copy of the data in the home (the member's data folder) is deleted only after that.
  */
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
@@ -53,7 +53,7 @@ export class TemplateChecks {
     return this.#known.results;
   }
 
-  /** Whether a period outside its range has arrived recently. */
+  /** Whether a period with values outside their range has arrived recently. */
   get needsAttention(): boolean {
     const nowMs = this.#member.openHome.clock.nowMs();
     return this.results?.misses.values().some(({ miss, checkedMs }) => miss.kind === 'range' && nowMs - checkedMs < ATTENTION_MS) ?? false;

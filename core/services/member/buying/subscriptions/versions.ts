@@ -1,7 +1,8 @@
 /**
- * Reads and compares the versions of a subscribed feed's listing. The owner publishes a new version to change, for example, the price or
- * the columns. A subscription stays with the version that the buyer has accepted, but also needs the newest version, and those under which
- * earlier data was bought.
+ * Reads and compares the versions of a subscribed feed's listing. A feed is a machine's readings, delivered one period (such as an hour) at
+ * a time. A listing is the owner's signed description of the data, with its price and terms. The owner publishes a new version to change,
+ * for example, the price or the columns. A subscription stays with the version that the buyer has accepted, but also needs the newest
+ * version, and those under which earlier data was bought.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -70,7 +71,10 @@ export class Versions {
   }
 }
 
-/** Reads the version that the buyer has accepted with a request, perhaps on another computer. It must follow `current`, if given. */
+/**
+ * Reads the version that the buyer has accepted with a request, perhaps on another computer.
+ * If `current` is given, the version must be a valid successor of it (see {@link isSuccessor}).
+ */
 export async function readRequested(
   openHome: TradingHome,
   link: string,

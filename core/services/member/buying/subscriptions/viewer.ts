@@ -1,6 +1,6 @@
 /**
  * Supplies the app's charts with a subscription's data. A feed is bought in periods, such as hours, and each paid period whose checked data
- * is in the home becomes one chunk of a `Viewer`. This file also gives the chart the state of each period, so that it can explain gaps.
+ * is stored locally becomes one chunk of a `Viewer`. This file also gives the chart the state of each period, so that it can explain gaps.
  */
 import { stat } from 'node:fs/promises';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
@@ -24,14 +24,17 @@ import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 import { lastShownPeriod, periodPage, periodStates } from './views.ts';
 
-/** Listing a year of periods takes longer than a zoom, so each viewer is cached until its data changes. Least recently used first. */
+/**
+ * Building a viewer for a year of periods is too slow to repeat each time the user zooms, so each viewer is cached until its data changes.
+ * Least recently used first.
+ */
 const viewers = new WeakMap<ReadingHome, Map<object, { readonly stamp: string; readonly viewer: Viewer }>>();
 /** Enough for one chart. The cache needs a limit, because a user may look through all machines of a fleet. */
 const VIEWERS_MAX = 2 * SERIES_READ_MAX;
 
 /**
  * Returns the cached viewer of `subject` (a subscription or a machine), or calls `create` if its data has changed.
- * `viewed` lists the subscriptions that `create` reads.
+ * `subscriptions` lists the subscriptions that `create` reads.
  */
 export async function cachedViewer(
   openHome: ReadingHome,
@@ -107,7 +110,7 @@ export function subscriptionPeriods(subscription: Subscription, snapshot: Snapsh
 
 /**
  * Returns the problems of one machine within a time range, such as skipped periods or values outside their limits.
- * `viewed` holds the machine's subscriptions.
+ * `subscriptions` holds the machine's subscriptions.
  */
 export function findingsWithin(viewed: readonly SubscriptionWithSnapshot[], { from, to }: Range): PeriodFinding[] {
   const [newest] = viewed;

@@ -59,8 +59,9 @@ const noDetails = {
 };
 
 /**
- * Takes a snapshot for a view. It waits briefly for a paid delivery to reach the table, so a script that sees "paid" finds its rows.
- * Without background work, it looks up which periods the table lacks instead.
+ * Returns the subscription's current state for a view, with the error that blocks it (`obstacle`).
+ * If the background task is running, this waits briefly for paid data to reach the table, so that a script that sees "paid" finds its rows.
+ * Otherwise it looks up which periods the table lacks.
  */
 export async function settledSnapshot(subscription: Subscription, { waits = true } = {}) {
   const snapshot = await subscription.snapshot();
@@ -173,7 +174,10 @@ export function periodsView(member: MemberContext, subscription: Subscription, p
   });
 }
 
-/** Adds coverage and rounding to the paid periods whose data is in the home. A failure becomes the period's reason. */
+/**
+ * Adds to each paid period how complete its readings are (coverage) and which columns were rounded, if its data is stored locally.
+ * An error is shown as the period's `reason`.
+ */
 async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[], withColumns: boolean) {
   const { cadence } = snapshot.subscribed;
   for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {

@@ -1,7 +1,7 @@
 /**
  * Downloads an owner's own datasets back from the storage nodes (proxies), for example after a restore from the recovery phrase.
- * It gets each dataset's decryption key from the key service (PKG), decrypts the data, and rebuilds the dataset's document in the home.
- * That document is saved only after the data has been checked against its record on the chain.
+ * It gets each dataset's decryption key from the key service (PKG), decrypts the data, and rebuilds the dataset's document in the home (the
+ * member's data folder). That document is saved only after the data has been checked against its record on the chain.
  */
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../../adapters/chain/readers/chain-history.ts';
 import { holdsTable } from '../../../../adapters/datasets/table-folder.ts';
@@ -50,8 +50,9 @@ interface FetchOptions {
 const mutexOf = createKeyedQueue<string>();
 
 /**
- * If the dataset belongs to a sealed (end-to-end encrypted) share, returns the listing and period for which its data must be signed.
- * This comes from the home's own documents, because a forged chain could otherwise slip readings into a share.
+ * A sealed share gives data to chosen partners with end-to-end encryption.
+ * If the dataset belongs to such a share, returns the listing and period for which its data must be signed.
+ * The result comes from the home's own documents, because a forged chain could otherwise slip readings into a share.
  */
 async function sealedForRecord(
   openHome: OpenHome,
@@ -97,8 +98,8 @@ export class DatasetFetcher {
     if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
 
     const record = await chain.dataRecord(datasetId);
-    // The owner had deleted this dataset.
-    // Some nodes may still have it, for a buyer or because they were offline, so store a deletion that the background work repeats there.
+    // The owner had deleted this dataset. Some storage nodes may still have it, for a buyer or because they were offline, so store a
+    // deletion that the background work repeats there.
     if (record !== null && (await this.#isDeleted(keys, datasetId))) {
       const facts = { datasetId, name: known?.name ?? datasetId.slice(0, 10), pseudonymIndex: keys.index };
       const sent = { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
@@ -164,7 +165,10 @@ export class DatasetFetcher {
     return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
   }
 
-  /** Fetches the header whose hash is recorded on the chain. Asks one proxy after another, until a proxy returns that header. */
+  /**
+   * Fetches the dataset's header (its encrypted key), whose hash is recorded on the chain.
+   * Asks one proxy after another, until a proxy returns that header.
+   */
   async #fetchHeader(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const { engine } = this.#openHome;
     return this.#fromProxies(keys, async (proxy, number) => {
@@ -199,7 +203,7 @@ export class DatasetFetcher {
     if (verdict.ok) return;
     const version1 = sealedFor === null && (await (await this.#openHome.version1)?.restore.files());
     if (!version1) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
-    // The data is not a version 2 table, so unpack it as version 1.
+    // The data is not a table in the current format (version 2), so try the older version 1 format.
     await version1.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
   }
 

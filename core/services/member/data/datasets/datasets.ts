@@ -1,5 +1,5 @@
 /**
- * Lists, loads and removes the datasets in an owner's home.
+ * Lists, loads and removes the datasets in an owner's home (its data folder).
  * Each dataset has a document, its `DatasetWork`, which tracks its progress from `imported` to `ready` (recorded on the chain and able to
  * be offered). These functions work for both the current dataset format (version 2) and the older version 1.
  */
@@ -21,7 +21,10 @@ export const READS_AT_ONCE = 16;
 
 const lastListed = new WeakMap<LocalHome, { readonly all: DatasetWork[]; readonly own: DatasetWork[] }>();
 
-/** Lists the datasets, except those that hold one period of a feed. Returns the same array until one of the listed datasets changes. */
+/**
+ * Lists the datasets, except those that a feed creates automatically for each period, such as each hour.
+ * Returns the same array until one of the listed datasets changes.
+ */
 export async function datasets(openHome: LocalHome): Promise<DatasetWork[]> {
   const all = await openHome.records(datasetDocument, await otherDatasetDocuments(openHome.documents));
   const last = lastListed.get(openHome);
@@ -62,8 +65,8 @@ export async function requireDataset({ documents }: LocalHome, datasetId: Hex): 
 }
 
 /**
- * Refuses a sealed dataset, which is encrypted for the partners of one share.
- * It can be offered only for its own listing, because no other buyer or judge could open it.
+ * Refuses a sealed dataset, which is end-to-end encrypted for partners whom the owner has chosen.
+ * It can be offered only under the listing for which it was sealed, because no other buyer or judge of a dispute could open it.
  * @throws AppError `DATASET_SEALED`
  */
 export function requireUnsealed({ sealed, name }: DatasetWork): void {
@@ -84,8 +87,8 @@ export async function removeDataset(openHome: TradingHome, datasetId: Hex, stop?
   await stop?.();
   // The background work may have begun to record the dataset before it stopped.
   await requireUnrecorded(openHome, datasetId);
-  // The dataset has no offers, so its lineage (where its data came from) and its terms of use are needed only if it has parts, or was
-  // copied to a delegate.
+  // The dataset has no offers, so its lineage (where its data came from) and its terms of use are needed only if other datasets (parts)
+  // were cut from it, or if it was copied to a delegate (the member's unattended installation).
   const isUsed = (await hasParts(openHome, datasetId)) || (await hasDocument(openHome.documents, copiedDocument(datasetId)));
   await eraseDataset(openHome, datasetId, { isUnused: !isUsed });
 }

@@ -20,14 +20,17 @@ const deletionSchema = z.strictObject({
   pseudonymIndex: z.int().min(0),
   askedAtMs: z.int(),
   state: z.enum(['deleting', 'deleted']),
-  /** The hashes of the header and the encrypted file that the storage nodes may hold. Null if the dataset was never encrypted. */
+  /**
+   * The hashes of the header (the dataset's encrypted key) and the encrypted file that the storage nodes may hold.
+   * Null if the dataset was never encrypted.
+   */
   sent: z.strictObject({ headerHash: hexOfLength(32), ciphertextHash: hexOfLength(32) }).nullable(),
   /** Whether the catalogue is known to have no entry for the dataset. */
   isUnlisted: z.boolean(),
   /** Whether to repeat the deletion at the nodes that have already confirmed it, because a node may have restored its own backup. */
   asksAll: z.boolean(),
   /**
-   * Set if a feed has automatically deleted one of its old periods.
+   * A feed creates one dataset for each period, such as each hour. Set if a feed has automatically deleted such a dataset.
    * Such a deletion is not listed, and its record is removed once it is finished.
    */
   ofFeed: z.literal(true).exactOptional(),
@@ -84,7 +87,7 @@ export async function listDeletions(
   return { items: items.map((deletion) => describeDeletion(deletion, blockingErrorOf(deletion.datasetId))), total };
 }
 
-/** @throws AppError `DATASET_DELETED` */
+/** Throws if the owner has deleted the dataset. @throws AppError `DATASET_DELETED` */
 export async function requireUndeleted(documents: Documents, datasetId: Hex): Promise<void> {
   const deletion = await loadDeletion(documents, datasetId);
   if (deletion === undefined) return;

@@ -158,7 +158,8 @@ async function copyForRequest(member: MemberContext, datasetId: Hex, requestId: 
   const { requirement } = await requirePublishedRequest(openHome, requestId);
   const source = await tableOfDataset(openHome, datasetId);
   const known = await Matcher.of(openHome).columnsOf(source);
-  // Ignore the request's conditions in two cases. If only a part of the dataset can meet them, they are checked when that part is offered.
+  // Each slot is a requested column, and its `claims` are its conditions. Drop the conditions in two cases.
+  // If only a part of the dataset can meet them, they are checked when that part is offered.
   // If the owner chose the columns, they get their units in any case, and the copy then shows which conditions they meet.
   const slots =
     chosen !== undefined || crossesPeriod(known, askedPeriod(requirement))

@@ -1,7 +1,7 @@
 /**
  * Reads and writes the *lineage* of an owner's datasets: the files, columns and time range from which each dataset comes
- * (core/sharing/datasets/lineage.ts). Lineages show which datasets hold the same readings, which matters for exclusive sales.
- * They also link each part (a dataset cut from another one) to its source.
+ * (core/sharing/datasets/lineage.ts). Lineages show which datasets hold the same readings, which matters when a buyer is promised to be the
+ * only buyer of those readings. They also link each part (a dataset cut from another one) to its source.
  */
 
 import type { TableDocument } from '../../../../adapters/datasets/table-folder.ts';
@@ -36,7 +36,10 @@ export function lineageOfTable(datasetId: Hex, { columns, original }: Pick<Table
   };
 }
 
-/** Caches the lineages that were derived from tables, which never change. The periods of feeds are too many to cache. */
+/**
+ * Caches the lineages that were derived from tables, which never change.
+ * A feed creates a dataset for each period, such as each hour, and those are too many to cache.
+ */
 const derived = new WeakMap<LocalHome, Map<Hex, Lineage>>();
 
 /**
@@ -70,7 +73,8 @@ export async function lineages(openHome: LocalHome): Promise<ReadonlyMap<Hex, Li
     const found = new Map(stored.map((lineage) => [lineage.datasetId, lineage]));
     const lacking = works.filter(({ version, datasetId }) => version === 2 && !found.has(datasetId));
     await mapConcurrently(lacking, READS_AT_ONCE, async ({ datasetId }) => {
-      // A damaged dataset is left out, so its overlap counts as unknown. The matcher reports the dataset as unreadable.
+      // Skip a damaged dataset, so it stays unknown whether it has the same readings as another dataset.
+      // The code that matches datasets to requests reports it as unreadable.
       const [read] = await Promise.allSettled([lineageOf(openHome, datasetId)]);
       if (read.status === 'fulfilled') found.set(datasetId, read.value);
     });
@@ -89,7 +93,7 @@ export async function knownParts(openHome: LocalHome): Promise<Parts> {
   return found;
 }
 
-/** Lists the parts of a dataset, and their parts. A part in between may have been deleted. */
+/** Lists the existing parts of a dataset, including parts of parts, even where the intermediate part has been deleted. */
 export async function partsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[]> {
   const parts = await knownParts(openHome);
   const existing = new Set((await datasets(openHome)).map((work) => work.datasetId));

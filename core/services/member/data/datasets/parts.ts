@@ -1,7 +1,8 @@
 /**
  * Plans and creates parts, with which an owner sells only some of a dataset. A part is a new dataset with its own id and seed, cut from the
  * stored table of its source. It has chosen columns and rows, and may be *thinned* to one row for each interval. A part takes neither the
- * name nor the keywords of its source, because a catalogue entry would publish them.
+ * name nor the keywords of its source, because a catalogue entry would publish them. A *sealed* part is end-to-end encrypted for a share,
+ * which gives data to chosen partners.
  */
 
 import { existsSync } from 'node:fs';
@@ -78,7 +79,7 @@ export async function existingPart(openHome: LocalHome, planned: PlannedPart): P
   return (await sameParts(openHome, planned)).find(({ sealed }) => sealed === undefined);
 }
 
-/** Returns all parts that the same cut of the same dataset has made. Each sealed share has one of its own. */
+/** Returns all parts that the same cut of the same dataset has made. Each sealed share has its own part. */
 export async function sameParts(openHome: LocalHome, { source, hash }: PlannedPart): Promise<DatasetWork[]> {
   const parts = await knownParts(openHome);
   const tables = await openHome.tables;

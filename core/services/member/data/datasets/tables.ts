@@ -1,7 +1,8 @@
 /**
  * Takes an owner's dataset from a file to being ready for sale: imports it as a table, encrypts and uploads it, records it on the chain,
  * and proves its readings. Each column is proved in segments, with one zero-knowledge proof each, and the market contract accepts these
- * once for all buyers. Publishing and proving are safe to repeat after an interruption.
+ * once for all buyers. Publishing and proving are safe to repeat after an interruption. Version 2 is the current dataset format, and
+ * datasets in the older version 1 are converted on first use.
  */
 
 import { basename } from 'node:path';
@@ -119,7 +120,8 @@ export async function tableOfDataset(openHome: OpenHome, datasetId: Hex, watch: 
   const { documents } = openHome;
   const document = renewedDocument(datasetId);
   const copyId = (await documents.load(document))?.datasetId;
-  // A discarded copy is made again. A deleted one stays deleted, and `requireDataset` says so.
+  // If the user has only removed an unpublished copy, the copy is made again.
+  // A deletion leaves a tombstone, and `requireDataset` then throws `DATASET_DELETED`.
   const isKnown = copyId && ((await hasDocument(documents, datasetDocument(copyId))) || (await loadDeletion(documents, copyId)));
   if (isKnown) return requireDataset(openHome, copyId);
 
@@ -234,7 +236,10 @@ async function acceptedSegments(
   return state === 0n ? 0 : (await proofs()).states.indexOf(state);
 }
 
-/** Concurrent callers share one transaction for each step. A home's `documents` identify the home. */
+/**
+ * Lets concurrent callers share one transaction for each step.
+ * The member's document store is part of the key, which keeps different members apart.
+ */
 const sendOnce = createSharedTasks<void>();
 
 /**

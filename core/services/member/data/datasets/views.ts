@@ -1,7 +1,7 @@
 /**
  * Builds what the app and the command line show about one of the owner's datasets: its file and columns, how far its publishing has come,
- * and any error that blocks it.
- * The view combines the dataset's document (`DatasetWork`), its stored table, and its job in the agenda, the queue of background jobs.
+ * and any error that blocks it. The view combines the dataset's document (`DatasetWork`), its stored table, and its job in the agenda, the
+ * queue of background jobs. A dataset in the older version 1 format is described by separate code, `openHome.version1`.
  */
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -15,7 +15,7 @@ import { blockingErrorOf, isQueued, type MemberContext } from '../../work/member
 import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 
-/** @throws AppError `DATASET_UNKNOWN` */
+/** Loads a dataset and returns its view. @throws AppError `DATASET_UNKNOWN` */
 export async function describeDatasetById(member: MemberContext, datasetId: Hex): Promise<DatasetView> {
   const work = await requireDataset(member.openHome, datasetId);
   const sales = await member.openHome.records(saleDocument);
@@ -29,7 +29,8 @@ export async function datasetView(member: MemberContext, work: DatasetWork, offe
   const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
-  // The job of a ready dataset downloads the proving keys. A failure blocks nothing, because an offer retries the download.
+  // Once a dataset is ready, its job only downloads the keys for making proofs.
+  // A failure of that is not shown, because making an offer retries the download.
   const jobError = () => (work.state === 'ready' ? null : blockingErrorOf(member, { kind: 'dataset', id: datasetId }));
 
   return {
@@ -56,6 +57,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork, offe
   };
 }
 
+/** If the dataset is a part (was cut from another dataset), describes its source. Otherwise returns null. */
 async function partView(member: MemberContext, datasetId: Hex): Promise<DatasetView['part']> {
   const { openHome } = member;
   const part = (await knownParts(openHome)).get(datasetId);

@@ -26,6 +26,7 @@ const IDLE_MS = 10 * 60_000;
 /** Each connection is a process, so their number is limited. Opening one more ends the least recently used. */
 const CONNECTIONS_MAX = 4;
 
+/** The settings for connecting to one broker or server. */
 export interface Machine {
   readonly kind: SourceKindName;
   readonly address: string;
@@ -49,7 +50,10 @@ export class Connections {
   /** Increases when all connections end. A connection that was still being prepared then does not open. */
   #generation = 0;
 
-  /** `freeClientId` pauses the sources whose client id a connection uses (see {@link rivalsOf}). */
+  /**
+   * An MQTT broker allows only one client for each client id.
+   * `freeClientId` therefore pauses the sources whose client id a temporary connection uses (see {@link rivalsOf}).
+   */
   constructor(documents: Documents, freeClientId: () => Promise<unknown>) {
     this.#freeClientId = freeClientId;
     this.#documents = documents;

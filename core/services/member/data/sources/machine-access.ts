@@ -38,8 +38,9 @@ export async function accessWith(kind: SourceKindName, before: StoredAccess, giv
 }
 
 /**
- * Like {@link accessWith}, for a machine that may have a new address. The stored password goes only to the same server, or to TLS on
- * the same host. The consent to an unencrypted connection holds only for the host for which it was given.
+ * Like {@link mergeAccess}, for a machine that may have a new address.
+ * The stored password goes only to the same server, or to TLS on the same host.
+ * The consent to an unencrypted connection holds only for the host for which it was given.
  * @throws AppError `MACHINE_PASSWORD_NEEDED`, `MACHINE_ACCESS_INVALID`
  */
 export async function accessAt(

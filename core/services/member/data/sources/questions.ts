@@ -1,7 +1,7 @@
 /**
- * Decides which problems of a source need the owner's attention. A source records a machine's readings in its journal, as one series for
- * each sensor, and notes problems there, such as a changed unit. A problem is an open *question* until the owner answers or repairs it, or
- * it stops occurring. This file also chooses the advice for each problem (docs/spec/sources.md).
+ * Decides which problems of a source need the owner's attention. A source records a machine's readings in its journal (its store on disk),
+ * as one series for each sensor, and notes problems there, such as a changed unit. A problem is an open *question* until the owner answers
+ * or repairs it, or it stops occurring. This file also chooses the advice for each problem (docs/spec/sources.md).
  */
 
 import type { JournalContents } from '../../../../adapters/journal/journal-reader.ts';
@@ -57,6 +57,7 @@ export function problemsOf(source: StoredSource, contents: JournalContents, nowM
   return views.sort((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
 }
 
+/** Returns the names of the feeds that a problem affects. A feed sells or shares chosen series of a source. */
 function affectedFeeds({ uses }: StoredSource, { code, series: subject, affects }: Problem): string[] {
   const isInTopic = (series: string) => code === 'long-list' && listsAbove(series).some((list) => `${list}.`.startsWith(`${subject}.`));
   const isAffected = (series: string) => series === subject || affects?.includes(series) || isInTopic(series);
@@ -81,6 +82,10 @@ function isAnswered({ answers = [], repairs = [] }: StoredSource, { code, series
 
 type Remedy = Pick<ProblemView, 'step' | 'action'>;
 
+/**
+ * Returns the advice for a problem (`step`), and the action that the app can offer for it.
+ * `isSold` says whether a feed uses an affected series.
+ */
 function remedyFor({ kind, address, machine }: StoredSource, { code, isStored }: Problem, isSold: boolean, origin = ''): Remedy {
   const { step, isQuiet, action = null } = reasons[code];
   if (isStored && code === 'unclear-sensor') {

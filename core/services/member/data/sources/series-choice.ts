@@ -1,8 +1,9 @@
 /**
- * Validates and applies decisions about single series of a source.
- * A source records a machine's readings in its journal, as one series for each sensor. A feed can reserve the series that it sells.
- * The owner can answer a question about a doubtful series, reset a series, or continue it with the readings of another.
- * The `with...` functions return the changed source, which the caller stores (docs/spec/sources.md).
+ * Validates and applies decisions about single series of a source. A source records a machine's readings in its journal (its store on
+ * disk), as one series for each sensor. A feed, which sells series to buyers, reserves the series that it uses. If a series looks doubtful,
+ * for example because it seems to mix two sensors, the owner gets a question, with answers such as `keep` and `split`. The owner can also
+ * reset a series, or continue it with the readings of another. The `with...` functions return the changed source, which the caller stores
+ * (docs/spec/sources.md).
  */
 
 import { isDeepStrictEqual } from 'node:util';

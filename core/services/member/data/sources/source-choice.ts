@@ -27,7 +27,10 @@ export async function newToken(kind: StoredSource['kind']): Promise<{ token: str
   return { token, tokenHash: token && hash('sha256', token) };
 }
 
-/** @throws AppError `SOURCE_EXISTS`, `SOURCE_ADDRESS_INVALID`, `SOURCE_CHOICE_INVALID`, `PRESET_UNKNOWN` */
+/**
+ * Validates the request, and returns the new source's record and its access token, if it has one. Stores nothing.
+ * @throws AppError `SOURCE_EXISTS`, `SOURCE_ADDRESS_INVALID`, `SOURCE_CHOICE_INVALID`, `PRESET_UNKNOWN`
+ */
 export async function newSource(documents: Documents, request: RequestOf<'source.add'>, connections: Connections) {
   const { name, url, tls, preset, keepDays = sourceDefaults.keepDays, keepBytes = sourceDefaults.keepBytes, ...choice } = request;
   const others = await storedSources(documents);
@@ -105,7 +108,10 @@ export async function changedSource(
   return after;
 }
 
-/** Returns the settings to store. What `change` leaves out stays as it was. @throws AppError `SOURCE_CHOICE_INVALID` */
+/**
+ * Returns the broker's or server's settings with `change` applied. Settings that `change` omits keep their values.
+ * @throws AppError `SOURCE_CHOICE_INVALID`
+ */
 async function machineWith(
   before: Machine & Partial<StoredMachine>,
   address: string,
@@ -129,8 +135,8 @@ async function machineWith(
   if ((change.historyFromMs ?? 0) > Date.now())
     throw choiceInvalid(say`The start of the history lies in the future.`, say`Choose an earlier time.`);
 
-  // Pin only the newly picked variables.
-  // A pin finds a variable again if its id changes, and the id of an earlier pick may name another variable by now.
+  // `picks` are the ids of the variables that the user has chosen to record. A pin is a description by which a variable is found again if
+  // its id changes. Pin only the new picks, because the id of an earlier pick may name another variable by now.
   const earlier = new Set(before.picks);
   const added = picks.filter((pick) => !earlier.has(pick));
   const pins = connectionId === undefined ? [] : await connections.pin(connectionId, added);

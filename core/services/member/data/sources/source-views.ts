@@ -101,6 +101,10 @@ function failureOf({ blockingError, isRunning }: SourceChild): 'full' | 'failed'
   return failedStep(blockingError) === undefined ? null : 'failed';
 }
 
+/**
+ * Returns the inputs from which the health monitor rates a source: how regularly each series (one sensor's readings) arrives, the process's
+ * error, and the first problem that the owner must decide on.
+ */
 export function healthFactsOf(
   source: StoredSource,
   contents: JournalContents,

@@ -1,7 +1,8 @@
 /**
- * Runs an owner's sources, and handles the operations on them. A source collects readings from a machine or folder, and stores them in its
- * *journal*, from which feeds later sell them. Each source runs in a child process, which gets its configuration as a `SourceOrder`.
- * Problems that the owner must decide on, such as a changed unit, are reported as *questions* (docs/spec/sources.md).
+ * Runs an owner's sources, and handles the operations on them. A source collects readings from a machine or folder, and stores them on disk
+ * in its *journal*. Feeds later sell or share these readings, for example hour by hour. Each source runs in a child process, which gets its
+ * configuration as a `SourceOrder`. Problems that the owner must decide on, such as a changed unit, are reported as *questions*
+ * (docs/spec/sources.md).
  */
 
 import { rm } from 'node:fs/promises';

@@ -1,5 +1,5 @@
 /**
- * Stores the settings of a home's sources.
+ * Stores the settings of a member's sources.
  * A source is a connection to a machine or folder, which records readings in an encrypted folder called its journal.
  * All sources are in one encrypted document, together with their journals' keys, their logins, and which feeds use them.
  */
@@ -45,8 +45,8 @@ const storedMachine = z.strictObject({
 export type StoredMachine = z.infer<typeof storedMachine>;
 
 /**
- * A series (one sensor's readings) that a feed sells. adapters/journal/series-register.ts explains this, and the fields `resets`,
- * `continued` and `answers` below.
+ * A series (one sensor's readings) that a feed sells or shares with other members. adapters/journal/series-register.ts explains this, and
+ * the fields `resets`, `continued` and `answers` below.
  */
 const soldSeries = z.strictObject({
   series: z.string(),
@@ -104,7 +104,7 @@ export function saveSources(documents: Documents, sources: readonly StoredSource
   return documents.save(sourcesDocument, { version: 1, sources: [...sources] });
 }
 
-/** @throws AppError `SOURCE_UNKNOWN` */
+/** Returns the source with this name. @throws AppError `SOURCE_UNKNOWN` */
 export async function requireSource(documents: Documents, name: string): Promise<StoredSource> {
   const found = (await storedSources(documents)).find((source) => source.name === name);
   if (found !== undefined) return found;

@@ -1,7 +1,7 @@
 /**
  * Handles the operations of the viewer, which shows readings as charts and rows. A request names its *subject*: a dataset, a purchase, a
  * source, a feed, a subscription, or a machine of a fleet. This file finds the subject's data and passes the request on. It also
- * precomputes the summaries from which zoomed-out charts are drawn (docs/spec/viewer.md).
+ * precomputes the summaries (readings aggregated over longer intervals) from which zoomed-out charts are drawn (docs/spec/viewer.md).
  */
 import type { KeyedFolder } from '../../../../adapters/datasets/keyed-folder.ts';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
@@ -48,7 +48,7 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
   const { openHome } = member;
   const orOffline = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true });
   const patienceOf = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
-  /** Prefers the cached snapshot, because zooming must not wait for a chain that does not answer. */
+  /** Returns a subscription's state. The cached state is preferred, because zooming must not wait for a blockchain that does not answer. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
 
   async function viewerOf(subject: ViewerSubject, isFresh: boolean): Promise<Viewer> {

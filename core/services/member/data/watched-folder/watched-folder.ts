@@ -43,9 +43,11 @@ const storedSchema = z.strictObject({
   quietSeconds: z.int().min(1),
   /** The files that the watcher skips until their content changes, oldest first. */
   known: z.array(knownSchema),
-  /** Missing in the record of a release that ignored archives, and so did not list them in `known`. */
+  /**
+   * Early releases ignored archive files, and so did not list them in `known`. This flag is missing in a record that such a release wrote.
+   */
   knowsArchives: z.literal(true).exactOptional(),
-  /** Missing in the record of a release that ignored links to files. */
+  /** Early releases also ignored symbolic links to files. This flag is missing in a record that such a release wrote. */
   knowsLinks: z.literal(true).exactOptional(),
   /** The import that is in progress. Its result is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
@@ -71,7 +73,7 @@ export interface WatchedFile {
   readonly name: string;
   /** `changing` means that the file may still be growing. `waiting` means that the owner must decide, and `error` says what. */
   readonly state: 'changing' | 'waiting' | 'importing' | 'imported' | 'failed';
-  /** Whether the file arrived while the home was locked or the program was closed. */
+  /** Whether the file arrived while nothing was watching, because the user's profile was locked or the program was closed. */
   readonly cameUnwatched: boolean;
   readonly datasetId: Hex | null;
   /** The name of an earlier dataset that has some rows of this file's dataset. */
@@ -93,7 +95,7 @@ interface Pending extends WatchedFile {
   readonly stamp: string;
   /** The time of the file's last known change. */
   readonly quietSinceMs: number;
-  /** The import presets that existed at the last attempt, as JSON. A waiting file is retried when they change. */
+  /** The presets (saved import settings) that existed at the last attempt, as JSON. A waiting file is retried when they change. */
   readonly triedWith?: string;
 }
 
@@ -198,7 +200,10 @@ export class WatchedFolder {
     });
   }
 
-  /** Earlier releases ignored archives and links. After an update, those that are already in the folder must not be published. */
+  /**
+   * Marks the archives and symbolic links that are already in the folder as known.
+   * Earlier releases ignored such files, so after an update they would otherwise look new and be published.
+   */
   async #skipIgnored(folder: string): Promise<void> {
     const names = new Set(this.#stored.known.map(({ name }) => name));
     const ignored: Known[] = [];
@@ -356,7 +361,7 @@ async function hashOfContent(path: string, signal: AbortSignal): Promise<Hex | u
   }
 }
 
-/** @throws AppError `FOLDER_UNREADABLE` */
+/** Lists the data files in a folder, with their sizes and times. @throws AppError `FOLDER_UNREADABLE` */
 async function filesIn(folder: string): Promise<readonly FileStatus[]> {
   const names = await dataNamesIn(folder).catch((cause: NodeJS.ErrnoException) => {
     const what = say`The folder ${folder} cannot be read (${cause.code ?? say`unknown reason`}).`;

@@ -1,8 +1,8 @@
 /**
- * Imports a file from the watched folder as a dataset, and publishes it without asking the owner. The import uses a *preset*, the settings
- * that the owner has saved for files with the same columns. Recording a dataset on the chain is permanent, so a doubtful file waits for the
- * owner instead. That happens if no preset fits, the preset leaves a question open, the file repeats rows of an earlier dataset, or it
- * writes dates or numbers differently.
+ * Imports a file from the watched folder (a folder that the program scans for new files) as a dataset, and publishes it without asking the
+ * owner. The import uses a *preset*, the settings that the owner has saved for files with the same columns. Recording a dataset on the
+ * chain is permanent, so a doubtful file waits for the owner instead. That happens if no preset fits, the preset leaves a question open,
+ * the file repeats rows of an earlier dataset, or it writes dates or numbers differently.
  */
 
 import { basename, parse } from 'node:path';
@@ -111,7 +111,10 @@ export async function resumeWatched(openHome: TradingHome, file: FolderFile, sin
   return made.datasetId;
 }
 
-/** Treats a dataset that the owner imported by hand as one of the folder. Returns the name of the dataset whose rows it repeats, if any. */
+/**
+ * Treats a dataset that the owner imported by hand as if the watcher had imported it.
+ * Returns the name of the dataset whose rows it repeats, if any.
+ */
 export async function adoptWatched(openHome: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
   const { made, others } = await splitDatasets(openHome, datasetId);
   await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));

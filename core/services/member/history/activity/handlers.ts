@@ -1,7 +1,7 @@
 /**
  * Lists, searches and exports a member's activity: the contract events about its requests, offers, datasets, coins and membership.
  * The events come from the local index of the chain.
- * Each is completed with what a user needs to understand it, such as the other party and the coins that moved.
+ * Each event is completed with what a user needs to understand it, such as the other party and the coins that moved.
  */
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { type Hex, utf8 } from '../../../../base/bytes.ts';
@@ -93,6 +93,7 @@ function eventView({ event, contract, blockNumber, atSeconds, transactionHash, f
 
 /**
  * Adds the details of an event's trade, request or dataset. `older` holds the member's trades on the first release's market (version 1).
+ * The view's `words` field holds the description of the trade's request.
  */
 async function activityView(member: MemberContext, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
   const { offerId, requestId, datasetId, fields, contract } = event;

@@ -70,7 +70,10 @@ async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.
   return { path: request.path, bytes };
 }
 
-/** @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE` */
+/**
+ * Loads a trade that has ended, with its table if that is stored locally.
+ * @throws AppError `CHAIN_UNREACHABLE`, `EVIDENCE_NOT_AVAILABLE`
+ */
 async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evidence.plan'>) {
   const { openHome } = member;
   const view = await requireOfferView(member, offerId, {}, { isCommand: true });
@@ -85,7 +88,7 @@ async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evi
 }
 
 /**
- * Finds the traded table in the home, with the secret seed that is needed to recompute its root hash.
+ * Finds the traded table in the home (the member's data folder), with the secret seed that is needed to recompute its root hash.
  * A buyer received the seed with the table, and an owner has it in the dataset's document.
  */
 async function findTable(home: LocalHome, { offerId, datasetId }: TradeOffer): Promise<StoredTable | null> {
@@ -97,6 +100,10 @@ async function findTable(home: LocalHome, { offerId, datasetId }: TradeOffer): P
   return seed === undefined ? null : { folder, document, seed };
 }
 
+/**
+ * Returns the sentences that tell the user what the evidence file reveals.
+ * `isSealed` says that the data was traded with end-to-end encryption.
+ */
 function describeContents(table: StoredTable | null, isSealed: boolean): Sentence[] {
   const contents = [
     say`The pseudonyms of owner and buyer, the price, the times and the outcome. A member of the network can look up the other trades of these pseudonyms.`,

@@ -1,7 +1,7 @@
 /**
- * Handles the operations on a member's address book: its own pseudonyms, its trading partners, and the buyers with open requests. An
- * address can have three names. The user chooses a *private* name, an *unconfirmed* name is what the other party calls itself, and the
- * network's authorities vouch for a *confirmed* name.
+ * Handles the operations on a member's address book: its own pseudonyms (accounts on the blockchain), its trading partners, and the buyers
+ * with open requests. An address can have three names. The user chooses a *private* name, an *unconfirmed* name is what the other party
+ * calls itself, and the network's authorities vouch for a *confirmed* name.
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { PersonView } from '../../../../operations/history.ts';

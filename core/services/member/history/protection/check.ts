@@ -24,7 +24,7 @@ type Verdict = Omit<CheckResult, 'subject'>;
 const notChecked = (text: Sentence): Verdict => ({ outcome: 'not-checked', text });
 
 /**
- * Runs both checks.
+ * Runs both checks. `facts` holds the trade's records from the blockchain and from this computer.
  * `compareReceived` compares a buyer's data with its record, and is passed in because the method depends on the market's version.
  */
 export async function checkTrade(

@@ -1,7 +1,7 @@
 /**
- * Collects the facts for the report that shows a member how one of its trades was protected.
- * They come from the home's documents, from the contract events in the local chain index, and from the trade's transactions, which hold the
- * proof and the storage nodes' promises to deliver. view.ts turns these facts into text, and check.ts verifies them.
+ * Collects the facts for the report that shows a member how one of its trades was protected. They come from the documents in the home (the
+ * member's data folder), from the contract events in the local chain index, and from the trade's transactions, which hold the proof and the
+ * storage nodes' promises to deliver. view.ts turns these facts into text, and check.ts verifies them.
  */
 
 import { decodeCall } from '../../../../adapters/chain/contracts/contract-calls.ts';
@@ -23,7 +23,10 @@ import { withSeal } from '../trades/offer-views.ts';
 type EventName = StoredEvent['event'];
 type TradeEvents = ReturnType<typeof eventsOfSteps>;
 
-/** A trade as the member sees it, and the version of its market. */
+/**
+ * A trade as the member sees it, and the version of its market. The market is the contract that runs the trade.
+ * Version 1 is the first release's contract, and version 2 the current one.
+ */
 export interface Trade {
   readonly offer: OfferView;
   readonly version: 1 | 2;
@@ -94,7 +97,8 @@ function eventsOfSteps(timeline: readonly StoredEvent[]) {
   const earlier = start < 0 ? timeline : timeline.slice(0, start);
   return {
     published: lastOf(earlier, 'Published', 'RequirementPublished'),
-    // Take the first record. A dataset can have two after the key service (PKG) was split among several authorities.
+    // A network can split its key service among several companies, and a dataset from before that change can then be recorded a second
+    // time. Take the first record.
     recorded: lastOf(earlier.toReversed(), 'DataRecorded'),
     verified: lastOf(round, 'Offered', 'OfferVerified'),
     bought: lastOf(round, 'Bought', 'OfferAccepted'),

@@ -1,7 +1,7 @@
 /**
- * Writes the first half of the report that shows a user how a trade was protected.
- * Each step gets a state, a summary and details, based only on the recorded facts.
- * This file covers the steps up to the verified offer: request, encryption, record, proof and verification. sale-steps.ts covers the rest.
+ * Writes the first half of the report that shows a user how a trade was protected. Each step gets a state, a summary and details, based
+ * only on `TradeFacts`, the trade's records from the blockchain and from this computer. This file covers the steps up to the verified
+ * offer: request, encryption, record, proof and verification. sale-steps.ts covers the rest.
  */
 
 import { isFree } from '../../../../base/coins.ts';
@@ -25,6 +25,10 @@ export function describeRequest(facts: TradeFacts): StepReport {
   return { state: 'done', summary, event, details };
 }
 
+/**
+ * Describes how the data was encrypted.
+ * Sealed data has an extra end-to-end layer, which is reported only if the member's own records confirm it (`sealedBy` is `home`).
+ */
 export function describeEncryption(facts: TradeFacts): StepReport {
   const record = facts.events.recorded?.args;
   if (record === undefined) return notRecorded(facts);
@@ -123,7 +127,10 @@ export function describeVerification(facts: TradeFacts): StepReport {
   return { state: 'done', summary, event, details };
 }
 
-/** Whether the request has a condition that the proofs of readings cannot cover, such as one on a median. */
+/**
+ * Whether the request has a condition that the proofs of readings cannot cover, such as one on a median.
+ * `offer.words` is the request's description.
+ */
 export function hasUnprovedConditions({ offer, version }: TradeFacts): boolean {
   return version === 2 && offer.words !== null && coverageOf(offer.words).afterDelivery !== null;
 }

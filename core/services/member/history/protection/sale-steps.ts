@@ -1,7 +1,8 @@
 /**
- * Writes the second half of the report that shows a user how a trade was protected.
- * It covers the steps after the buyer accepts the offer: re-encryption (the storage nodes convert the data's key for the buyer), decryption
- * and payment. Each step gets a state, a summary and details, based only on the recorded facts. offer-steps.ts covers the earlier steps.
+ * Writes the second half of the report that shows a user how a trade was protected. It covers the steps after the buyer accepts the offer:
+ * re-encryption (the storage nodes convert the data's key for the buyer), decryption and payment. Each step gets a state, a summary and
+ * details, based only on `TradeFacts`, the trade's records from the blockchain and from this computer. offer-steps.ts covers the earlier
+ * steps.
  */
 
 import { isFree, roundedCoins } from '../../../../base/coins.ts';
@@ -67,7 +68,7 @@ function nameNodes({ market, network }: TradeFacts, indexes: readonly number[]):
   return listed(names, ', ');
 }
 
-/** Whether this home has decrypted the data and found that it matches its record. The buyer may have deleted the data since. */
+/** Whether this computer has decrypted the data and found that it matches its record. The buyer may have deleted the data since. */
 function hasArrived({ offer, version }: TradeFacts): boolean {
   return offer.side === 'consumer' && (version === 1 ? offer.received : offer.record?.received === true);
 }

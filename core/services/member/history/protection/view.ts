@@ -1,6 +1,8 @@
 /**
  * Builds the report that shows a user how a trade was protected: what each party could see, the trade's eight steps, and the limits of that
  * protection. The app and the command line show the same sentences. No sentence may claim more than the trade's records show.
+ * Those records are passed in as `TradeFacts`. Its `sealedBy` says which source shows the data as sealed (end-to-end encrypted): the
+ * member's own records (`home`), or only the blockchain (`chain`), which the operator could forge.
  */
 
 import { isFree } from '../../../../base/coins.ts';

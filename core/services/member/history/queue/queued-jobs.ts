@@ -102,8 +102,8 @@ async function isNeededByOffer({ openHome, agenda }: MemberContext, datasetId: s
 }
 
 /**
- * Describes what a job has yet to send. Returns undefined if that is already sent, or if the job belongs to a feed, a listing or an order,
- * which would restart it after a cancellation.
+ * Describes what a job has yet to send. Returns undefined if that is already sent, or if the job was started automatically by a feed, a
+ * listing or an order, which would restart the job after a cancellation.
  */
 async function unsentStep(member: MemberContext, job: Job): Promise<UnsentStep | undefined> {
   const { kind, id } = job;

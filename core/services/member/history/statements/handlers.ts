@@ -1,7 +1,7 @@
 /**
  * Handles the operations on a member's monthly statements. Members trade in coins, and settle in real money at the *rates* in the network
- * file. A statement lists one month's payments and their value. It includes the trades of the member's delegates, the separate homes that
- * trade for it on unattended computers.
+ * file, the network's signed configuration. A statement lists one month's payments and their value. It includes the trades of the member's
+ * delegates, the separate installations that trade for it on unattended computers.
  */
 
 import type { OwnMonth } from '../../../../operations/statements.ts';

@@ -37,9 +37,10 @@ export async function endTrade(openHome: TradingHome, step: EndingStep, offerId:
   }
 
   const work = await requireSale(openHome, offerId);
-  // After an offer has ended unsold, the owner may have made a new draft with the same id. `resume` would publish that draft.
+  // After an offer has ended unsold, the owner may have made a new draft with the same id.
+  // Skip `resume` in that case, because it would publish the draft.
   if ((await recorded()).state !== 'unsold' || work.state === 'offered') await resume();
-  // The offer is taken back only once the home knows that it was sent. Otherwise the workflow would send it again.
+  // Take the offer back only once the local record shows it as sent. Otherwise the sale's workflow would send it again.
   if (step === 'revoke' && (await recorded()).state === 'open' && (await requireSale(openHome, offerId)).state === 'offered')
     await takeBack(openHome, offerId, resume);
   return recorded();

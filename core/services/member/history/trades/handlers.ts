@@ -34,12 +34,16 @@ export function tradeHandlers(member: MemberContext) {
     'offer.get': ({ offerId, ...lookup }, caller) => requireOfferView(member, offerId, lookup, caller),
     'offer.trust': () => trustIn(openHome),
     'offer.step': (request, caller) => takeStep(member, request, caller),
+    // Returns what an offer states about its data, such as its columns and terms of use.
     // `isCommand` makes this fail while the chain is unreachable. Otherwise the app would show the offer as having no terms of use.
     'market.stated': async ({ offerId }) =>
       statedView((await findTrade(member, offerId, { everybody: true }, { isCommand: true }))?.seen ?? null),
   } satisfies Partial<Handlers>;
 }
 
+/**
+ * Ends a trade with the step that the user chose, such as a refund. Steps that only the first release's market (version 1) had are refused.
+ */
 async function takeStep(
   member: MemberContext,
   { offerId, step }: RequestOf<'offer.step'>,

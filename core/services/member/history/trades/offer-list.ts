@@ -1,8 +1,8 @@
 /**
  * Filters, sorts and pages the list of a member's trades. Most trades are in memory, but two large groups are read only as far as the page
- * needs: a subscriber's archived deliveries, and the paid sales of *large sellers* (pseudonyms with very many sales). Sorting uses cheap
- * *brief* views, and only the shown page is completed with names and texts. The parameter `older` takes the complete views of trades from
- * an earlier market contract.
+ * needs: archived deliveries (a subscription's finished purchases), and the paid sales of *large sellers* (those of the member's accounts
+ * that have very many sales). Sorting uses cheap *brief* views, and only the shown page is completed with names and texts. The parameter
+ * `older` takes the complete views of trades from an earlier market contract.
  */
 
 import type { IndexTables, PriceTotal } from '../../../../adapters/chain/index/index-tables.ts';
@@ -59,7 +59,7 @@ export function sortedTrades(member: MemberContext, trades: readonly OwnTrade[])
   return { running, ended };
 }
 
-/** Reads the trades. If the chain is unreachable, a command fails, while the app falls back to the home's own records. */
+/** Reads the trades. If the chain is unreachable, a command fails, while the app falls back to the locally stored records. */
 async function readTrades({ isCommand }: Pick<Caller, 'isCommand'>, read: (readsChain: boolean) => Promise<readonly OwnTrade[]>) {
   if (isCommand) return read(true);
   return (await whileOnline(() => read(true), null)) ?? read(false);
@@ -162,7 +162,7 @@ function filteredSales(
   return person !== undefined || search ? own(tables.offers({ owners }).items) : undefined;
 }
 
-/** Builds the list entry of an ended offer from the chain index alone, without the home's record. */
+/** Builds the list entry of an ended offer from the chain index alone, without the local record. */
 export function endedOfferEntry(member: MemberContext, side: OwnTrade['side'], offer: IndexedOffer): ListEntry {
   const { offerId, requestId, datasetId, price } = offer;
   return { view: briefView(member, { offerId: String(offerId), side, requestId, datasetId, offer, work: undefined }, 0n, false), price };
@@ -248,7 +248,7 @@ export async function listOffers(
   return { items: await completeViews(member, items), total: total + rest.count, wei: String(totalPrice(all) + rest.wei) };
 }
 
-/** Lists the trades that have a record in the home: first the sales, then the purchases. */
+/** Lists the trades that have a local record: first the sales, then the purchases. */
 async function listRecords(member: MemberContext, query: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
   const readsChain = query.records === 'with-chain';
   const { owner: sold = [], consumer: bought = [] } = Object.groupBy(await ownTrades(member.openHome, readsChain), ({ side }) => side);

@@ -1,7 +1,8 @@
 /**
- * Builds what the app and the command line show about one trade, from its offer on the chain, its record in the home (`work`), and its job
- * in the agenda (the queue of background jobs). There are three levels of detail. `briefView` needs no lookups, so lists can filter and
- * sort many of them. `listedView` adds names and conditions for the shown page, and `findTrade` also adds the offer's description.
+ * Builds what the app and the command line show about one trade, from its offer on the chain, its record (`work`) in the home, which is the
+ * member's data folder, and its job in the agenda (the queue of background jobs). There are three levels of detail.
+ * `briefView` needs no lookups, so lists can filter and sort many of them.
+ * `listedView` adds names and conditions for the shown page, and `findTrade` also adds the offer's description.
  */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
@@ -28,7 +29,10 @@ import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
 const nobody: Hex = `0x${'00'.repeat(20)}`;
 const bothSides = ['owner', 'consumer'] as const;
 
-/** The view without the texts of the request, the dataset and the offer. `now` is the chain's time. */
+/**
+ * The view without the texts of the request, the dataset and the offer. `now` is the chain's time. `words` (the request's description),
+ * `answer` (the offered columns) and `obstacle` (a blocking error) are null until a more detailed view fills them in.
+ */
 export function briefView(member: MemberContext, trade: OwnTrade, now: bigint, received: boolean): OfferView {
   const { openHome, agenda } = member;
   const { offerId, side, requestId, datasetId, offer, work } = trade;
@@ -128,7 +132,7 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
   const dataset = await member.openHome.documents.load(datasetDocument(ownId));
   const known = await whileOnline(() => loadPublishedRequest(member, requestId as Hex), undefined);
   const price = known?.request.price ?? BigInt(view.price);
-  // For received data, show the stored owner against whom it was checked.
+  // For received data, show the stored owner whose address was used to check that data.
   // The stored owner is also used if the chain lacks the offer, as for a draft, or a purchase lost in a restore of the network.
   const origin = view.received || view.owner === nobody ? await loadOrigin(member.openHome, offerId) : undefined;
   const owned = view.owner === nobody ? (dataset ?? origin) : (origin ?? view);
@@ -201,7 +205,7 @@ export function columnsView(seen: DescribedOffer | null): OfferView['answer'] {
   return seen?.answer?.columns.map(({ position: _, ...column }) => column) ?? null;
 }
 
-/** @throws AppError `OFFER_UNKNOWN` */
+/** Returns the complete view of one trade. @throws AppError `OFFER_UNKNOWN` */
 export async function requireOfferView(
   member: MemberContext,
   offerId: string,

@@ -1,7 +1,8 @@
 /**
  * Keeps an in-memory list of the member's trades, from which the lists of offers and payments are built. Each trade joins an offer on the
  * chain with the home's record of the sale or purchase (`work`). After the first read, only the offers that new blocks have changed are
- * read again. A subscriber's finished deliveries, which the home has moved into its archive, are loaded only on demand.
+ * read again. The home is the folder with this member's keys and data. A subscription's finished purchases, called deliveries, are moved
+ * into an archive there, and are loaded only on demand.
  */
 
 import { setImmediate } from 'node:timers/promises';
@@ -54,7 +55,7 @@ class TradeCache {
   readonly #openHome: ReadingHome;
   readonly #mutex = createQueue();
   /**
-   * The cached offers. `#pseudonyms` says how many of the member's pseudonyms they cover, so setting it to 0 forces a full read.
+   * The cached offers. `#pseudonyms` says how many of the member's accounts they cover, so setting it to 0 forces a full read.
    * A change replaces the map.
    */
   #offers: ReadonlyMap<string, PricedOffer> = new Map();
@@ -148,7 +149,10 @@ class TradeCache {
   }
 }
 
-/** Reads the member's offers from the index. It includes a paid sale of a large seller only if the home has its record. */
+/**
+ * Reads the member's offers from the index.
+ * An account with very many sales is a "large seller", and a paid sale of such an account is included only if the home has its record.
+ */
 function offersOf(openHome: LocalHome, tables: IndexTables, sold: readonly SaleWork[]): IndexedOffer[] {
   const archive = archiveOf(openHome.home);
   const parties = openHome.pseudonyms.map(({ address }) => address);

@@ -1,7 +1,8 @@
 /**
- * Lists a member's paid trades, and sums them by month and year. The payments come from three sources: the trades in memory, a subscriber's
- * archive of finished deliveries, and the chain index. The index serves the member's delegates (its homes on unattended computers) and its
- * large sellers (pseudonyms with too many sales for memory). The parameter `older` adds the payments from an earlier market contract.
+ * Lists a member's paid trades, and sums them by month and year. The payments come from three sources: the trades in memory, the archive of
+ * a subscriber's finished purchases, and the index (the local database of blockchain events). The index serves the member's delegates
+ * (installations that trade for it on unattended computers) and its large sellers (own accounts with too many sales for memory). The
+ * parameter `older` adds the payments from a market contract that the network has since replaced.
  */
 
 import type { PriceTotal } from '../../../../adapters/chain/index/index-tables.ts';
@@ -48,7 +49,7 @@ interface IndexedSide {
 
 /**
  * Returns the payments in memory, and the `indexed` accounts whose payments must be read from the index instead.
- * This needs the chain, because the home's records alone could omit a payment.
+ * This needs the chain, because the local records alone could omit a payment.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 async function payments(

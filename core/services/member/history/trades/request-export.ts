@@ -95,7 +95,7 @@ async function selectPurchases(member: MemberContext, requestId: Hex, signal: Ab
   return { purchases: found.map((each) => ({ ...each, seller: sellers.get(each.origin.owner) as string })), leftOut };
 }
 
-/** Whether the member has bought this offer. Offline, the home's record decides. */
+/** Whether the member has bought this offer. Offline, the local record of the purchase (`workState`) decides. */
 function isBought({ outcome, chainState, workState }: OfferView): boolean {
   if (outcome !== null) return outcome !== 'unsold';
   return chainState === 'sold' || (workState !== null && workState !== 'found' && workState !== 'fetched');

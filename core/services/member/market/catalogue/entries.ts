@@ -1,6 +1,7 @@
 /**
  * Reads the catalogue, and adds or withdraws a member's own entries.
  * An entry is an owner's signed description of a dataset, without a price, from which buyers learn what they could request.
+ * In this file, `Listing` is the parsed description, and an entry's `words` field holds it as JSON.
  * Every action is safe to repeat, because the storage nodes (proxies) hold the whole catalogue, and an action keeps no progress of its own.
  */
 
@@ -32,7 +33,7 @@ export async function readCatalogue(openHome: TradingHome): Promise<ListedDatase
   return (await ofActiveOwners(openHome, listed)).sort((left, right) => left.title.localeCompare(right.title));
 }
 
-/** Leaves out the items of owners whose enrolment has expired or was revoked. */
+/** Leaves out the items of owners whose membership has expired or was revoked. */
 export async function ofActiveOwners<Item extends { owner: Hex }>(openHome: ReadingHome, items: readonly Item[]): Promise<Item[]> {
   const now = await openHome.trade.timeSeconds();
   const active = new Set<Hex>();
@@ -48,7 +49,7 @@ export async function ownListing(openHome: TradingHome, datasetId: Hex): Promise
   return entryOf(openHome, await requireDataset(openHome, datasetId));
 }
 
-/** Like {@link ownListing}, for a dataset that need not be in the home. */
+/** Like {@link ownListing}, for a dataset that need not be stored locally. */
 export async function entryOf(openHome: TradingHome, dataset: Owned): Promise<Listing | null> {
   return listingIn((await ownEntry(openHome, dataset))?.words ?? '');
 }
@@ -116,7 +117,8 @@ async function ownEntry(openHome: TradingHome, dataset: Owned): Promise<Entry | 
 async function replaceEntry(openHome: TradingHome, dataset: Owned, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(openHome, pseudonymIndex);
-  // The highest serial number wins. After an interrupted change, an offline proxy may hold a higher one than the proxies that answer.
+  // Of several entries for a dataset, the one with the highest serial number wins.
+  // After an interrupted change, an offline proxy may hold a higher one than the proxies that answer.
   // Adding 1 to the highest known number is then not enough, so the new number is at least the current time.
   const serial = Math.max(Math.floor(openHome.clock.nowMs()), ((await ownEntry(openHome, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(openHome.keysOf(pseudonymIndex).account, sources.deployment, { datasetId, serial, words });

@@ -28,7 +28,10 @@ export function catalogueHandlers(
   member: MemberContext,
 ): Handlers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
   const { openHome } = member;
-  /** On a network of version 1, only commands are refused, because the app shows these screens there too. */
+  /**
+   * These operations need a network that has upgraded from version 1 of the market contract.
+   * Before that upgrade, only command-line calls are refused, because the app still shows these screens.
+   */
   const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(openHome);
   let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
   const catalogue = async ({ isCommand }: CallContext) => {

@@ -24,7 +24,7 @@ import type { CatalogueProxy } from '../../../../sharing/trade/ports.ts';
 import { type CatalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-nodes.ts';
 
 const takenBackDocument = singleDocument('catalogue-taken-back', z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) }));
-/** For each open home, the entries whose signatures the last reading has checked. */
+/** The entries whose signatures the last read has checked, keyed by each member's document store. */
 const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
 
 /**
@@ -46,6 +46,7 @@ export async function readEntries(sources: CatalogueSources, only?: Hex): Promis
   if (JSON.stringify(takenBack) !== JSON.stringify(stored))
     await ifWritable(() => documents.save(takenBackDocument, { version: 1, entries: takenBack }));
 
+  // Pass withdrawals on to the proxies that missed them.
   // Failures are ignored, because the next member who reads the catalogue sends the withdrawals again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;

@@ -1,7 +1,8 @@
 /**
  * Reads listings from the storage nodes, and builds their views for the catalogue. A listing is an owner's signed description of a dataset
  * or feed with a price, and each change makes a new version. All nodes are asked, so one node can neither forge a listing nor hide a
- * version that the others have. An *unlisted* listing is encrypted, and opens only with the secret in its link.
+ * version that the others have. An *unlisted* listing is encrypted, and opens only with the secret in its link. In a signed listing,
+ * `words` holds the description, and `sealed` says that it is encrypted.
  */
 
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
@@ -65,7 +66,7 @@ export async function readListing(openHome: TradingHome, idOrLink: string, versi
   return { listing, owner: signed.owner, secret: signed.sealed ? name.secret : null };
 }
 
-/** The error does not repeat what the user gave, because a link can hold a secret. */
+/** Returns the error for a listing that was not found. It does not repeat what the user gave, because a link can hold a secret. */
 export function unknownListing(): AppError {
   return new AppError('LISTING_UNKNOWN', {
     what: 'There is no listing with this id or link.',
@@ -88,10 +89,10 @@ export async function newestCopies(sources: CatalogueSources, listingId: Hex, ve
   return copies.filter((copy) => copy.version === newest);
 }
 
-/** For each open home, the listings whose signatures the last reading has checked. */
+/** The listings whose signatures the last read has checked, keyed by each member's document store. */
 const verifiedIn = new WeakMap<object, ReadonlySet<string>>();
 
-/** Returns the newest version of all listings, or of those of the pseudonym that asks. @throws AppError `CATALOGUE_UNREACHABLE` */
+/** Returns the newest version of all listings, or only of those that the calling account owns. @throws AppError `CATALOGUE_UNREACHABLE` */
 export async function newestListings(sources: CatalogueSources, whose: 'all' | 'own'): Promise<SignedListing[]> {
   const before = verifiedIn.get(sources.documents);
   const verified = new Set<string>();

@@ -44,6 +44,10 @@ export function previewHandlers(member: MemberContext): Handlers<keyof typeof pr
   };
 }
 
+/**
+ * Returns an offer's preview, and whether a majority of the judges can check it. `described` is a hash of the offer's JSON description
+ * (`words`) and of its columns' hash (`answer`). It shows whether the owner has changed the offer since the user read it.
+ */
 async function offerPreview(member: MemberContext, query: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
   const { openHome } = member;
   const offer = await openHome.trade.offer(BigInt(query.offerId));

@@ -32,7 +32,7 @@ export function datasetsPreviewed({ documents }: LocalHome): Promise<Hex[]> {
   return hexIdsIn(documents, previewSentDocument);
 }
 
-/** Returns the levels of detail at which this home has sent a preview of the dataset. */
+/** Returns the levels of detail at which this member has sent a preview of the dataset. */
 export async function levelsSent({ documents }: LocalHome, datasetId: Hex): Promise<PreviewLevel[]> {
   return (await documents.load(previewSentDocument(datasetId)))?.levels ?? [];
 }
@@ -45,7 +45,7 @@ export async function savePreviewSent(openHome: LocalHome, datasetId: Hex, descr
   await openHome.documents.save(previewSentDocument(datasetId), { version: 1, levels: [...levels, claim.level] });
 }
 
-/** Previews are cached, because they never change and a window asks for them again after each event. */
+/** Previews are cached, because they never change and the app asks for them again after each event. */
 const ownPreviews = memoizedByKey<string>(16);
 const fetchedPreviews = memoizedByKey<Preview>(64);
 
@@ -163,7 +163,10 @@ async function fromNodes(openHome: TradingHome, offer: TradeOffer, pseudonymInde
   });
 }
 
-/** Whether received data gives the preview that its offer names. Data without a binding preview passes. */
+/**
+ * Whether the preview computed from received data has the hash that its offer names.
+ * The data also passes if the offer names no preview that this release can check.
+ */
 export async function isAsPreviewed(openHome: LocalHome, offerId: string, description: string, signal?: AbortSignal): Promise<boolean> {
   const claim = bindingClaimIn(description);
   if (claim === null) return true;

@@ -53,8 +53,8 @@ export function requestOfPurchase(openHome: ReadingHome, requestId: Hex): Promis
 }
 
 /**
- * Finds a request.
- * It tries the current index, the stored index, the copies that earlier releases saved, and, while offline, the buyer's own records.
+ * Finds a request, trying these sources in order: the up-to-date index, the index as last stored, the local copies of requests that earlier
+ * releases kept, and, while offline, the buyer's own records.
  */
 async function publishedRequest(openHome: ReadingHome, requestId: Hex): Promise<PublishedRequest> {
   const { trade } = openHome;
@@ -82,7 +82,7 @@ async function publishedRequest(openHome: ReadingHome, requestId: Hex): Promise<
 
 /**
  * Reads a request from the buyer's own record.
- * A home that was restored from a backup has no index, but must still be able to save bought data offline.
+ * After the buyer's data is restored from a backup, there is no index yet, but the buyer must still be able to save bought data offline.
  */
 async function ownRequest(openHome: LocalHome, requestId: Hex): Promise<PublishedRequest | null> {
   const work = await openHome.documents.load(requestDocument(requestId));

@@ -1,7 +1,8 @@
 /**
  * Stores the invitations to shares that this member has accepted. A share is a dataset or feed that an owner gives to a chosen partner, and
  * this is the partner's side. When the partner orders or subscribes, it proves with the invitation's key that it was invited. The record
- * also caches what the owner's listing last said: whom the owner has confirmed, and who can read the data.
+ * also caches what the listing (the owner's signed description of the share) last said: whom the owner has confirmed, and who can read the
+ * data.
  */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -22,7 +23,7 @@ import { claimedReaders, sealedReaders } from './readers.ts';
 
 const invitationRecordSchema = z.strictObject({
   version: z.literal(1),
-  /** The position among the home's invitations, in the order of their acceptance. */
+  /** The position among the member's invitations, in the order of their acceptance. */
   number: z.int(),
   share: invitedShareSchema,
   consent: shareConsent,
@@ -58,7 +59,10 @@ export function confirmationOf({ isConfirmed, hasOtherPartner }: InvitationRecor
   return hasOtherPartner ? 'other' : 'none';
 }
 
-/** Whether the owner has confirmed this partner only by the name for which the authorities vouch, and not by its code. */
+/**
+ * Whether the owner has confirmed this partner only by the name for which the authorities vouch, and not by the code that the partner reads
+ * out by phone.
+ */
 export const isVouched = ({ audience, isEnded }: InvitationRecord): boolean => audience === 'vouched' && !isEnded;
 
 /** Says who can read an accepted share. `price` is what the partner pays, which can differ from the listing's newest price. */
@@ -70,8 +74,8 @@ export async function readersOf(openHome: LocalHome, { share, audience }: Invita
 }
 
 /**
- * Caches the records by order or subscription id, because every machine of a fleet looks up its invitation.
- * The key is the array of records, which stays the same until a record changes.
+ * Caches the records by order or subscription id, because a buyer can collect hundreds of machines' feeds, and each looks up its
+ * invitation. The key is the array of records, which stays the same until a record changes.
  */
 const indexes = new WeakMap<readonly InvitationRecord[], Map<Hex | null, InvitationRecord[]>>();
 
@@ -86,7 +90,7 @@ const listingSets = new WeakMap<readonly InvitationRecord[], ReadonlySet<Hex>>()
 
 /**
  * Returns the listing ids of all stored invitations.
- * The result is cached, because a maker's program needs it for each customer in every polling round.
+ * The result is cached, because a machine maker's program needs it for each invited customer in every polling round.
  */
 export async function acceptedListings(openHome: LocalHome): Promise<ReadonlySet<Hex>> {
   const records = await openHome.records(invitationDocument);
@@ -110,7 +114,7 @@ export async function readersFor(openHome: LocalHome, id: Hex, { partnersOnly, p
 }
 
 /**
- * Returns the proof of invitation that a request for a shared listing must carry, or undefined if the listing is not a share or the home
+ * Returns the proof of invitation that a request for a shared listing must carry, or undefined if the listing is not a share or the member
  * has no invitation to it.
  */
 export async function claimFor(openHome: LocalHome, listing: Listing, buyer: ChainAccount): Promise<ShareClaim | undefined> {

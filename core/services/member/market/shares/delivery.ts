@@ -1,7 +1,8 @@
 /**
  * Tells both sides of a share whether its data is arriving, and if not, why and what to do. A share is a dataset or feed that an owner
  * gives to a chosen partner. `ownerDelivery` and `partnerDelivery` test the possible causes in order, and the first that applies wins
- * (docs/spec/shares.md#the-delivery).
+ * (docs/spec/shares.md#the-delivery). Each dataset, or each period of a feed, is delivered as a trade: the owner offers it and the partner
+ * pays, with a token amount if the share is free.
  * Invariant: the state is `working` only after a paid delivery, and for a feed only after a recent one.
  */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
@@ -47,6 +48,7 @@ interface Shortages {
   partner(): Promise<Shortage | null>;
 }
 
+/** What the owner's program knows about a share. `obstacle` is an error that currently blocks its background work. */
 interface OwnerFacts {
   readonly isFeed: boolean;
   /** Whether the partner has paid for the dataset, or for the last period of the share. */
@@ -58,7 +60,7 @@ interface OwnerFacts {
   readonly offer: 'open' | 'sold' | null;
   readonly isFree: boolean;
   readonly hasDelivered: boolean;
-  /** Set if a feed's next delivery is overdue. It is the time of the last one, or of the start. */
+  /** Set if a feed's next delivery is overdue. It is the time of the last delivery, or of the start. */
   readonly overdueSinceMs: number | null;
   readonly obstacle: ErrorView | null;
 }
@@ -78,8 +80,8 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
 
   const own = offer === null ? await shortages.owner() : null;
   if (own !== null) return lacking('owner-coins', own);
-  // For a free share, the partner's coins matter only once an offer is open, because the owner sends it the minimum price together with the
-  // offer.
+  // Even a free share is traded at the market's minimum price.
+  // The owner sends the partner that amount together with the offer, so the partner's coins matter only once an offer is open.
   const partners = offer === 'open' || (offer === null && !facts.isFree) ? await shortages.partner() : null;
   if (partners !== null) return lacking('partner-coins', partners);
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
@@ -97,6 +99,7 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
   return delivery('waiting', 'owner', why, keepRunning);
 }
 
+/** What the partner's program knows about a share. `obstacle` is an error that currently blocks its background work. */
 export interface PartnerFacts {
   readonly isOffline: boolean;
   readonly isConfirmed: boolean;

@@ -1,7 +1,8 @@
 /**
- * Handles the operations on a member's delegates, and runs their background work. A delegate is a separate home that trades unattended for
- * the member, with one pseudonym and a limited *working balance* of coins. The member's home renews each delegate's enrolment and tops up
- * its coins. A delegate's own home watches its enrolment and pays out its earnings (docs/spec/delegates.md).
+ * Handles the operations on a member's delegates, and runs their background work. A home is a folder with one installation's keys and data.
+ * A delegate is a separate home that trades unattended for the member, with one pseudonym (blockchain account) and a limited *working
+ * balance* of coins. The member's home renews each delegate's enrolment and tops up its coins.
+ * A delegate's own home watches its enrolment and pays out its earnings (docs/spec/delegates.md).
  */
 import { most } from '../../../../adapters/chain/transactions/fees.ts';
 import { AppError } from '../../../../base/app-error.ts';
@@ -109,7 +110,7 @@ async function supervise(member: MemberContext, startTask: StartTask): Promise<N
   return POLL_MS;
 }
 
-/** Renews and tops up a working delegate, or continues to end one. */
+/** Renews and tops up a working delegate, or continues the shutdown of a delegate that is being ended. */
 async function maintainDelegate({ openHome, closing: signal, changed }: MemberContext, record: DelegateRecord): Promise<void> {
   if (record.state === 'starting') return;
   const entity = await openHome.chain.entity(record.address);

@@ -1,7 +1,7 @@
 /**
- * Shuts down a delegate, a separate home that trades unattended for a member. This revokes the delegate's pseudonym, ends its trades, and
- * returns its coins. It runs in the member's home, which can derive the delegate's keys, so it works even if the delegate's computer is
- * lost or stolen. Each step reads the chain first, so the whole procedure is safe to repeat.
+ * Shuts down a delegate, a separate installation that trades unattended for a member. This revokes the delegate's blockchain account, ends
+ * its trades, and returns its coins. It runs in the member's own program, which can derive the delegate's keys, so it works even if the
+ * delegate's computer is lost or stolen. Each step reads the chain first, so the whole procedure is safe to repeat.
  */
 
 import { isAppError } from '../../../../base/app-error.ts';
@@ -67,7 +67,10 @@ async function runningOffers({ index }: ReadingHome, { address }: ChainAccount) 
   return items.filter(({ state, owner }) => state === 'sold' || owner === address);
 }
 
-/** Closes the requests, takes back the open offers, and settles the offers that are overdue. A sale is left to its buyer and the judges. */
+/**
+ * Closes the requests, takes back the open offers, and settles the offers that are overdue.
+ * A sold offer that is not overdue stays until its buyer confirms it, or the network's judges decide.
+ */
 async function endTrades(openHome: TradingHome, account: ChainAccount, signal: AbortSignal): Promise<void> {
   const { index, outbox, trade } = openHome;
   if (openHome.network.markets.length === 0) return;

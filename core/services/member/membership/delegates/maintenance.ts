@@ -1,9 +1,9 @@
 /**
- * Creates, enrols, funds and renews a member's delegates (docs/spec/delegates.md).
- * A delegate is a second home that trades for the member on an unattended computer, with one pseudonym and without the recovery phrase.
- * This code runs in the member's own home, and tops up each delegate to a chosen amount of coins, its working balance.
- * Invariant: nothing that a delegate does can raise `topUpsMax`, the limit on the sum of its top-ups.
- * Not even its purchases raise the limit, because a thief who controls the delegate could buy from an accomplice.
+ * Creates, enrols, funds and renews a member's delegates (docs/spec/delegates.md). A home is a folder with one installation's keys and
+ * data. A delegate is a second home that trades for the member on an unattended computer, with one pseudonym (blockchain account) and
+ * without the recovery phrase. This code runs in the member's own home, and tops up each delegate to a chosen amount of coins, its working
+ * balance. Invariant: nothing that a delegate does can raise `topUpsMax`, the limit on the sum of its top-ups. Not even its purchases raise
+ * the limit, because a thief who controls the delegate could buy from an accomplice.
  */
 
 import { least, most } from '../../../../adapters/chain/transactions/fees.ts';

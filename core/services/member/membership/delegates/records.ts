@@ -1,7 +1,7 @@
 /**
- * Stores a member's list of its delegates.
- * A delegate is a second home that trades for the member on an unattended computer, and that the member tops up with coins.
- * The list holds no secret. After a restore from the recovery phrase, it is rebuilt from the enrolments on the chain.
+ * Stores a member's list of its delegates. A delegate is a second home (a folder with its own keys and data) that trades for the member on
+ * an unattended computer, and that the member tops up with coins. The list holds no secret. After a restore from the recovery phrase, it is
+ * rebuilt from the enrolments on the chain.
  */
 
 import { z } from 'zod';
@@ -23,7 +23,7 @@ const recordSchema = z.strictObject({
   address: hexOfLength(20),
   /** `starting` lasts until the delegate is enrolled and has its coins. */
   state: z.enum(['starting', 'working', 'ending', 'ended']),
-  /** The member's pseudonym that pays for the delegate. */
+  /** The member's pseudonym (blockchain account) that pays for the delegate. */
   pseudonymIndex: z.int().min(0),
   payout: hexOfLength(20),
   workingBalance: weiText,
@@ -56,7 +56,7 @@ export async function predecessorsIn(documents: Documents): Promise<Hex[]> {
   return (await documents.load(predecessorsDocument))?.addresses ?? [];
 }
 
-/** @throws AppError `DELEGATE_UNKNOWN` */
+/** Returns the delegate with this number. @throws AppError `DELEGATE_UNKNOWN` */
 export async function requireDelegate(documents: Documents, number: number): Promise<DelegateRecord> {
   const record = (await delegatesIn(documents)).find((known) => known.number === number);
   if (record !== undefined) return record;

@@ -19,7 +19,8 @@ export function maintainMembership(member: MemberContext): void {
   const { openHome, scheduler } = member;
   const { membership } = openHome;
   const apply = openHome.pseudonyms.length > 0 ? () => applyToNewAuthorities(member) : admissionPoll(member);
-  // A new authority needs a moment before it answers requests.
+  // Start after a pause, because an authority (a service that admits members) needs a moment after joining the network before it answers
+  // requests.
   scheduler.add({ name: 'application', run: apply, isInterruptible: true }).start(POLL_MS);
 
   const renew = async () => {
@@ -37,8 +38,8 @@ export async function renewFirst(member: MemberContext, signal: AbortSignal): Pr
 }
 
 /**
- * Renews the pseudonyms that are due, unless an attempt failed within the last `pauseMs`.
- * The user is notified of a failure. It is not thrown, because the work that follows may need no live pseudonym.
+ * Renews the pseudonyms that are due, unless an attempt failed within the last `pauseMs`. The user is notified of a failure.
+ * The failure is not thrown, because the work that follows may not need a valid enrolment.
  */
 export async function renewIfDue(member: MemberContext, pauseMs: number): Promise<void> {
   const { openHome, changed } = member;
@@ -46,6 +47,7 @@ export async function renewIfDue(member: MemberContext, pauseMs: number): Promis
   if (Math.abs(clock.nowMs() - (membership.problem?.atMs ?? 0)) < pauseMs) return;
   try {
     if ((await membership.due()).length === 0) {
+      // Nothing is due, so clear an earlier renewal error.
       // Another installation may have renewed the pseudonyms, or the operator may have revoked them.
       if (membership.problem?.error.code !== 'IDENTITY_NOT_RENEWED') return;
       membership.problem = undefined;
@@ -108,7 +110,7 @@ function admissionPoll(member: MemberContext): () => Promise<NextRun> {
     if (state !== 'approved') return state === 'pending' ? POLL_MS : SLOW_MS;
 
     const isNew = await enrolFirst(member).catch((error: unknown) => {
-      // One pseudonym with coins is enough to trade.
+      // Treat a partial enrolment as a success, because one pseudonym with coins is enough to trade.
       if (isAppError(error) && openHome.pseudonyms.length > 0) return true;
       if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
       notifyProblem(member, say`Your pseudonyms need coins`, error);

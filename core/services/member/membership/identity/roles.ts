@@ -1,7 +1,7 @@
 /**
  * Lets an owner become a buyer as well, or a buyer an owner (docs/spec/roles.md). The member asks the network's authorities for the new
  * role, and a background task polls for their decision. Once they approve, all of the member's accounts are enrolled again with that role.
- * This includes the accounts of its delegates, the homes that trade for it on unattended computers.
+ * This includes the accounts of its delegates, the installations that trade for it on unattended computers.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -28,7 +28,7 @@ const storedRequest = async ({ documents }: OpenHome) => (await documents.load(r
 
 const tasks = new WeakMap<MemberContext, Task>();
 
-/** Converts a bit set of roles to a list of role names. Omits roles that the window does not show. */
+/** Converts a bit set of roles to a list of role names. Omits roles that the app does not show. */
 export function roleNames(roles: number): RoleName[] {
   return roleName.options.filter((role) => (roles & entityRoles[role]) !== 0);
 }

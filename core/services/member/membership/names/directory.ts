@@ -1,7 +1,7 @@
 /**
- * Caches the network's confirmed names in a home, and refreshes them from the storage nodes (docs/spec/names.md).
- * A confirmed name is a company name that the network's authorities have signed for a pseudonym.
- * Invariant: each cached entry is signed by its pseudonym and by a majority of the authorities in `signers` (rule N5).
+ * Caches the network's confirmed names on this computer, and refreshes them from the storage nodes (docs/spec/names.md). A confirmed name
+ * is a company name that the network's authorities (the services that admit members) have signed for a pseudonym, which is a member's
+ * blockchain account. Invariant: each cached entry is signed by its pseudonym and by a majority of the authorities in `signers` (rule N5).
  * A refresh only adds entries, so no storage node can remove a name.
  */
 import { hash } from 'node:crypto';
@@ -36,7 +36,7 @@ const TIMEOUT_MS = 10_000;
 
 const directorySchema = z.strictObject({
   version: z.literal(1),
-  /** The registry and the authorities against which the entries were checked. */
+  /** The addresses of the membership contract and of the authorities against which the entries were checked. */
   signers: z.string(),
   readAtMs: z.number(),
   isComplete: z.boolean(),

@@ -1,7 +1,7 @@
 /**
  * Stores a member's own requests for confirmed names, and recovers published names from the storage nodes. A name is confirmed once a
- * majority of the network's authorities has signed it. Its holder is either one of the member's pseudonyms or a delegate, a home that
- * trades for the member on an unattended computer. Each holder has at most one record.
+ * majority of the network's authorities has signed it. Its holder is either one of the member's pseudonyms (blockchain accounts) or a
+ * delegate, a separate installation that trades for the member on an unattended computer. Each holder has at most one record.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -77,7 +77,7 @@ export async function saveRecord(home: LocalHome, record: NameRecord): Promise<N
 }
 
 /**
- * Rebuilds the records of names that were published with this home's keys, for example on another computer.
+ * Rebuilds the records of names that were published with this member's keys, for example on another computer.
  * Each entry carries the pseudonym's signed consent, so a storage node cannot invent a name.
  */
 export async function restoreNames(openHome: OpenHome): Promise<void> {
@@ -90,6 +90,10 @@ export async function restoreNames(openHome: OpenHome): Promise<void> {
       await adopt(openHome, holder, entry);
 }
 
+/**
+ * Merges a published entry into the holder's record, with the signatures of the current authorities.
+ * An entry is ignored if the record is already fixed to another name.
+ */
 async function adopt(home: LocalHome, holder: Holder, entry: NameEntry): Promise<void> {
   const known = await recordOf(home, holder);
   const found: NameRecord = { ...newRecord(holder, entry.name), state: 'confirmed', published: 'elsewhere' };

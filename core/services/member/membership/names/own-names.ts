@@ -1,7 +1,8 @@
 /**
  * Handles the operations with which a member requests a confirmed name, a company name that a majority of the network's authorities signs
- * (docs/spec/names.md). A name belongs to a pseudonym, or to a delegate that trades for the member on an unattended computer.
- * A background task polls for the authorities' decisions, and collects new signatures when the authorities change.
+ * (docs/spec/names.md).
+ * A name belongs to a pseudonym (one of the member's blockchain accounts), or to a delegate that trades for the member on an unattended
+ * computer. A background task polls for the authorities' decisions, and collects new signatures when the authorities change.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '../../../../base/app-error.ts';
@@ -76,7 +77,8 @@ export function openNaming(member: MemberContext): Feature<'naming.'> {
       },
     },
     begin() {
-      // Most homes have no name, so a failure of this search causes no notice.
+      // Search the storage nodes for names that the member has already published.
+      // Most members have no name, so a failure of this search causes no notice.
       scheduler.add({ name: 'published names', run: restore, topics: ['identity'], isInterruptible: true }).start();
       task.start(POLL_MS);
     },

@@ -1,8 +1,8 @@
 /**
- * A home's private address book, from which all lists, searches and notifications take the names of other members
- * (docs/spec/shares.md#names). A name has one of three origins: the user typed it for an address, the user gave it to a partner when
- * sharing data, or the sender of an invitation claimed it.
- * Invariant: text from an invitation never becomes a `name`. It stays an `unconfirmedName`.
+ * A member's private address book, from which all lists, searches and notifications take the names of other members
+ * (docs/spec/shares.md#names).
+ * A name has one of three origins: the user typed it for an address, the user gave it to a partner when sharing data, or the sender of an
+ * invitation claimed it. Invariant: text from an invitation never becomes a `name`. It stays an `unconfirmedName`.
  */
 import { z } from 'zod';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
@@ -21,7 +21,10 @@ const namesSchema = z.strictObject({
   version: z.literal(1),
   names: z.array(z.tuple([hexOfLength(20), z.string().max(PRIVATE_NAME_LENGTH_MAX)])).max(100_000),
 });
-/** The document for each origin of names. Released versions read `people`, so the other origins are stored separately. */
+/**
+ * The document for each origin of names.
+ * Earlier releases take every name in `people` as typed by the user, so the other origins are stored separately.
+ */
 const documentOf = {
   typed: singleDocument('people', namesSchema),
   partner: singleDocument('partner-names', namesSchema),
@@ -41,8 +44,8 @@ function save({ documents }: LocalHome, origin: Origin, names: Map<Hex, string>)
 }
 
 /**
- * Returns the names of the confirmed partners, and of the delegates (unattended homes) that act for them.
- * If a partner has several shares, the name from the oldest share is used.
+ * A share gives data to a partner whom the user names and confirms. Returns the names of those partners, and of the delegates (unattended
+ * installations) that act for them. If a partner has several shares, the name from the oldest share is used.
  */
 export async function partnerNames(openHome: LocalHome): Promise<Map<Hex, string>> {
   const names = await load(openHome, 'partner');
@@ -71,7 +74,7 @@ export async function privateLabel(openHome: LocalHome, address: Hex): Promise<S
 /** Stores the name that the user has typed for an address, or removes it if `name` is empty. Returns whether anything has changed. */
 export function saveTypedName(openHome: LocalHome, address: Hex, name: string): Promise<boolean> {
   return mutex(openHome, async () => {
-    // This fails for a damaged document, instead of replacing the user's names.
+    // Do not use `load` here. It treats a damaged document as empty, and saving would then overwrite the user's names.
     const names = new Map((await openHome.documents.load(documentOf.typed))?.names);
     if ((names.get(address) ?? '') === name) return false;
     if (name === '') names.delete(address);

@@ -83,6 +83,10 @@ export async function isDroppedFromKeys(openHome: OpenHome): Promise<boolean> {
   return ceremony !== undefined && replaces !== undefined && isMissingFrom(openHome, { ...ceremony, replaces, phase: 2 });
 }
 
+/**
+ * Whether the ceremony's list lacks this member in a phase for which the host had accepted its contribution.
+ * A ceremony has two phases, and is identified by `replaces`, the id of the keys that it replaces.
+ */
 async function isMissingFrom(openHome: OpenHome, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
   const all = await openHome.records(contributionDocument);
   const own = all.filter(({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal);

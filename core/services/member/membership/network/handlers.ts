@@ -1,7 +1,7 @@
 /**
- * Handles a member's `network.*` operations, such as showing the connection's status or adopting a new network file.
- * It also handles the `ceremony.*` operations, with which members jointly create and check the keys for zero-knowledge proofs.
- * Warnings about an authority (one company's key service) are kept in memory until the user dismisses them.
+ * Handles a member's `network.*` operations, such as showing the connection's status or adopting a new network file (the signed list of the
+ * network's services). It also handles the `ceremony.*` operations, with which members jointly create and check the keys for zero-knowledge
+ * proofs. Warnings about an authority (one company's key service) are kept in memory until the user dismisses them.
  */
 
 import { requireValidators } from '../../../../adapters/chain/validators/epoch-reader.ts';
@@ -17,7 +17,7 @@ import type { Handlers, MemberContext, MemberHost } from '../../work/member-cont
 import { ceremonyState, checkOpenCeremony, contribute } from './ceremony-contribution.ts';
 import { freshnessOf, hasChainAnswered, networkStatusHandler } from './status.ts';
 
-/** Returns a callback that stores a warning about a company's authority and notifies the windows. */
+/** Returns a callback that stores a warning about a company's authority and notifies the user interface. */
 export function warnOfAuthority(warnings: MemberContext['warnings'], host: MemberHost) {
   return (company: string, warning: Sentence): void => {
     warnings.set(company, { company, warning, atMs: Date.now() });

@@ -32,11 +32,11 @@ export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexS
   const fraction = reading === null ? null : Math.min(1, reading.done / Math.max(1, reading.total));
   if (!isAnswering) return { state: trouble ?? 'unknown', checkedAtMs, fraction: null };
   if (reading !== null) return { state: 'reading', checkedAtMs, fraction };
-  // Without a failure, the index is either catching up or waiting for a slow node.
+  // Without a failure, the index is either catching up or waiting for a slow blockchain server.
   return { state: isCurrent ? 'current' : (trouble ?? (checkedAtMs === null ? 'reading' : 'busy')), checkedAtMs, fraction };
 }
 
-/** Returns the handler of `network.status`. A window asks often, so new blocks must cause no further calls to the chain. */
+/** Returns the handler of `network.status`. The app calls it often, so new blocks must cause no further calls to the chain. */
 export function networkStatusHandler({ openHome, warnings }: MemberContext): Handlers<'network.status'>['network.status'] {
   const { network, clock, index, connection } = openHome;
   let chainClock: { readonly seconds: number; readonly atMs: number; readonly aheadSeconds: number } | undefined;
@@ -45,12 +45,13 @@ export function networkStatusHandler({ openHome, warnings }: MemberContext): Han
   /** Returns by how many seconds this machine's clock is ahead of the chain's. */
   const clockAhead = async (): Promise<number> => {
     const sinceMs = performance.now() - (chainClock?.atMs ?? 0);
-    // If the difference has changed, this machine slept or its clock was set.
+    // Estimate the difference from the last reading and the monotonic clock.
+    // If it has changed, this machine slept or its clock was set, so the chain's time is read again.
     const ahead = clock.nowMs() / 1000 - (chainClock?.seconds ?? 0) - sinceMs / 1000;
     if (chainClock === undefined || sinceMs > CLOCK_MS || Math.abs(ahead - chainClock.aheadSeconds) > 5) {
       const askedMs = performance.now();
       const seconds = await openHome.blockClock.nowSeconds();
-      // Assume that the node read its clock halfway between our request and its response.
+      // Assume that the blockchain server read its clock halfway between our request and its response.
       const halfMs = (performance.now() - askedMs) / 2;
       chainClock = { seconds, atMs: askedMs + halfMs, aheadSeconds: Math.round((clock.nowMs() - halfMs) / 1000) - seconds };
     }
@@ -66,7 +67,7 @@ export function networkStatusHandler({ openHome, warnings }: MemberContext): Han
   };
 
   const readChain = async (isCommand: boolean) => {
-    // A window does not wait for the first reading of the chain's history.
+    // Unlike a command, the app does not wait while the chain's history is read for the first time.
     if (isCommand || index.status().checkedAtMs !== null) await whileOnline(() => openHome.trade.blockSeconds(), undefined);
     const isAnswering = (isCommand ? connection.view() : await connection.recentView()).chain.state === 'working';
     const { block, blockSeconds, trouble } = index.status();

@@ -1,6 +1,7 @@
 /**
  * The server behind `vouchsafe run`, which keeps a member's program and its background work running.
- * It holds the home's lock, so other commands for that home send their calls to it over a local socket.
+ * The member's keys and data are in an encrypted folder, the home, which only one process can have open.
+ * This server keeps the home open, so other commands send their calls to it over a local socket.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -25,7 +26,8 @@ import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
 type Warn = (warning: Warning) => void;
 
 /**
- * Starts the program and its socket. `onFailure` is called if the program cannot continue. The caller must then call `stop`.
+ * Starts the program and its socket. `lock` says how to decrypt the home. `onFailure` is called if the program cannot continue.
+ * The caller must then call `stop`.
  * @throws AppError `RUN_SOCKET_FAILED`, and the errors of {@link HomeStore.open}
  */
 export async function runMember(
@@ -49,7 +51,8 @@ export async function runMember(
   };
   onSlowService((notice) => warn(english(notice)));
 
-  // The store stays open while the program is reopened, so no other process can take the home in between.
+  // The program is closed and reopened when the network's configuration changes.
+  // The home's store stays open meanwhile, so no other process can take the home in between.
   const store = await HomeStore.open(home, lock);
   const config = { home, lock, store, onUnreadable: warn, onFaultyAuthority, ...sealingTask(home, host) };
   const holder = new ReopeningProgram(config, host, warnings, onFailure);

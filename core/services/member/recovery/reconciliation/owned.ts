@@ -1,6 +1,7 @@
 /**
  * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
  * (docs/spec/reconciliation.md). It compares an owner's datasets, offers, listings and deletions with the restored chain.
+ * The owner's records are in its home, the folder with its keys and data.
  * Nothing is written here: the corrections are collected in `writes`, and the lost or unwanted items in `report`.
  */
 
@@ -19,8 +20,8 @@ export async function compareOwned(comparison: Comparison): Promise<void> {
   await compareDatasets(comparison);
   for (const sale of await sales(home)) await compareSale(comparison, sale);
 
-  // The home has sent nothing since the blocks were lost.
-  // A newer offer is therefore an old transaction that somebody has replayed, perhaps for a request with another price.
+  // The member has sent no transaction since the blocks were lost. An offer that appeared after the loss must therefore come from an old
+  // transaction that somebody has replayed, perhaps for a request with another price.
   const open = chain.offers({ owners: home.pseudonyms.map(({ address }) => address), states: ['open'] }).items;
   for (const { offerId, atSeconds } of open) if (atSeconds > loss.blockSeconds) report.unwanted.push(String(offerId));
 
@@ -44,7 +45,8 @@ async function compareDatasets({ home, chain, report, writes }: Comparison): Pro
     writes.push(() => documents.save(datasetDocument(work.datasetId), earlier));
   }
 
-  // The restored chain reuses the numbers of the lost blocks, so each feed must search those blocks for its records again (rule O8).
+  // A feed (a series of datasets from one machine) remembers up to which block it has searched for its records.
+  // The restored chain reuses the numbers of the lost blocks, so the feed must search those blocks again (rule O8).
   const checkedBlock = Math.min(lastSurvivingBlock, report.block);
   for (const feed of await home.records(feedDocument))
     if (feed.checkedBlock > checkedBlock) writes.push(() => documents.save(feedDocument(feed.listingId), { ...feed, checkedBlock }));

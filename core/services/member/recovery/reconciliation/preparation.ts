@@ -1,7 +1,8 @@
 /**
  * The first step after the network was restored from a backup and the chain has lost its newest blocks (docs/spec/reconciliation.md). The
  * member uses up every nonce that it has signed, so nobody can replay a lost transaction (rule L4). It then fetches the restored network's
- * file, the signed list of its services and contracts. Going back to an older file needs the user's consent (rule L9).
+ * file, the signed list of its services and contracts. Going back to an older file needs the user's consent (rule L9). A home is the folder
+ * with a member's keys and data. `provider.follower` is the client that reads and verifies the chain's blocks.
  */
 import { type ConnectOptions, providerOf } from '../../../../adapters/chain/connection/connect.ts';
 import type { ChainProvider } from '../../../../adapters/chain/connection/ethers-provider.ts';
@@ -59,7 +60,8 @@ export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal
   const { index, memory, membership, clock, access } = openHome;
   const held = await networkIn(openHome.home);
   requireSameNetwork(held, file);
-  // The file is not verified yet, so its own checkpoint must not vouch for it.
+  // A network file names a checkpoint, a block from which programs verify the chain.
+  // This file is not trusted yet, so we verify from the genesis block instead.
   const network = { ...file.network, checkpoint: { height: 0, hash: held.network.chain.genesisHash as Hex } };
   const provider = providerOf(network, { clock, access });
   try {
@@ -94,8 +96,8 @@ export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal
 async function fillAllNonces(openHome: OpenHome, provider: ChainProvider, signal: AbortSignal): Promise<void> {
   const { memory, outbox, pseudonyms, documents, keysOf, delegateKeys } = openHome;
   const pending = await outbox.pendingTransactions();
-  // The accounts of delegates (the member's unattended homes) are included, because the member signs with a delegate's key when it ends
-  // that delegate.
+  // A delegate is an unattended installation that acts for the member.
+  // Its account is included, because the member signs with the delegate's key when it ends that delegate.
   const delegates = (await delegatesIn(documents)).map(({ number }) => delegateKeys(number));
   for (const { account } of [...pseudonyms.map(({ index }) => keysOf(index)), ...delegates]) {
     const own = pending.filter(({ from }) => from === account.address);

@@ -2,6 +2,7 @@
  * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
  * (docs/spec/reconciliation.md). It compares a buyer's purchases with the restored chain, and finds those whose payment was lost.
  * The corrections are collected in `writes`, and applied later. Received data is never removed.
+ * A home is the folder with a member's keys and data. The field `words` is the published JSON description of a request or an offer.
  */
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
@@ -61,10 +62,11 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
     writes.push(() => saveLostPayment(home, payment));
   }
 
-  // Only the confirmation is missing, and the reconciliation repeats that.
+  // The price is still locked on the chain, so only the buyer's confirmation was lost. A later step sends it again.
   if (state === 'sold' && isOwed) return;
   if (state === 'sold' || (state === 'paid' && !hasPassedCheck(work))) {
-    // The stored header may belong to another record with the same id, so the purchase starts again.
+    // The purchase starts again, because the stored header (the dataset's encrypted key) may belong to a different record with the same
+    // dataset id.
     const decided = { accept: false, confirm: false };
     const job = { kind: 'purchase', id: offerId, paused: false, decided, sinceMs: Math.floor(loss.foundAtMs) } as const;
     if (!(await hasDocument(documents, jobDocument(job)))) writes.push(() => saveJob(documents, job));
@@ -80,6 +82,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 
+/** Describes a payment that the chain has lost, so the buyer can see what it still owes. */
 async function lostPaymentOf(home: LocalHome, chain: Comparison['chain'], work: BoughtWork, hasData: boolean): Promise<LostPayment> {
   const { offerId, requestId, datasetId, pseudonymIndex } = work;
   const origin = await loadOrigin(home, offerId);

@@ -1,7 +1,8 @@
 /**
- * Runs the reconciliation of a member's home (docs/spec/reconciliation.md). It is needed after the network was restored from a backup,
- * because the chain has then lost its newest blocks. First the home guards against replays and gets the restored network's file. The
- * program is then reopened, which resets the home's documents to the restored chain. Finally, the lost actions are repeated.
+ * Brings a member's home, the folder with its keys and data, back in line with the chain (docs/spec/reconciliation.md).
+ * This reconciliation is needed after the network was restored from a backup, because the chain has then lost its newest blocks.
+ * First the home makes sure that nobody can replay its lost transactions, and fetches the network file, the signed list of services and
+ * contracts. The program is then reopened, which resets the home's documents to the restored chain. Finally, the lost actions are repeated.
  */
 
 import { requireValidators } from '../../../../adapters/chain/validators/epoch-reader.ts';
@@ -75,8 +76,8 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       changed('network');
       this.#task.wake();
     });
-    // If the loss is still marked as prepared, resetting the documents has failed.
-    // We pause before the next attempt, because the program would otherwise reopen in a tight loop.
+    // Opening the program resets the documents and clears a loss that is marked as prepared. If the mark is still there, that reset has
+    // failed. We pause before the next attempt, because the program would otherwise reopen in a tight loop.
     this.#task.start(openHome.memory.loss?.isPrepared ? POLL_MS : 0);
   }
 
@@ -108,7 +109,7 @@ export class Reconciliation implements Feature<'reconciliation.'> {
       this.#notify(say`Trading waits until you accept its older network file, in the app or with "vouchsafe network reconcile".`);
   }
 
-  /** Accepts the older network file that has this code. Safe to repeat. */
+  /** Accepts the older network file if `code`, which the user has entered, matches the file's short fingerprint. Safe to repeat. */
   async #accept(code: string, signal: AbortSignal): Promise<void> {
     const { openHome } = this.#member;
     if (openHome.memory.loss !== null && !this.#isReplaced) await this.#prepare(signal);

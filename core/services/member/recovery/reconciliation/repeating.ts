@@ -2,6 +2,7 @@
  * Repeats a member's actions that were lost when the network was restored from a backup, such as confirmations, deletions, enrolments and
  * publications. This is the last stage of the reconciliation (docs/spec/reconciliation.md).
  * Each step reads the chain first, so it is safe to repeat. No step buys data or makes an offer (rule L6).
+ * A home is the folder with a member's keys and data. An enrolment registers a pseudonym, one of the member's accounts, on the chain.
  */
 
 import { createChainHistory } from '../../../../adapters/chain/readers/chain-history.ts';
@@ -88,8 +89,8 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
   },
 
   /**
-   * Deletes again the old datasets of a feed that were deleted when their retention time ended.
-   * The home has no record of them, so we search the chain.
+   * A feed publishes a machine's readings as a series of datasets, and deletes each one when its retention time ends.
+   * This step repeats those deletions. The home has no record of the datasets, so we search the chain.
    */
   async retention(member, _, caller) {
     const { openHome } = member;
@@ -144,8 +145,9 @@ async function earlierOffers({ index, pseudonyms }: OpenHome, { block }: Report)
 }
 
 /**
- * Handles an offer whose re-encryption key (its grant) the storage nodes have lost. The offer is withdrawn, or its files are uploaded again
- * if it is already sold. Otherwise a buyer could get both the dataset's key and a refund, because the judges would lack the file.
+ * Handles an offer whose re-encryption key (its grant) the storage nodes have lost.
+ * The offer is withdrawn, or its files are uploaded again if it is already sold.
+ * Otherwise a buyer could get both the dataset's key and a refund, because the judges, who decide unconfirmed sales, would lack the file.
  */
 async function secureOffer(openHome: OpenHome, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
   const tools = tradeTools(openHome, { signal }, offer.market);

@@ -1,7 +1,8 @@
 /**
- * Resets ("steps back") a home's documents after the network was restored from a backup. The restored chain lacks its newest blocks, so the
- * documents may describe datasets, offers and payments that it does not have. This file compares each kind of document with the chain,
- * stores a report of what was lost, and then corrects the documents. Nothing else may use the home meanwhile.
+ * Resets ("steps back") the documents in a home, the folder with a member's keys and data, after the network was restored from a backup.
+ * The restored chain lacks its newest blocks, so the documents may describe datasets, offers and payments that it does not have.
+ * This file compares each kind of document with the chain, stores a report of what was lost, and then corrects the documents.
+ * Nothing else may use the home meanwhile.
  */
 
 import type { BlockMark } from '../../../../adapters/chain/index/final-events.ts';
@@ -35,7 +36,7 @@ const comparisons = {
   'bought-': comparePurchases,
 } satisfies Partial<Record<SteppedBack, (comparison: Comparison) => Promise<void>>>;
 
-/** These kinds are stepped back directly, because they add nothing to the report. */
+/** These kinds of documents are reset directly, because they add nothing to the report. */
 const resets: Record<Exclude<SteppedBack, keyof typeof comparisons>, (openHome: OpenHome, chain: IndexTables) => Promise<void>> = {
   async 'own-names'(openHome) {
     for (const record of await nameRecords(openHome))

@@ -1,7 +1,7 @@
 /**
- * Tracks a buyer's debts after the network was restored from a backup.
- * The chain may have lost the payment for data that the buyer has already received, either a dataset or a period (one time slice) of a
- * feed. This file finds out which lost payments have been made again, and lists the rest.
+ * Tracks a buyer's debts after the network was restored from a backup. The chain may have lost the payment for data that the buyer has
+ * already received, either a dataset or a period (one time slice) of a feed. This file finds out which lost payments have been made again,
+ * and lists the rest. The field `words` is the published JSON description of a request or an offer.
  */
 
 import type { Hex } from '../../../../base/bytes.ts';
@@ -19,7 +19,7 @@ import type { ReadingHome } from '../../home/ports.ts';
 
 const lastRepayments = memoized<(IndexedOffer | undefined)[]>();
 
-/** Caches {@link findRepayments}, because windows ask often, and the search reads all requests. */
+/** Caches {@link findRepayments}, because the app's windows ask for the debts often, and the search reads all requests. */
 async function repayments(openHome: ReadingHome, lost: readonly LostPayment[]): Promise<(IndexedOffer | undefined)[]> {
   if (lost.length === 0) return [];
   await openHome.trade.blockSeconds();
@@ -54,7 +54,7 @@ function findRepayments({ index, pseudonyms }: ReadingHome, lost: readonly LostP
   });
 }
 
-/** Lists the debts, oldest period first. Offline, this is what the home last knew. */
+/** Lists the debts, oldest period first. While the network is unreachable, the list rests on the chain data that was last stored. */
 export async function unpaidViews(openHome: ReadingHome): Promise<UnpaidView[]> {
   const lost = await lostPayments(openHome);
   const repaid = await whileOnline(() => openHome.index.reading(() => repayments(openHome, lost), { orOld: true }), []);

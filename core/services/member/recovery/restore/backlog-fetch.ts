@@ -1,5 +1,5 @@
 /**
- * Downloads the older datasets after a home was restored from its recovery phrase.
+ * Downloads the older datasets after a home (the folder with a member's keys and data) was rebuilt from its 24-word recovery phrase.
  * The restore fetches only the newest and the needed datasets first, so the home is usable soon.
  * The rest is the backlog, which this file fetches in batches, either for the restore command or in the background.
  */
@@ -25,7 +25,7 @@ const BATCH_SIZE = 64;
 interface BacklogOptions {
   readonly signal: AbortSignal | undefined;
   readonly except?: ReadonlySet<string>;
-  /** Called once for each percent. */
+  /** Called whenever the percentage of fetched datasets has changed. */
   onProgress(done: number, total: number): void;
   onRestored(datasetId: Hex, result: Awaited<Restored>): void;
   /** Called for a dataset that could not be fetched. If it throws, no further datasets are tried. */

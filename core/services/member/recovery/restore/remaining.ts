@@ -1,6 +1,7 @@
 /**
- * Finishes the restore of a home from its recovery phrase (docs/spec/restore.md). The restore postpones older datasets, so the home is
- * usable soon. This file downloads them in a background task, and downloads a single dataset immediately if an operation needs it.
+ * Finishes the restore of a home, the folder with a member's keys and data, from its 24-word recovery phrase (docs/spec/restore.md).
+ * The restore postpones older datasets, so the home is usable soon.
+ * This file downloads them in a background task, and downloads a single dataset immediately if an operation needs it.
  */
 import { hash } from 'node:crypto';
 import { createChainHistory } from '../../../../adapters/chain/readers/chain-history.ts';
@@ -81,8 +82,8 @@ async function fetchAll(member: MemberContext, signal: AbortSignal, onProgress: 
         return;
       }
       failure = error;
-      // Continue if the key service and any storage node answer, because one unreachable node must not block the datasets that the others
-      // have.
+      // Continue if the key service (`pkg`) and at least one storage node (`proxies`) respond, because one unreachable node must not block
+      // the datasets that the others have.
       const { pkg, proxies } = await openHome.reachableServices();
       if (!pkg || !proxies.includes(true) || error.code.startsWith('DISK_')) throw error;
     },

@@ -1,5 +1,6 @@
 /**
- * Rebuilds a home's pseudonyms, datasets and trades from its recovery phrase, for example on a new computer.
+ * Rebuilds a home, the folder with a member's keys and data, from its 24-word recovery phrase, for example on a new computer.
+ * This restores the member's pseudonyms (its accounts on the chain), datasets and trades.
  * The data comes from the chain, the storage nodes (proxies) and the key service (PKG). Each item that cannot be restored is reported.
  * Invariants: a restore never publishes, buys or pays, and it keeps existing documents. It saves a document only after it has all the data
  * and has checked that data against the chain. So an interrupted restore is safe to repeat.
@@ -22,7 +23,10 @@ import { endedDeliveries, firstDatasets, firstSales, shortHistory } from './sele
 import { restoreTerms } from './terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
 
-/** If this many consecutive pseudonym indices have no enrolment on the chain, the search for pseudonyms stops. */
+/**
+ * Pseudonyms derive from the recovery phrase by index.
+ * The search for them stops after this many consecutive indices that are not registered on the chain.
+ */
 const PSEUDONYM_GAP = 20;
 
 /** The steps that restore items one by one, with the kind of their items. */
@@ -77,7 +81,7 @@ export async function restoreHome(
   try {
     await openHome.checkNetwork();
     if (await openHome.renewNetwork(true)) {
-      // Reopen the home, because a home's markets are read only when the home is opened.
+      // The newer network file may list other market contracts. That list is read only when the home is opened, so we reopen it.
       await openHome.close();
       openHome = await unlockMemberHome(config);
     }
@@ -206,7 +210,7 @@ function idOf(item: ChainItem): string {
   return 'requestId' in item ? item.requestId : item.datasetId;
 }
 
-/** Restores the items that `find` lists for each pseudonym. An item that fails goes into the report, and holds up no other. */
+/** Restores the items that `find` lists for each pseudonym. An item that fails goes into the report, and the other items continue. */
 async function restoreEach<Item extends ChainItem>(
   { openHome, options: { signal, onProgress }, report, miss }: Restoration,
   step: keyof typeof itemKinds,

@@ -1,6 +1,7 @@
 /**
- * Rebuilds the local documents of a member's requests, offers and purchases from the chain, when a home is restored from its recovery
- * phrase. It covers the current market (version 2). It never publishes, buys or pays, and replaces no existing document.
+ * Rebuilds the local documents of a member's requests, offers and purchases from the chain, when its home (the folder with its keys and
+ * data) is restored from the recovery phrase. It covers the current market (version 2).
+ * It never publishes, buys or pays, and replaces no existing document. In the results, `known` means that the document already existed.
  */
 import type { ChainHistory, PublishedRequest } from '../../../../adapters/chain/readers/chain-history.ts';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
@@ -55,6 +56,10 @@ export async function restoreRequest(openHome: TradingHome, history: ChainHistor
   return { state: 'published', known: false };
 }
 
+/**
+ * Rebuilds the document of one of the owner's offers. On the chain, `words` is the offer's JSON description, and `answer` is the hash of
+ * the offered columns. `miss` reports what cannot be restored.
+ */
 export async function restoreSale(openHome: ReadingHome, { keys, item }: Keyed<bigint>, miss: Miss): Restored {
   const { documents, trade } = openHome;
   const offerId = String(item);

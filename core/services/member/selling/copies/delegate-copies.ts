@@ -1,7 +1,8 @@
 /**
- * Manages the copies of datasets that a delegate sells. A delegate is a second home that keeps selling for a member while the member's app
- * is locked, and this code runs there. It copies each dataset that the member grants it, reports on the copies, and deletes them on
- * request. A copy is an ordinary dataset, with its own id, seed and record on the chain.
+ * Manages the copies of datasets that a delegate sells. A delegate is a second installation, with its own folder of keys and data (its
+ * home), that keeps selling for a member while the member's app is locked, and this code runs there. It copies each dataset that the member
+ * grants it, reports on the copies, and deletes them on request. A copy is an ordinary dataset, with its own id, seed and record on the
+ * chain. A dataset's lineage records where its data came from.
  */
 import { z } from 'zod';
 import { copyTable } from '../../../../adapters/datasets/table-copy.ts';
@@ -69,7 +70,7 @@ export function takeCopy(openHome: LocalHome, grant: CopyGrant): Promise<Hex> {
 async function makeCopy(openHome: LocalHome, { name, folder, lineage }: CopyGrant): Promise<Hex> {
   const work = newDataset(openHome, 0, name);
   const copyId = work.datasetId;
-  // Opening the tables clears unfinished imports, so it must come first.
+  // Opening the table store deletes the files of unfinished imports. We open it before copying, because it would otherwise delete our copy.
   const tables = await openHome.tables;
   await copyTable(folder, tables.importedFiles(copyId), (await readTableDocument(folder)).columns);
   await openHome.documents.save(copyDocument(copyId), { version: 1, copyId, sourceId: lineage.datasetId });

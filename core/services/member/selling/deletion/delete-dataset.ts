@@ -53,8 +53,8 @@ export async function beginDeletion(openHome: OpenHome, datasetId: Hex): Promise
   const work = await requireDataset(openHome, datasetId);
   if (work.version === 1) await requireNoVersion1Trade(openHome, work);
   const { name, pseudonymIndex } = work;
-  // A period's dataset does not name its feed, so we delete the data viewer's summaries of all feeds.
-  // That is acceptable, because users rarely delete a period by hand.
+  // The data viewer caches summaries of each feed's readings, which may include this dataset. The dataset does not name its feed, so we
+  // delete the summaries of all feeds. That is acceptable, because users rarely delete a feed's dataset by hand.
   if (work.ofFeed) for (const folder of openHome.folders.ownPeriodSummaries()) deleteSummaries(folder, 0, Infinity);
   // Keep the record of where the data came from.
   // A buyer's exclusive right outlasts the dataset, and a watched folder must still recognise the imported file.
@@ -81,7 +81,7 @@ export async function advanceDeletion(member: MemberContext, datasetId: Hex, { s
   if (begun?.state !== 'deleting') return { kind: 'done' };
   let deletion = await deleteLocally(member, begun);
 
-  // A home from an old backup may not know that the dataset was recorded.
+  // Ask the chain too, because a member who was restored from an old backup may not know that the dataset was published.
   const record = deletion.sent === null ? await whileOnline(() => chain.dataRecord(datasetId), null) : null;
   const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
   if (sent !== null) {
@@ -123,8 +123,8 @@ async function deleteLocally({ openHome, agenda, changed }: MemberContext, delet
   const { datasetId } = deletion;
   const load = () => documents.load(datasetDocument(datasetId));
   if ((await load()) === undefined) return deletion;
-  // Store the end of the dataset's listings and shares now, without waiting for the network.
-  // A share delivers a separate part of the dataset, which would otherwise stay available.
+  // Mark the dataset's listings and shares (private listings for one partner) as ended now, without waiting for the network.
+  // A share delivers an extract that is a separate dataset, which would otherwise stay available.
   if (!deletion.ofFeed) await (await ownListings()).storeEndsOf(openHome, datasetId);
 
   // Offers stop first, because the job of an offer can start the job of its dataset.
@@ -160,7 +160,10 @@ async function unlist(openHome: TradingHome, { datasetId, pseudonymIndex }: Dele
   }
 }
 
-/** Refuses while a version 1 trade needs the dataset, because the owner's program takes part in that delivery. */
+/**
+ * Throws if a trade on the old market contract (version 1) still needs the dataset.
+ * In that version, the owner's program takes part in the delivery.
+ */
 async function requireNoVersion1Trade(openHome: OpenHome, { datasetId, name }: DatasetWork): Promise<void> {
   const version1 = await openHome.version1;
   const locked = ((await version1?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);

@@ -1,6 +1,7 @@
 /**
  * Handles the operations with which an owner renames, archives or deletes a dataset, and with which a buyer deletes received data.
  * A dataset can be deleted together with its parts, the datasets that were cut from it.
+ * Each deletion of a dataset runs as a job on the agenda, the member's queue of background work.
  */
 import { isAppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -39,7 +40,8 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
     'received.delete': async ({ offerId }) => {
       const version1 = await openHome.version1;
       const older = (await version1?.owns({ offerId })) ? await version1?.views.trade(offerId) : undefined;
-      // Deleting received data must work offline, so the offer is looked up without requiring the chain, even for a command.
+      // Deleting received data must work offline.
+      // We pass an empty caller, so the lookup of the offer does not require the chain, even on the command line.
       await deleteReceived(openHome, older ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
       changed('received', 'offers');
       return {};

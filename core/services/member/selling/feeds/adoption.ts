@@ -1,5 +1,5 @@
 /**
- * Repairs a feed's list of periods after a crash, or after the home was restored from a backup.
+ * Repairs a feed's list of periods after a crash, or after the home (the folder with the owner's keys and data) was restored from a backup.
  * A feed sells readings in time slices called periods, and "closing" a period turns its readings into a dataset.
  * A crash can leave a dataset that no period refers to, and a backup lacks the datasets that were recorded later.
  * This file attaches such datasets to their periods before the feed closes or offers anything, so no period is closed twice (rule O8).
@@ -55,7 +55,7 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
     if (!(await fetchRecorded(context, period, record))) isComplete = false;
   }
 
-  // Attach or delete the home's datasets that no period names.
+  // Attach or delete the local datasets that no period refers to. A dataset's salt encodes the period to which it belongs.
   for (const datasetId of await otherDatasetIds(documents)) {
     const work = (await loadDeletion(documents, datasetId)) !== undefined ? undefined : await load(datasetId);
     const period = work === undefined ? null : periodOfSalt(feed.listingId, work.salt);
@@ -79,7 +79,8 @@ async function fetchRecorded(context: AdoptionContext, period: number, record: R
   const earlier = await closed.get(period);
   // The period is off sale until its data is here. An older copy in the home must not be encrypted a second time.
   if ((earlier?.datasetId ?? datasetId) === datasetId) await closed.save({ ...emptyPeriod(member, period), ...earlier, datasetId, reason });
-  // After the backup was made, the original home rebuilt this period with late readings. Buyers may have that dataset, so it replaces ours.
+  // The chain has a different dataset for this period, because the period was rebuilt with late readings after the backup was made.
+  // Buyers may have that dataset, so it replaces ours.
   else await closed.replace({ ...emptyPeriod(member, period), datasetId, reason });
   await agenda.remove({ kind: 'dataset', id: datasetId });
   await eraseDataset(openHome, datasetId, { isUnused: false });

@@ -1,7 +1,8 @@
 /**
- * Computes suggestions and warnings for an owner who sets up a feed. A feed sells a machine's readings in periods, such as hours, and
- * promises buyers how complete each period is. From past readings, this file suggests the coverage and the longest gap to promise. It also
- * suggests a fixed interval for the rows if the table would otherwise be too large or have many empty cells.
+ * Computes suggestions and warnings for an owner who sets up a feed.
+ * A feed sells a machine's readings in periods, such as hours, and promises buyers how complete each period is.
+ * From past readings, this file suggests the coverage (the percentage of expected readings) and the longest gap to promise.
+ * It also suggests a fixed interval for the rows if the table would otherwise be too large or have many empty cells.
  */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import { READINGS_MAX } from '../../../../dataset/readings/readings.ts';
@@ -19,15 +20,22 @@ const GAP_MINUTES = [1, 2, 5, 10, 15, 30, 60, 120, 240];
 /** A suggested gap is at least this many intervals long, so two consecutive readings may be lost without breaking the promise. */
 const GAP_INTERVALS = 3;
 const ROW_LENGTHS_MS = [1, 2, 5, 10, 20, 25, 50, 100, 200, 250, 500, ...Array.from({ length: 3600 }, (_, index) => 1000 * (index + 1))];
-/** The series count as having different times if there are more rows than this for each reading of the fastest one. */
+/**
+ * Series whose timestamps differ need separate rows.
+ * We treat the series as unaligned if the table has more than this many rows per reading of the fastest series.
+ */
 const SPLIT_RATIO = 1.1;
 /** Allows for the error of a measured rate. */
 const TOLERANCE = 0.98;
 const NAMES_SHOWN = 5;
 
+/** Reads one of a column's precomputed statistics (its facts), such as the number of values. */
 const factOf = (column: KnownColumn | undefined, fact: string) => Number(column?.facts[indexOfFact('time', fact) as number] ?? 0);
 
-/** Returns round bounds that most past periods meet. The other periods are outages, which the promise should exclude. */
+/**
+ * Suggests round values for the coverage and the longest gap that most past periods meet.
+ * The other periods count as outages, and should fail the promise.
+ */
 export function suggestedPromise(
   promise: FeedPromise,
   layout: Layout,

@@ -39,8 +39,8 @@ const isStorable = (text: string, bytesMax: number) =>
   text.isWellFormed() && visibleLine(text) === text && utf8(JSON.stringify(text)).length <= bytesMax;
 
 /**
- * Returns `earlier`, followed by the chosen columns. An unknown series is most likely a typing error.
- * It is accepted only if the source has no readings yet, or if the choice gives its unit.
+ * Validates the chosen columns, and appends them to the `earlier` ones. A series that the source (the connection to the machine) does not
+ * know is most likely a typing error. Such a series is accepted only if the source has no readings yet, or if the owner gives its unit.
  */
 export function columnsOf(
   chosen: FeedChoice['columns'],
@@ -80,7 +80,7 @@ export function columnsOf(
 }
 
 export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
-  // Periods must be whole minutes, because a source's journal of readings reports new readings by the minute.
+  // Periods must be whole minutes, because the store of incoming readings (the journal) groups new arrivals by the minute.
   if (!isPeriodLength(periodSeconds) || periodSeconds % 60 !== 0)
     throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day.');
   const read = typed === undefined ? undefined : readZone(typed);

@@ -43,8 +43,9 @@ export async function closePeriod(context: ClosingContext, period: number): Prom
 }
 
 /**
- * Whether a period should stay open, because its only flaw under the buyer's template is missing readings, and the wait for them has not
- * ended. This applies only to feeds that promise no conditions.
+ * Whether a period should stay open to wait for missing readings. A buyer's template says which readings it expects.
+ * The period waits if missing readings are its only flaw under that template, and the waiting time has not ended.
+ * This applies only to feeds that promise no conditions.
  */
 export async function awaitsReadings(
   feed: Pick<StoredFeed, 'columns' | 'cadence' | 'template' | 'unpromised'>,

@@ -1,8 +1,8 @@
 /**
  * Manages the closed periods of a feed. A feed sells a machine's readings in periods, such as hours, and a period is closed once its table
- * is stored as a dataset. This file checks each period against the conditions in the feed's listing, caches the result (the verdict), and
- * picks the periods to offer to a subscriber. Subscribers may be on different versions of the listing, with different conditions.
- * Invariant: a period's document is saved after its dataset, and removed after it.
+ * is stored as a dataset. This file checks each period against the conditions in the feed's listing (its published description and price),
+ * caches the result (the verdict), and picks the periods to offer to a subscriber. Subscribers may be on different versions of the listing,
+ * with different conditions. Invariant: a period's document is saved after its dataset, and removed after it.
  */
 
 import { createHash } from 'node:crypto';
@@ -153,7 +153,7 @@ export class ClosedPeriods extends PeriodDocuments {
     });
   }
 
-  /** Whether the period's dataset has never left the home, and no job or offer is about to send it. */
+  /** Whether the period's dataset has never been uploaded, and no job or offer is about to upload it. */
   async isUnsent(period: number): Promise<boolean> {
     const { openHome, agenda } = this.#member;
     const datasetId = (await this.get(period))?.datasetId;
@@ -176,7 +176,7 @@ export class ClosedPeriods extends PeriodDocuments {
     return true;
   }
 
-  /** Stores the table of a period as a dataset. It is not recorded yet. */
+  /** Stores the table of a period as a dataset. The dataset is not recorded on the chain yet. */
   addDataset(feed: StoredFeed, period: number, table: MadeTable): Promise<Hex> {
     const { openHome } = this.#member;
     const work = newDataset(openHome, feed.pseudonymIndex, periodName(feed, period), periodSalt(feed.listingId, period, openHome.random));
@@ -190,7 +190,7 @@ export class ClosedPeriods extends PeriodDocuments {
   async onSale(feed: StoredFeed, { listing, first, last, bought, isDue, count, narrower }: Wanted): Promise<StockItem[]> {
     const { cadence, columns } = feed;
     const series = listing.columns.filter(({ kind }) => kind !== 'time').length;
-    // After a restored backup, the listing may name a column that this home does not know.
+    // After a backup was restored, the listing may name a column that the feed's local settings lack.
     if (columnsHash(columns.slice(0, series)) !== columnsHash(listing.columns)) return [];
 
     const items: StockItem[] = [];

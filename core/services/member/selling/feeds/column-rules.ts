@@ -13,7 +13,7 @@ import type { FeedColumn } from './records.ts';
 
 /**
  * The growing time windows in which a series is examined.
- * We read further back while its role is undecided, because a meter rests at night and an error code is rare.
+ * We read further back while the role of the series is undecided, because a meter may not change all night, and an error code is rare.
  */
 const WINDOW_MINUTES = [3, 30, 300, 3000];
 /** Each window is ten times as long as the one before, so it is read only if the previous one held fewer readings than this. */
@@ -86,7 +86,10 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
   return { columns, warnings, suggestedTakes };
 }
 
-/** Warns of counters, codes and states that use the mean because an earlier release created their feed. */
+/**
+ * Feeds from earlier releases have one rule for all columns.
+ * If that rule is the mean, this returns a warning for each counter, code or state.
+ */
 export function meanWarnings(columns: readonly FeedColumn[], every: Cadence['every']): LocalizedText[] {
   if (every?.take !== 'mean') return [];
   return rolesByName(columns).flatMap((role, index) => {

@@ -1,7 +1,8 @@
 /**
  * A feed sells readings in periods, such as hours, and can promise to record each period on the chain within a deadline. That shows buyers
  * how early the data existed. This file starts those recordings (rule O10), and notifies the owner if a period misses its deadline. Only
- * the chain decides whether a period is in time, so neither a restored backup nor a wrong clock can change that.
+ * the chain decides whether a period is in time, so neither a restored backup nor a wrong clock can change that. Each recording runs as a
+ * job on the agenda, the member's queue of background work.
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import { listed, say } from '../../../../base/sentence.ts';
@@ -25,7 +26,7 @@ export class Recorder {
   readonly #closed: ClosedPeriods;
   /** The periods to check, each with the dataset that is being recorded. */
   readonly #pending = new Map<number, Hex | null>();
-  /** The versions of the feed's listing, newest first. */
+  /** The versions of the feed's listing (its published price and conditions), newest first. */
   #versions: readonly Listing[] = [];
 
   constructor(member: MemberContext, selling: Selling, closed: ClosedPeriods) {
@@ -52,8 +53,8 @@ export class Recorder {
   }
 
   /**
-   * Starts the recordings that are due, and returns the progress for the feed to store. Call it only after the feed has adopted the records
-   * that the chain already has (adoption.ts, rule O8). Otherwise a period could be recorded twice.
+   * Starts the recordings that are due, and returns the progress for the feed to store. Call it only after the feed has adopted the chain's
+   * existing records, that is, linked them to its periods (adoption.ts, rule O8). Otherwise a period could be recorded twice.
    */
   async reconcile(feed: StoredFeed, versions: readonly Listing[]): Promise<StoredFeed['recording']> {
     const { openHome, agenda, changed } = this.#member;

@@ -1,9 +1,9 @@
 /**
  * The background task of one feed, which sells a machine's readings in periods, such as hours.
  * It follows the source's journal of readings, and "closes" each period when it is due, by storing its table as a dataset.
- * It hands closed periods to the feed's listing for sale, and deletes them after the retention time.
- * Invariants: a period closes only after the feed has adopted the periods that the chain already has (see adoption.ts).
- * All changes run one at a time.
+ * It hands closed periods for sale to the feed's listing (its published price and conditions), and deletes them after the retention time.
+ * After a crash or a restored backup, the chain can have periods that the feed does not know. Linking them to the feed is called adoption
+ * (see adoption.ts). Invariants: a period closes only after the adoption has run. All changes run one at a time.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -139,7 +139,7 @@ export class Feed {
    */
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
     if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
-    // Reload the listing, because a restored home may have learnt of a version with skipped periods since the feed's last step.
+    // Reload the listing. After a restored backup, a newer version that skips periods may have been downloaded since the feed's last step.
     const skipping = skippingVersions((await loadListing(this.#ports.member.openHome, this.#stored.listingId)) ?? this.#listing);
     const isDue = (period: number) => !this.open.has(period) && wanted.isDue(period) && !isSkipped(skipping, period);
     return this.closed.onSale(this.#stored, { ...wanted, isDue });
@@ -289,7 +289,7 @@ export class Feed {
     const { member } = this.#ports;
     const trustedMs = this.#clockWatch.trustedMs();
     if (trustedMs < (this.#stored.keepAllUntilMs ?? 0)) return;
-    // The clock watch cannot see every jump of the clock, so the chain's time has to agree too.
+    // `ClockWatch` cannot detect every jump of the system clock, so a period must also have expired by the chain's time.
     const chainMs = 1000 * (member.openHome.index.status().blockSeconds ?? 0);
     const expired = await this.closed.expired(this.#stored, Math.min(trustedMs, chainMs));
     const newest = expired.at(-1);

@@ -1,7 +1,8 @@
 /**
  * Handles the operations with which an owner plans, adds, changes, pauses and ends feeds (docs/spec/feeds.md). A feed sells chosen series
  * of readings from one source, such as a machine, in periods of fixed length. Buyers see its price and conditions in a listing, and a
- * change publishes a new version of that listing. Each feed's background work is in feed.ts.
+ * change publishes a new version of that listing. Each feed's background work is in feed.ts. A feed can instead be shared with invited
+ * partners, and can then be sealed (end-to-end encrypted).
  */
 import { type Hex, toHex } from '../../../../base/bytes.ts';
 import { mapFeedSettings } from '../../../../base/feed-settings.ts';
@@ -211,8 +212,8 @@ export class OpenFeeds implements Feature<Operation> {
       );
 
     const plan = await this.plan(choice, isSealed);
-    // Sending readings without end-to-end encryption may need the owner's consent.
-    // A feed for partners skips that check, because it sends only what its shares cover, and each share asks for consent itself.
+    // Sending readings without end-to-end encryption may need the owner's consent. A feed for partners skips that check, because it sends
+    // data only under a share (an invitation of one partner), and each share asks for consent itself.
     if (shared === undefined) await requireAgreement(member, choice.acceptUnsealed, [footprintOfPlan(source, plan)]);
     const { columns, cadence, promised, firstPeriod, typicalRows: rows, example, chartLater } = plan;
     const terms = await saveTerms(openHome, choice.terms ?? null);
@@ -268,7 +269,7 @@ export class OpenFeeds implements Feature<Operation> {
 
   /**
    * Returns the feed as running. With `skipsPaused`, the periods of the pause are never sent.
-   * They are published in the listing, so a home from an earlier backup also learns of them.
+   * The skipped periods are published in the listing, so they stay skipped even if the owner restores an earlier backup.
    */
   async #resumed(stored: StoredFeed, skipsPaused = false): Promise<StoredFeed> {
     const { pausedAtMs: _, ...resumed } = { ...requireUnended(stored), state: 'running' as const };

@@ -23,11 +23,12 @@ import { lostColumnError } from './listing.ts';
 import { seriesOf } from './records.ts';
 
 /**
- * How many of the latest periods are searched.
- * The number is large, because a machine on standby can produce a whole weekend of periods that do not count.
+ * How many of the latest periods are searched. The number is large, because the search skips periods outside the working hours, and a
+ * machine on standby can produce a whole weekend of them.
  */
 const PERIODS_SEARCHED = 300;
 
+/** Returns the entry through which the health monitor examines this feed. */
 export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
   const { listingId, name, state } = feed.stored;
   return {
@@ -42,6 +43,7 @@ export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
   };
 }
 
+/** Describes what a feed needs from its source: which series of readings, since when, and in which working hours. */
 export function demandOf({ stored, calendar }: Feed): Demand {
   return { series: seriesOf(stored.columns), createdMs: stored.createdAtMs, calendar };
 }

@@ -45,7 +45,9 @@ export function listedTakes({ columns, cadence: { every } }: Pick<StoredFeed, 'c
   return takes.every((take) => take === every.take) ? {} : { takes };
 }
 
-/** Returns the columns that have no series and stay empty, and those that are converted from another unit. */
+/**
+ * Returns the columns that have no series (no sensor that supplies them) and stay empty, and those that are converted from another unit.
+ */
 export function listedAdaptions({ columns }: Pick<StoredFeed, 'columns'>): Pick<Listing, 'absent' | 'converted'> {
   const absent = columns.flatMap(({ title, series }) => (series === null ? title : []));
   const converted = columns.flatMap(({ title, converted }) => (converted ? { title, ...converted } : []));
@@ -105,7 +107,10 @@ export async function publishFeed(
   }
 }
 
-/** Returns an error if the listing has a column that the feed lacks. A backup from before that column was added causes this. */
+/**
+ * Returns an error if the published listing has a column that the local feed lacks.
+ * That happens if the owner restores a backup from before the column was added.
+ */
 export function lostColumnError({ columns, template }: StoredFeed, listing: Listing): AppError | null {
   const lost = listing.columns.slice(1).find(({ title, unit }, index) => {
     const own = columns[index];

@@ -1,7 +1,8 @@
 /**
- * Tracks the open periods of a feed, and decides when each one closes. A period, such as an hour, is open while it collects readings from
- * the source's journal. It can close once it has ended and nothing has arrived for a short time, the grace. Readings for a closed period
- * are counted as late, and reopen it if it has not been sent yet.
+ * Tracks the open periods of a feed, which sells a machine's readings in time slices, and decides when each one closes.
+ * A period, such as an hour, is open while it collects readings from the journal, the local log of the machine's incoming readings.
+ * It can close once it has ended and nothing has arrived for a short time, the grace.
+ * Readings for a closed period are counted as late, and reopen it if it has not been sent yet.
  */
 
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/readings/readings.ts';
@@ -94,7 +95,7 @@ export class OpenPeriods {
     }
     let found = await arrivals(since);
     // Start from the beginning if the journal is shorter than our position.
-    // Backups do not include the journal, so a restored home has a new one.
+    // Backups do not include the journal, so the journal starts empty after a restore.
     if (found.cursor < since) found = await arrivals(0);
 
     const late = this.#sortArrivals(feed, found.minutes, nowMs);
@@ -120,7 +121,8 @@ export class OpenPeriods {
         continue;
       }
 
-      // A source that is back after an outage fills the gap from history, so the grace begins again with the first later reading.
+      // After an outage, the source fills the gap from the machine's history.
+      // To allow time for that, the grace restarts when the first reading of a later period arrives.
       if (open.hasHeld && period >= this.#newest && period < newest) open.quietSinceMs = nowMs;
       // The clock may have been set back.
       open.quietSinceMs = Math.min(open.quietSinceMs, nowMs);

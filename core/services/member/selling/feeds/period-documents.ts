@@ -1,7 +1,7 @@
 /**
  * Stores one document for each closed period of a feed, that is, for each finished time slice of readings.
  * A feed has thousands of them, so `open` reads only their names and a summary, and the documents load on demand.
- * The summary counts the late readings, which arrived after their period had closed.
+ * The summary counts the late readings, which arrived after their period had closed. A home is the folder with a member's keys and data.
  */
 import { z } from 'zod';
 import type { Hex } from '../../../../base/bytes.ts';
@@ -15,8 +15,9 @@ import { type ClosedPeriod, maxPeriods, periodDocument, type StoredFeed } from '
 type Home = Pick<LocalHome, 'documents' | 'record'>;
 
 /**
- * The totals of all periods apart from `except`. Before a period changes, the summary is saved without that period.
- * Adding that period's document then gives the exact totals, whether or not a crash has prevented the change.
+ * The summary holds the totals of all periods apart from the period `except`.
+ * This makes updates safe against crashes: before a period changes, we save the summary without that period.
+ * `open` adds that period's document to the summary, which gives the exact totals whether or not the change was written.
  */
 const summarySchema = z.strictObject({ version: z.literal(1), except: z.int(), late: z.int(), cursor: z.int() });
 const summaryDocument = documentFamily('late-', summarySchema);
@@ -119,7 +120,7 @@ export class PeriodDocuments {
     const numbers = this.#numbers;
     const limitMs = nowMs - feed.keepDays * DAY_MS;
     const expired = numbers.slice(0, Math.max(0, numbers.length - maxPeriods(feed)));
-    // A period closes after its end, so later ones need not be read.
+    // A period closes only after it has ended, so periods that end after the limit cannot have expired.
     const last = periodAt(feed.cadence, Math.max(0, limitMs));
     for (const period of numbers.slice(expired.length)) {
       if (period > last) break;

@@ -1,6 +1,7 @@
 /**
- * Builds the table for one period of a feed, such as one hour, from the readings in the source's journal.
- * It converts the units, and checks the table against the conditions that the feed promises its buyers.
+ * Builds the table for one period of a feed.
+ * A feed sells a machine's readings in periods, such as hours, and takes them from the journal, the local log of incoming readings.
+ * This file converts the units, and checks the table against the conditions that the feed promises its buyers.
  */
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
@@ -58,7 +59,10 @@ export async function periodTable(
 /** A rounded column must keep this many digits after the first one of a typical value. */
 const DIGITS_KEPT = 3;
 
-/** Returns a reason if one extreme value, such as a device's error code, forces a rounding that ruins the other values of its column. */
+/**
+ * All values of a column are stored with the same precision. One extreme value, such as a device's error code, can therefore force a
+ * rounding that ruins the others. Returns an explanation in that case, and otherwise null.
+ */
 function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): LocalizedText | null {
   for (const [index, { title, decimals, rounded }] of columns.slice(1).entries()) {
     if (!rounded) continue;

@@ -59,7 +59,8 @@ export interface Plan extends Shape {
 }
 
 /**
- * Validates the owner's settings, and returns the plan. If `kept` is given, those columns of a running feed replace the chosen ones.
+ * Validates the owner's settings, and returns the plan.
+ * If `existingColumns` is given, those columns of a running feed replace the chosen ones.
  * @throws AppError `FEED_INVALID`
  */
 export async function planFeed(journal: JournalReader, choice: PlannedChoice, nowMs: number, kept?: FeedColumn[]): Promise<Plan> {
@@ -161,6 +162,10 @@ export function requireFitInOffers(columns: FeedColumn[]): FeedColumn[] {
   );
 }
 
+/**
+ * Tries the settings on recent periods.
+ * Returns a view of each period, the statistics of their columns (`facts`), and a table for the preview chart.
+ */
 async function pastPeriods(journal: JournalReader, shape: Shape, promised: PeriodPromise, newest: number, choice: FeedChoice) {
   const calendar = fixedCalendar(choice.hours);
   const periods: FeedPeriodView[] = [];

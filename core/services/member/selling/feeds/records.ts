@@ -1,7 +1,8 @@
 /**
  * The stored documents of a feed, which sells a machine's readings in periods, such as hours. One document holds the feed's settings and
  * progress. Each closed period, whose table is finished, has a document of its own until the feed's retention time ends. A `cursor` is a
- * position in the journal, where the source stores its incoming readings.
+ * position in the journal, where the source stores its incoming readings. The listing is the feed's published description and price. A
+ * template is a buyer's specification of the columns that it needs.
  */
 import { z } from 'zod';
 import { DAY_SECONDS } from '../../../../base/durations.ts';
@@ -48,8 +49,8 @@ const feedSchema = z.strictObject({
   /** Set if the feed has only the template's shape, and promises no conditions. Such a feed is sealed. */
   unpromised: z.strictObject({ gapWaitSeconds: z.int() }).optional(),
   /**
-   * When the feed was paused.
-   * Only a sealed feed stores this, because version 0.3.0 must still be able to read the document of any other paused feed.
+   * When the feed was paused. Version 0.3.0 rejects documents with this field.
+   * Only sealed feeds store it, so that version can still read all other paused feeds.
    */
   pausedAtMs: z.int().optional(),
   graceMs: z.int(),
@@ -69,7 +70,7 @@ const feedSchema = z.strictObject({
   keepAllUntilMs: z.int().optional(),
   /** The owner has agreed that the listing gets a preview chart from a period that closes later. */
   chartLater: z.literal(true).optional(),
-  /** The home knows every record of this feed up to this block. */
+  /** The block up to which the chain has been searched for this feed's datasets. */
   checkedBlock: z.int(),
 });
 export type StoredFeed = z.infer<typeof feedSchema>;
@@ -87,7 +88,7 @@ export function soldColumns(columns: readonly FeedColumn[]) {
   );
 }
 
-/** Whether a feed has converted or optional columns, which 0.3.0 does not know. */
+/** Whether a feed has optional columns or converts units. Version 0.3.0 of Vouchsafe supports neither. */
 export function isAdapted({ columns, template }: Pick<StoredFeed, 'columns' | 'template'>): boolean {
   return columns.some(({ converted }) => converted) || (template !== undefined && hasOptionalColumns(template));
 }
@@ -121,7 +122,7 @@ const periodSchema = z.strictObject({
   rows: z.int(),
   /** The number of series that the feed had when the period closed. */
   series: z.int(),
-  /** Why the period is not for sale under any version. */
+  /** Why the period is not for sale under any version of the listing. */
   reason: localizedText.nullable(),
   /** Cached results, keyed by the hash of the conditions. A missing entry is computed from the table. */
   verdicts: z.record(z.string(), verdictSchema).optional(),

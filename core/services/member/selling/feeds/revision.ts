@@ -1,7 +1,7 @@
 /**
  * Applies an owner's changes to a running feed, which sells a machine's readings period by period.
- * The functions compute the conditions, columns, working hours and skipped periods for the next version of the feed's listing.
- * Settings that the owner does not mention keep their values.
+ * The functions compute the conditions, columns, working hours and skipped periods for the next version of the feed's listing, the
+ * published description that buyers see. Settings that the owner does not mention keep their values.
  */
 import { say } from '../../../../base/sentence.ts';
 import type { JournalReader } from '../../../../dataset/readings/readings.ts';
@@ -37,8 +37,8 @@ export async function revisedConditions(
     throw invalidChoice(say`This feed sends every period, so it cannot have conditions.`, say`For conditions, add another feed.`);
 
   const measured = await measureRates(journal, feed.columns, await journal.series());
-  // Keep the promised sampling rate unless the owner changes the coverage, because the machine may be slow today.
-  // Also keep it if no rate can be measured, as in a restored home without readings.
+  // Keep the promised sampling rate unless the owner changes the coverage (the promised percentage of readings), because the machine may be
+  // slow today. Also keep it if no rate can be measured, for example because there are no readings after a restored backup.
   const rates = measured.map((rate, index) => {
     const intervalMs = sampling?.intervalsMs[index] ?? null;
     const keepsRate = intervalMs !== null && (change.coverage === undefined || rate.intervalMs === null);

@@ -1,7 +1,7 @@
 /**
- * Creates an ordinary dataset from a stretch (a time range) of the readings that a source has collected in its journal. `tableOfStretch`
- * builds the table, and `addStretch` stores it. They are separate because the app runs them in different processes: a background process
- * has the journal, and the profile's process keeps the datasets.
+ * Creates an ordinary dataset from a stretch (a time range) of the readings from a machine. The connection to the machine is called a
+ * source, and the log of its readings a journal. `tableOfStretch` builds the table, and `addStretch` stores it. They are separate because
+ * the app runs them in different processes: a background process has the journal, and the process of the user's profile keeps the datasets.
  */
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';

@@ -1,7 +1,7 @@
 /**
  * Checks whether the storage nodes have room for a new or changed feed (docs/spec/feeds.md, "Retention").
  * A feed stores one dataset for each period, such as each hour, and keeps it for a chosen number of days.
- * The nodes' limits apply per pseudonym, so all feeds of that pseudonym are counted together.
+ * The nodes' limits apply per pseudonym (one of the owner's accounts), so all feeds of that pseudonym are counted together.
  */
 import { askAll } from '../../../../adapters/http/connection/several-hosts.ts';
 import { responseTimeout } from '../../../../adapters/system/timeout.ts';
@@ -14,7 +14,7 @@ import { feedError } from './choice.ts';
 import { maxPeriods, type StoredFeed } from './records.ts';
 
 /**
- * An outdated node, which announces no limits, holds 10,000 datasets per pseudonym.
+ * A storage node on an older release does not announce its limits, and is called outdated here. It holds 10,000 datasets per pseudonym.
  * Feeds may use 9,000, which leaves room for other datasets and for unfinished deletions.
  */
 const OUTDATED_PERIODS_MAX = 9000;
@@ -43,7 +43,7 @@ export function sizeOf({ cadence, keepDays, columns, sealedData }: Sized, rows: 
 
 export interface Nodes {
   readonly limits: readonly (NodeLimits | 'outdated' | 'unknown')[];
-  /** How many nodes an offer can do without. */
+  /** How many storage nodes may refuse a dataset without preventing its sale. */
   readonly spare: number;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Fits an owner's feed to a buyer's template (docs/spec/fleets.md). A buyer who collects readings from many similar machines uses a
- * template to prescribe their columns, units and sampling rates. This file matches the machine's series to those columns, and checks that
- * the feed meets the template. An optional column for which the machine has no series is called absent.
+ * Fits an owner's feed, which delivers a machine's readings period by period, to a buyer's template (docs/spec/fleets.md).
+ * A buyer who collects readings from many similar machines uses a template to prescribe their columns, units and sampling rates.
+ * This file matches the machine's series (one per sensor) to those columns, and checks that the feed meets the template.
+ * An optional column for which the machine has no series is called absent.
  */
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { Series, SeriesSummary } from '../../../../dataset/readings/readings.ts';

@@ -22,7 +22,7 @@ export async function feedViewer({ member, sources }: FeedPorts, feed: Feed): Pr
   await feed.refresh();
   const { folders } = member.openHome;
   const { cadence, columns, source, state, listingId } = feed.stored;
-  // The source of an ended feed may be gone.
+  // The owner may have removed the source (the connection to the machine) after the feed ended.
   const journal = state === 'ended' ? null : await sources.journalOf(source);
   const nameOf = ({ id }: Series) => columns[Number(id) - 1]?.series ?? '';
   const ruleOf = ({ id }: Series) => {

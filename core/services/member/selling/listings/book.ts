@@ -1,7 +1,8 @@
 /**
  * An owner's order book: an in-memory summary of the buyers' requests, the running offers and the sales for each listing. A listing is a
  * dataset or feed with a price, and may also serve shares, which give it to invited partners. The book reads the local index of the chain
- * once, and then only the entries that new blocks change. So the work for one delivery does not grow with the number of earlier ones.
+ * once, and then only the entries that new blocks change. So the work for one delivery does not grow with the number of earlier ones. The
+ * field `words` is the published JSON description of a request or an offer.
  */
 
 import type { IndexTables, SaleGroup } from '../../../../adapters/chain/index/index-tables.ts';
@@ -45,7 +46,7 @@ class ItemSet {
 export interface BuyerAccount {
   /** Oldest first. Requests that have lapsed are dropped from the front. */
   requests: BookedRequest[];
-  /** All requests of each subscription for each version, also those that have lapsed. The key is {@link historyKey}. */
+  /** All requests, including expired ones, grouped by subscription and version of the listing. The key is {@link historyKey}. */
   readonly history: Map<string, Map<Hex, ListingRequest>>;
   readonly bought: ItemSet;
   readonly paidFor: ItemSet;
@@ -73,7 +74,7 @@ interface ListingState {
   readonly accounts: Map<Hex, BuyerAccount>;
   /** What was bought under each share, with the items of {@link ItemSet}. */
   readonly shared: Map<Hex, Set<number | Hex>>;
-  /** The periods sold under each share that may not be saved in the home yet (see delivered.ts). */
+  /** The periods sold under each share that may not be saved to disk yet (see delivered.ts). */
   readonly unrecorded: Map<Hex, PeriodSet>;
 }
 

@@ -1,7 +1,8 @@
 /**
  * Decides whom an owner's program serves for a listing, which is a dataset or feed with a price. For each buyer in the order book
  * (book.ts), it picks the open request that matches the listing's price and conditions. It also decides whether the buyer is admitted,
- * refused, or still waits for the owner's approval. A listing for shares admits only the partners whom the owner has invited and confirmed.
+ * refused, or still waits for the owner's approval. A listing can also serve shares, each of which gives the data to one invited partner.
+ * It then admits only the partners whom the owner has confirmed.
  */
 
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
@@ -60,7 +61,7 @@ export async function listBuyers(openHome: LocalHome, stored: StoredListing, boo
   };
 
   return accounts.map(([buyer, account]) => {
-    // The orders of a dataset are independent, so one that is cancelled or bought does not hide an earlier one.
+    // Each order for a dataset counts separately, so a cancelled or completed order must not hide an earlier order that is still open.
     const isWaiting = ({ deadline, requestId }: BookedRequest) => now <= deadline && !account.bought.has(requestId);
     const requests = newest.feed === null ? account.requests.filter(isWaiting) : account.requests;
     const request = newest.ended ? undefined : answeredRequest(requests, now, (one) => followsRules(one, account));
@@ -84,6 +85,6 @@ function partnerState(claimed: Claimed | undefined, newest: Listing, epoch: stri
   const broken = brokenShareRule(claimed, newest, epoch);
   if (broken === null) return 'admitted';
   if (claimed === undefined || hasShareEnded(newest, claimed.share.shareId)) return 'refused';
-  // After a restore of the home, the owner must confirm the partner again (rule S3).
+  // After restoring its data from a backup, the owner must confirm each partner again (rule S3).
   return claimed.share.confirmed === null || broken === 'S3' ? 'asking' : 'refused';
 }

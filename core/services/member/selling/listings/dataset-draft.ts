@@ -65,7 +65,8 @@ export async function runningListing(openHome: LocalHome, datasetId: Hex): Promi
 }
 
 /**
- * Returns the dataset that buyers get. A dataset's ciphertext holds its original file, so a sale without the file needs a copy.
+ * Returns the dataset that buyers get.
+ * An encrypted dataset includes the file from which it was imported, so selling it without that file needs a copy of the dataset.
  * @throws AppError `LISTING_INVALID` if a running listing would have to sell another dataset
  */
 async function soldDataset(openHome: LocalHome, request: RequestOf<'listing.add'>, caller: Caller): Promise<Hex> {
@@ -83,7 +84,10 @@ async function soldDataset(openHome: LocalHome, request: RequestOf<'listing.add'
   return (await makePart(openHome, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;
 }
 
-/** Returns a listing's conditions, and the positions of their columns. Works offline. @throws AppError `LISTING_NOT_MET` */
+/**
+ * Returns a listing's conditions, and the positions of their columns. Proofs compare texts by their short hashes, so a dataset is also
+ * refused if one of its texts collides with a promised text (`hasTextOfSameNumber`). Works offline. @throws AppError `LISTING_NOT_MET`
+ */
 export async function checkedConditions(openHome: MemberContext['openHome'], request: RequestOf<'listing.add'>) {
   const sourceId = request.datasetId as Hex;
   const columns = await knownColumns(openHome, sourceId);
@@ -154,7 +158,8 @@ export async function draftOfDataset(
     ...(seal && { sealedData: true }),
     conditions,
     feed: null,
-    // After a restore from the recovery phrase, only the listing knows the outliers.
+    // The outliers are noted locally at the import.
+    // A restore from the recovery phrase loses those notes, so we fall back on the earlier listing.
     outliers: statedOutliers(outliers, positions) ?? (earlier && newestListing(earlier).outliers),
     everyReading: !request.checkOnDelivery,
     salt: seal?.listingSalt ?? (earlier === undefined ? toHex(openHome.random.bytes(32)) : saltOf(earlier)),

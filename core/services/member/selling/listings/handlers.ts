@@ -1,6 +1,7 @@
 /**
- * Handles the `listing.*` operations. A listing is a dataset or feed with a price. Buyers use these operations to search and inspect
- * listings. Owners use them to add and end listings, to approve buyers, and to limit their deposits.
+ * Handles the `listing.*` operations. A listing is a dataset or feed with a price.
+ * Buyers use these operations to search and inspect listings.
+ * Owners use them to add and end listings, to approve buyers, and to limit their deposits, the money that guarantees their open offers.
  */
 
 import type { Hex } from '../../../../base/bytes.ts';

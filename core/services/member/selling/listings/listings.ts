@@ -67,7 +67,8 @@ export class Selling implements Feature<'listing.'> {
     this.#offerTask = member.scheduler.add({ name: 'offers for listings', run: () => this.#round() });
     this.#sendTask = member.scheduler.add({
       name: 'listings',
-      // Offers start only after this task has run, because a home from a backup must first learn of newer versions of its listings.
+      // Offers start only after this task has run, because an owner who has restored a backup must first download the newer versions of its
+      // listings.
       run: () => this.#sendAll().finally(() => this.#offerTask.resume()),
       topics: ['listings', 'shares', 'feeds'],
     });
@@ -100,7 +101,7 @@ export class Selling implements Feature<'listing.'> {
     return this.#announce(await storeEnd(this.#member.openHome, listingId));
   }
 
-  /** Ends a share, and takes its open offers back. The running program retries what fails here. */
+  /** Ends a share, and withdraws its open offers. If a step fails, the background tasks retry it. */
   async endShare(listingId: Hex, shareId: Hex): Promise<void> {
     const { openHome, changed } = this.#member;
     const stored = await storeShareEnd(openHome, listingId, shareId);
@@ -111,7 +112,7 @@ export class Selling implements Feature<'listing.'> {
     changed('shares', 'feeds');
   }
 
-  /** Publishes which partners of a listing are confirmed. The running program retries what fails here. */
+  /** Publishes which partners of a listing are confirmed. If that fails, the background task retries it. */
   async announcePartners(listingId: Hex): Promise<void> {
     await this.#announce(await storePartners(this.#member.openHome, listingId));
   }
@@ -128,7 +129,7 @@ export class Selling implements Feature<'listing.'> {
     return stored && this.#ownListing(stored);
   }
 
-  /** Returns why the nodes did not take the listing at the last attempt. */
+  /** Returns the error of the last attempt to send the listing to the storage nodes, if it failed. */
   unsent(listingId: Hex): AppError | undefined {
     return this.#unsent.get(listingId);
   }
@@ -172,7 +173,7 @@ export class Selling implements Feature<'listing.'> {
       }));
   }
 
-  /** Returns a function that counts the paid sales of a period. */
+  /** Returns a function that counts the paid sales of a period, one time slice of a feed. */
   async salesOf(listingId: Hex): Promise<(period: number) => number> {
     const accounts = [...((await this.readBook())?.listings.get(listingId)?.accounts.values() ?? [])];
     return (period) => accounts.filter(({ paidFor }) => paidFor.has(period)).length;
@@ -214,7 +215,7 @@ export class Selling implements Feature<'listing.'> {
     try {
       const { openHome } = this.#member;
       let stored = await sendListing(openHome, listingId);
-      // After an update, a restore or a crash, the listing may not name the partners that are confirmed in this home.
+      // After an update, a restore or a crash, the listing may not name the partners whom the owner has confirmed on this computer.
       // In that case, send a corrected version.
       if (newestListing(stored).partnersOnly && !isSent(openHome, await storePartners(openHome, listingId)))
         stored = await sendListing(openHome, listingId);
@@ -252,7 +253,7 @@ export class Selling implements Feature<'listing.'> {
     if (listings.length === 0) return 'recheck';
     const before = this.#findings;
     // A share gets offers only after its listing was compared with the storage nodes (rule S7).
-    // Otherwise a copy of the home could miss that the share has ended.
+    // Otherwise a restored backup or a second computer could miss that the share has ended.
     const mayOffer = (stored: StoredListing) => !newestListing(stored).partnersOnly || this.#compared.has(newestListing(stored).listingId);
     this.#findings = await this.#responder.round(listings, mayOffer);
 
@@ -266,7 +267,7 @@ export class Selling implements Feature<'listing.'> {
       const fresh = unadmitted.filter(({ buyer, claimed }) => isNew(`${buyer} ${claimed?.share.shareId}`));
       const notices = fresh.flatMap((buyer) => unadmittedNotice(listing, buyer, about) ?? []);
       for (const notice of new Map(notices.map((each) => [each.about.id, each])).values()) host.notify('notice', notice);
-      // A feed's health announces its blocking error, so only the listing of a dataset needs a notice.
+      // The health monitor already reports a feed's errors, so only the listing of a dataset needs a notice here.
       if (datasetId === null || error === undefined || transientErrors.includes(error.code) || !isNew(error.code)) continue;
       this.#onFault(error);
       host.notify('notice', { about, title: say`A buyer of "${title}" gets no offer`, body: sentenceOf(error.sentences.what) });

@@ -1,8 +1,8 @@
 /**
- * Stores an owner's listings in the home, and sends them to the storage nodes, where buyers find them. A listing describes a dataset or
- * feed with a price, and each change adds a signed version. Shares, which give data to invited partners, also use listings. If the nodes
- * have newer versions, for example after a restored backup, this file merges them.
- * Invariant: a version is stored before any node sees it, so a retry sends the same signed version.
+ * Stores an owner's listings in its home (the folder with its keys and data), and sends them to the storage nodes, where buyers find them.
+ * A listing describes a dataset or feed with a price, and each change adds a signed version. Shares, which give data to invited partners,
+ * also use listings. If the nodes have newer versions, for example after a restored backup, this file merges them. Invariant: a version is
+ * stored before any node sees it, so a retry sends the same signed version.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -120,7 +120,10 @@ async function save({ documents }: LocalHome, stored: StoredListing): Promise<St
   return stored;
 }
 
-/** Makes the program send all versions again, as it does to the nodes of a new market. */
+/**
+ * Makes the program send all versions of all listings again.
+ * It replaces the stored market address, so each listing counts as not yet sent for the current market.
+ */
 export async function markListingsUnsent(openHome: LocalHome): Promise<void> {
   for (const stored of await storedListings(openHome))
     if (stored.sent !== null) await save(openHome, { ...stored, sent: { ...stored.sent, market: noContract } });
@@ -285,7 +288,8 @@ function withPartners({ keysOf }: LocalHome, stored: StoredListing): Listing {
   const listing = newestListing(stored);
   const { account } = keysOf(stored.pseudonymIndex);
   const partners: Hex[] = [];
-  // Keep the published tags, because a home from a backup lacks the later shares, whose partners may have read the feed.
+  // `vouched` lists the partners who were confirmed only by name, without a code. We keep its published tags, because a restored backup
+  // lacks the shares that were added later, and their partners may have read the feed.
   const vouched = new Set(listing.vouched);
   for (const { shareId, confirmed } of stored.shares ?? []) {
     if (confirmed === null) continue;

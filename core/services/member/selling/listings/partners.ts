@@ -2,6 +2,7 @@
  * Checks, on the owner's side, that shared data reaches only the confirmed partner (docs/spec/shares.md).
  * A share gives a dataset or feed to one invited member. That member's request carries a claim, which proves that it holds the invitation.
  * This file verifies claims, and rechecks a drafted offer against the share's rules before it is sent.
+ * The share is stored in a listing, the signed description of the data. A sealed share is end-to-end encrypted.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,8 +26,8 @@ import { newestListing, type StoredListing, storedListings } from '../../home/li
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
 /**
- * This file holds a random value, the epoch. A partner's confirmation is valid only with the current epoch.
- * No backup includes the file, so after every restore the owner must confirm its partners again (rule S3).
+ * Returns the path of the file, in the member's data folder, that holds a random value called the epoch. A partner's confirmation is valid
+ * only with the current epoch. No backup includes the file, so after every restore the owner must confirm its partners again (rule S3).
  */
 const epochFile = ({ home }: LocalHome) => join(home, 'share-epoch');
 
@@ -86,7 +87,10 @@ export function validClaim(openHome: LocalHome, stored: StoredListing, { buyer, 
   return claimant ? { share, claimant, version, partnerKey: sealedData && claim.seal?.key } : undefined;
 }
 
-/** Returns the order that an offer answers, if any. Works offline. */
+/**
+ * Returns the order (the buyer's request for a listing) that an offer answers, if any.
+ * The order is read from `words`, the request's JSON description. Works offline.
+ */
 export async function orderOfSale({ index }: ReadingHome, { requestId }: SaleWork): Promise<Ordered | undefined> {
   const request = await index.reading(() => index.read((tables) => tables.request(requestId)), { orOld: true });
   const order = request && orderIn(request.words);
@@ -94,7 +98,7 @@ export async function orderOfSale({ index }: ReadingHome, { requestId }: SaleWor
 }
 
 /**
- * Whether a drafted offer would bypass a share's rules, for example because it was made by hand, or before the share ended or the home was
+ * Whether a drafted offer would bypass a share's rules, for example because it was made by hand, or before the share ended or a backup was
  * restored.
  */
 export async function breaksShare(openHome: ReadingHome, sale: SaleWork): Promise<boolean> {

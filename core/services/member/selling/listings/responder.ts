@@ -3,6 +3,8 @@
  * (docs/spec/listings.md). Each round goes through all buyers, withdraws stale offers, and drafts new ones within the owner's limits.
  * Each offer then runs as an ordinary background job. A round stores no progress of its own.
  * It compares the order book (book.ts) and the stored offers with the rules, so it is safe to repeat.
+ * Each offer locks a deposit, the owner's guarantee. A feed is offered one period (time slice) at a time.
+ * A share gives a listing's data to one invited partner.
  */
 
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
@@ -43,7 +45,7 @@ import type { Stock, StockItem } from './stock.ts';
 export interface Findings {
   /** The first error that kept a buyer from getting an offer. */
   error: AppError | undefined;
-  /** The buyers who ask, and are not admitted. */
+  /** The buyers who have an open request, but whom the owner has not admitted. */
   readonly unadmitted: Buyer[];
   /** A fingerprint of the listing's buyers. When it changes, the views must be refreshed. */
   state: string;
@@ -83,7 +85,7 @@ export class Responder {
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
-  /** The markets whose judges are known to support sealed (end-to-end encrypted) sales. */
+  /** The markets whose judges, who decide unconfirmed sales, are known to support sealed (end-to-end encrypted) sales. */
   readonly #sealingMarkets = new Set<Hex>();
 
   constructor(member: MemberContext, book: Book, requestRound: () => void) {
@@ -303,7 +305,7 @@ export class Responder {
     const { openHome, agenda, closing, changed } = this.#member;
     const load = () => openHome.documents.load(saleDocument(offerId));
     await agenda.remove(jobOf(offerId));
-    // A home from a backup may have no document of the offer.
+    // After a restored backup, the offer may have no local document, so we build a minimal one.
     const facts = { offerId, requestId, datasetId, pseudonymIndex, positions: [0], listed: { listingId, terms: null } };
     const work: SaleWork = (await load()) ?? { version: 2, state: 'offered', ...facts };
     try {

@@ -57,7 +57,9 @@ export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[],
   ];
 }
 
-/** Describes the data that an offer would hold, without making the offer. Works offline for a request that this home has seen. */
+/**
+ * Describes the data that an offer would hold, without making the offer. Works offline if the buyer's request is already stored locally.
+ */
 export async function offerContents(openHome: OpenHome, query: RequestOf<'offer.contents'>): Promise<OfferContentsView> {
   const requestId = query.requestId as Hex;
   const source = await tableOfDataset(openHome, query.datasetId as Hex);
@@ -95,7 +97,7 @@ export async function offerContents(openHome: OpenHome, query: RequestOf<'offer.
   };
 }
 
-/** Describes the source's original file, and what it holds beyond the part. */
+/** Describes the file from which the source dataset was imported. `beyond` lists what that file holds in addition to the offered part. */
 export async function originalOf(openHome: LocalHome, { source, plan, footprint }: PlannedPart): Promise<OfferContentsView['original']> {
   const { original, columns, rows } = await (await openHome.tables).document(source.datasetId);
   if (original === null) return null;

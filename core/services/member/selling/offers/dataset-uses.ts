@@ -1,7 +1,8 @@
 /**
  * Finds out how an owner's earlier offers affect the requests that a dataset matches. The request may already be answered, or a new offer
  * may conflict with an earlier one because either of them is exclusive (for one buyer only). Datasets with readings in common count as one
- * dataset. Offering a part, which is an excerpt of a dataset, counts as offering its source.
+ * dataset. Offering a part, which is an excerpt of a dataset, counts as offering its source. A footprint describes which readings a dataset
+ * holds: their origin, columns and time range.
  */
 
 import type { Hex } from '../../../../base/bytes.ts';

@@ -3,6 +3,8 @@
  * can have several datasets with readings in common (core/sharing/trade/overlap.ts). This file applies the rule across all of them. It
  * checks before an offer is drafted, to save needless work. The decisive check comes just before sending, because drafts are not on the
  * chain.
+ * A member's keys and data are in a folder, its home.
+ * A member can also have a delegate, a second home that sells copies of its datasets unattended. Those copies count too.
  */
 
 import { AppError } from '../../../../base/app-error.ts';
@@ -50,7 +52,10 @@ export async function overlapping(openHome: ReadingHome, footprint: Footprint, r
   return (await overlapFinder(openHome, [...(await lineages(openHome)).keys(), ...offered]))(footprint);
 }
 
-/** Lists the delegates' offers, because a restored home may not know which copies they have sold. Leaves out the periods of feeds. */
+/**
+ * Lists the delegates' offers, because a restored home may not know which copies they have sold.
+ * Offers that deliver a machine's running readings (a feed) are omitted.
+ */
 async function offersOfDelegates({ documents, index }: ReadingHome) {
   const owners = (await delegatesIn(documents)).map(({ address }) => address);
   return (await index.offers({ owners, isDelivery: false })).items;

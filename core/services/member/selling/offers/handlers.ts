@@ -1,6 +1,7 @@
 /**
  * Handles the operations with which an owner finds buyers' requests that its data meets, and makes offers for them.
  * Each offer runs as a job of the agenda, the stored queue of background work, so it continues after a restart.
+ * In the code, a request is also called a requirement, and `words` holds its published description.
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
@@ -63,6 +64,10 @@ export function offerHandlers(member: MemberContext) {
   } satisfies Partial<Handlers>;
 }
 
+/**
+ * Drafts an offer of a dataset, or of a part of it, and runs its job. If the owner also shares these readings with end-to-end encryption
+ * (sealed), the owner must first agree to upload them without that protection.
+ */
 async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { openHome } = member;
   const { requestId, datasetId, columns, part, acceptUnsealed, ...accepted } = query;
@@ -71,8 +76,8 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   if (caller.isCommand) openHome.prover.engine().catch(() => undefined); // the proof reports a prover that does not start
   const source = await tableOfDataset(openHome, datasetId as Hex, { signal: caller.signal });
   const choices = { ...accepted, columns: columns ?? undefined };
-  // Whether the offer may record the dataset on the chain. In the app, the user has been shown that it will.
-  // A script must ask for it, with `dataset publish` or `--only-asked`.
+  // Whether the offer may record the dataset on the chain. The app has already told the user that this will happen.
+  // A script must request the recording explicitly, with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const hasPreview = query.preview !== undefined;
   if (part !== undefined && hasSeals(openHome)) {

@@ -22,7 +22,10 @@ import type { LocalHome } from '../../home/ports.ts';
 import type { KnownRequest } from '../../market/requests/published-requests.ts';
 import { matchOfPart, readKnownColumns } from './requested-part.ts';
 
-/** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
+/**
+ * The result of matching one dataset against a request.
+ * A dataset in the old format (version 1) is `unchecked` until it is recorded again as version 2.
+ */
 export interface DatasetMatch {
   readonly verdict: Match['verdict'] | 'unchecked' | 'unreadable';
   readonly columns: Match['columns'];
@@ -52,7 +55,7 @@ export class Matcher {
   readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly mutex: TaskQueue }>();
   readonly #candidates = memoized<readonly Candidate[]>();
 
-  /** Returns the one matcher of an open home. */
+  /** Returns the matcher of an open home, the folder with the member's keys and data. Each home has a single matcher. */
   static of(openHome: LocalHome): Matcher {
     const matcher = matchers.get(openHome) ?? new Matcher(openHome);
     matchers.set(openHome, matcher);
@@ -65,8 +68,8 @@ export class Matcher {
 
   /**
    * Lists the datasets that can be offered, the recorded ones first and then by name. Returns the same array until one of them changes.
-   * Skips datasets whose files are missing, version 1 datasets that were recorded again as version 2, and datasets that are sealed for a
-   * partner. Parts that were cut for offers are skipped too, because their source datasets are listed.
+   * Skips datasets whose files are missing, version 1 datasets that were recorded again as version 2, and datasets that are sealed
+   * (end-to-end encrypted) for a partner. Parts that were cut for offers are skipped too, because their source datasets are listed.
    */
   async candidates(): Promise<readonly Candidate[]> {
     const works = await datasets(this.#openHome);
@@ -95,7 +98,8 @@ export class Matcher {
   async matches({ request, requirement }: KnownRequest): Promise<(candidate: Candidate) => DatasetMatch> {
     const { matches, mutex } = this.#matches.get(request.requestId) ?? { matches: [], mutex: createQueue() };
     this.#matches.set(request.requestId, { matches, mutex });
-    // The first pass matches all pairs, which takes seconds in a large home. Other calls must be able to run meanwhile.
+    // The first pass matches all pairs, which takes seconds with many datasets.
+    // We yield to the event loop, so other calls can run meanwhile.
     if (matches.length < this.#tables.length) await pause();
 
     const matchers = new Map<string, ReturnType<typeof matcherOf>>();

@@ -1,7 +1,7 @@
 /**
- * The owner's side of an offer on the current market (version 2).
- * This file checks that a dataset meets a buyer's request, stores a draft, proves the conditions, and sends or withdraws the offer.
- * The owner's stored record of an offer is called a sale. Every action is safe to repeat.
+ * The owner's side of an offer on the current market (version 2). This file checks that a dataset meets a buyer's request, stores a draft,
+ * proves the conditions, and sends or withdraws the offer. The owner's stored record of an offer is called a sale. Every action is safe to
+ * repeat. The field `words` is the offer's published JSON description, and a seal is the end-to-end encryption for one partner.
  */
 
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
@@ -46,7 +46,7 @@ import { guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { askedFacts, readKnownColumns } from './requested-part.ts';
 import { describeSealedOffer, requireSealKept } from './sealed-offers.ts';
 
-/** The result of checking a dataset against a requirement. */
+/** The result of checking a dataset against the conditions of a request. */
 export interface Trial {
   readonly holds: boolean;
   readonly slots: readonly TriedSlot[];
@@ -79,7 +79,7 @@ export interface OfferChoices {
   readonly columns?: readonly number[] | undefined;
   /** Offers a column although its unit is in doubt. */
   readonly acceptUnits?: boolean | undefined;
-  /** Offers the data although the home cannot tell whether an exclusive trade has the same readings. */
+  /** Offers the data even if it is unknown whether the same readings are in an exclusive trade, which promises them to one buyer only. */
   readonly acceptOverlap?: boolean | undefined;
   readonly preview?: PreviewLevel | undefined;
   /** Accepts a dataset that is not recorded yet. The offer's job then records it. */
@@ -103,7 +103,7 @@ export async function requireOfferable(
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
   const { request, requirement } = published;
   requireCurrentJudges(openHome.network, request.market);
-  // Skip the check of the owner's confirmed name if the request orders a listing.
+  // Skip the check of the owner's confirmed name if the request orders a listing, data that this owner has put on sale.
   // That buyer has already chosen the owner, and must not be able to cause an error on the listing.
   if (requirement.named && choices.listed === undefined) await requireOwnName(openHome, owner);
 
@@ -150,7 +150,8 @@ export async function draftSale(openHome: OpenHome, requestId: Hex, datasetId: H
   requireSealKept(dataset, request, listed);
   const footprint = await lineageOf(openHome, datasetId);
   const positions = await requireOfferable(openHome, published, dataset, choices, { datasetId, footprint });
-  // A proof compares texts by their short hashes. After a collision, the proof would be valid, but the judge would blame the owner.
+  // A proof compares texts by their short hashes, so we refuse a dataset in which a different text has the same hash as a requested one.
+  // The proof would be valid, but a judge who checks the data in a dispute would blame the owner.
   if (await (await openHome.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
       what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',
@@ -307,7 +308,7 @@ export async function takeBack(
   const work = await requireSale(openHome, offerId);
   const { account } = openHome.keysOf(work.pseudonymIndex);
   const { request } = await requirePublishedRequest(openHome, work.requestId);
-  // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
+  // After a crash, the offer may be on the chain although its local document does not say so. Update the offer's stored state first.
   // Otherwise the final `resume` below would publish the offer again.
   if (work.state === 'granted' && (await openHome.trade.offer(BigInt(offerId)))?.state === 'open') await resume();
   const call = { contract: 'tradeMarket', method: 'takeBack', arguments: [offerId] } as const;

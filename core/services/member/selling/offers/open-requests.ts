@@ -111,7 +111,8 @@ async function openAt({ openHome }: MemberContext, now: bigint): Promise<Open> {
   if (counted !== null)
     return openRequestsCache(openHome, [revisionsOf(openHome).all, counted.total], async () => {
       const { items } = await index.requests(filter);
-      // Omit requests that order a specific listing. That listing's owner answers them, so other owners would lock a deposit in vain.
+      // Omit requests whose JSON description (`words`) orders a specific listing, that is, one owner's priced data.
+      // That owner answers them, so other owners would lock a deposit in vain.
       const { orderIn } = await import('../../../../sharing/listings/order.ts');
       return checkedOpen(openHome, items.filter(({ words }) => orderIn(words) === null).reverse());
     });

@@ -27,7 +27,7 @@ export async function readKnownColumns(openHome: LocalHome, work: DatasetWork): 
 
 /**
  * Combines the owner's choice with the request's columns and time range into one cut.
- * `asked` has the positions of the columns that answer the request.
+ * `requestedPositions` lists the columns that answer the request.
  */
 export function askedCut(requirement: Requirement, columns: readonly Column[], asked: readonly number[], part: PartChoice): CutChoice {
   const { original: _, ...own } = part;
@@ -42,7 +42,7 @@ export function askedCut(requirement: Requirement, columns: readonly Column[], a
 }
 
 /**
- * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and have facts.
+ * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and come with their statistics.
  * @throws AppError `PART_INVALID`, `PART_EMPTY`
  */
 export async function askedFacts(

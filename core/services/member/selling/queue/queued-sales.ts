@@ -1,8 +1,9 @@
 /**
- * Queues an owner's decisions to share or list data while the network is down (docs/spec/queue.md). Once the network answers, this class
- * notifies its host, the app, which calls `take`, sends the entry, and reports the result with `settle`. The host does the sending, because
- * that involves both the profile's own home and the second home that sells while the app is locked.
- * Invariant: an entry is saved as `sending` before anything is signed for it, and such an entry is neither cancelled nor replaced.
+ * Queues an owner's decisions to share data with a partner, or to list it for sale, while the network is down (docs/spec/queue.md). Once
+ * the network answers, this class notifies its host, the app, which calls `take`, sends the entry, and reports the result with `settle`.
+ * The host does the sending, because that involves two folders of keys and data (homes): the user's own, and a second one from which the
+ * app keeps selling while it is locked. Invariant: an entry is saved as `sending` before anything is signed for it, and such an entry is
+ * neither cancelled nor replaced.
  */
 import { hash } from 'node:crypto';
 import { AppError, isAppError } from '../../../../base/app-error.ts';
@@ -27,7 +28,7 @@ import { footprintComparer } from '../shares/outlets.ts';
 import { outdatedError } from './agreement.ts';
 import { isUnsent, type QueuedSale, queuedSaleDocument, queuedSales } from './records.ts';
 
-/** The pause between two attempts while the chain answers. */
+/** The pause between two attempts to send the queued entries, while the chain is reachable. */
 const RETRY_MS = 10_000;
 
 export class QueuedSales {
@@ -134,6 +135,7 @@ export class QueuedSales {
 
   /**
    * Checks that a queued decision still applies, and returns it.
+   * The epoch is a random value that no backup contains, so a different epoch shows that the entry was restored.
    * The owner's consent to an upload without end-to-end encryption is dropped if the warning about it has changed since.
    * @throws AppError `QUEUE_OUTDATED`, `DATASET_*`
    */

@@ -1,7 +1,7 @@
 /**
  * Shares a dataset, or chosen columns and times of it, with one partner. The result is a plan: its `view` shows the owner what would be
- * shared and what becomes public, and its `add` creates the share. Each share of a dataset gets a hidden listing of its own. A free share
- * is sealed by default, so only the owner and the partner can read it.
+ * shared and what becomes public, and its `add` creates the share. Each share of a dataset gets its own hidden listing, the signed
+ * description through which the partner orders the data. A free share is sealed by default, so only the owner and the partner can read it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Hex } from '../../../../base/bytes.ts';

@@ -1,7 +1,8 @@
 /**
- * Works out, for an owner, whether shared data is reaching the confirmed partner. A share is delivered like a sale: the partner orders the
- * data, and the owner's program makes offers. This file gathers the facts about those orders and offers from the chain, and `ownerDelivery`
- * turns them into a status. A feed is delivered in periods, such as hours, and can become overdue.
+ * Works out, for an owner, whether shared data is reaching the confirmed partner.
+ * A share is delivered like a sale: the partner orders the data, and the owner's program makes offers.
+ * This file gathers the facts about those orders and offers from the chain, and `ownerDelivery` turns them into a status.
+ * A feed is delivered in periods, such as hours, and can become overdue. `book` is the owner's in-memory summary of all orders and offers.
  */
 import type { ShareView } from '../../../../operations/shares.ts';
 import { whileOnline } from '../../../../sharing/chain/while-online.ts';
@@ -33,7 +34,7 @@ async function readDelivery(openHome: OpenHome, own: OwnShare, book: BookState, 
   const { chain } = openHome;
   const { listing, owner } = knownListing(openHome, stored);
   const now = latestSeconds(openHome);
-  // The partner can order with its own pseudonym, or through its delegates, the homes that act for it on unattended computers.
+  // The partner can order with its own account, or through its delegates, the installations that act for it on unattended computers.
   const buyers = (await listBuyers(openHome, stored, book, now)).filter(
     ({ claimed }) => claimed?.share.shareId === share.shareId && claimed.claimant === share.confirmed?.partner,
   );
@@ -64,7 +65,7 @@ async function progressOf(openHome: OpenHome, { stored, share }: OwnShare, book:
   const sold = [...(book.listings.get(listing.listingId)?.shared.get(share.shareId) ?? [])];
   const accounts = [...(book.listings.get(listing.listingId)?.accounts.values() ?? [])];
   // A network that was restored from a backup may have lost a sale.
-  // Unless the partner asks for the data again, we trust the home's own record of deliveries.
+  // Unless the partner asks for the data again, we trust the owner's local record of deliveries.
   const isAsking = buyers.some(({ asks }) => asks !== undefined);
   const recorded = isAsking ? undefined : await recordedDeliveries(openHome, listing.listingId, share.shareId);
   if (listing.feed === null) {

@@ -1,7 +1,8 @@
 /**
- * Warns an owner who would weaken a sealed share by also uploading the same readings without a seal.
- * Only the owner and its partner can read sealed data, but the network's operator can read all other uploads (docs/spec/sealed-shares.md,
- * "The same readings, unsealed"). The checks compare footprints, which describe the columns and times that some data covers.
+ * Warns an owner who would weaken a sealed share by also uploading the same readings without a seal. A sealed share gives data to one
+ * partner with end-to-end encryption, whereas the network's operator can read all other uploads (docs/spec/sealed-shares.md, "The same
+ * readings, unsealed"). The checks compare footprints, which describe the columns and times that some data covers. An outlet is any way in
+ * which the owner sends readings out.
  */
 import { AppError } from '../../../../base/app-error.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
@@ -32,7 +33,8 @@ export async function exposureWarning(
   if (footprints.length === 0 || (!isSealed && !hasSeals(member.openHome))) return null;
   const { sealed, unsealed } = await profileOutlets(member);
   const others = isSealed ? unsealed : [...sealed, ...(await queuedSeals(member.openHome))];
-  // The names are sorted to keep the text stable, because the consent in a queued decision is valid only for the same warning.
+  // The names are sorted to keep the text stable.
+  // An action that is queued offline stores this warning, and the owner's consent lapses if the text changes.
   const names = namesWithReadings(others, footprints.map(await footprintComparer(member.openHome))).sort();
   if (names.length === 0) return null;
   if (isSealed)

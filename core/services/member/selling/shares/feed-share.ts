@@ -2,6 +2,7 @@
  * Shares a running machine's readings with one partner. The owner picks either a source (the connection to the machine) or an existing
  * feed, which delivers readings period by period. The partner subscribes to a feed that only partners can receive. A matching feed is
  * reused, and otherwise a new one is created. The result is a plan, whose `view` previews the share and whose `add` creates it.
+ * A sealed feed is end-to-end encrypted. A template is a buyer's specification of the columns and periods.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Hex, toHex } from '../../../../base/bytes.ts';
@@ -66,7 +67,8 @@ export async function planFeedShare(
   const { template, unpromised } = wanted;
   const joined = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
   const hasDeadline = Boolean(template?.recordWithinSeconds) && !(joined ?? wanted).unpromised;
-  // A new feed with a deadline starts now at the earliest, because it cannot record past periods in time.
+  // A feed can promise to record each period on the chain within a deadline.
+  // Such a feed cannot meet the deadline for past periods, so it starts now at the earliest.
   const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, openHome.clock.nowMs()) : wanted.fromMs;
   const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
   const name = existing?.title ?? choice.feedName ?? freeName(feeds, wanted.name);

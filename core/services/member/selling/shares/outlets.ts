@@ -1,8 +1,8 @@
 /**
- * Lists a home's outlets, which are all the ways in which its readings are sent out: shares, feeds and uploaded datasets.
- * Each outlet has a footprint, which describes its columns and times, and may be sealed (end-to-end encrypted). exposure.ts uses the list
- * to warn if sealed readings are also uploaded without a seal.
- * In the app, a profile has a second home, the delegate, which keeps selling while the app is locked. The two homes exchange their outlets.
+ * Lists the outlets of a home, the folder with a member's keys and data. Outlets are all the ways in which readings are sent out: shares
+ * with a partner, feeds from a machine, and uploaded datasets. Each outlet has a footprint, which describes its columns and times, and may
+ * be sealed (end-to-end encrypted). exposure.ts uses the list to warn if sealed readings are also uploaded without a seal. In the app, a
+ * profile has a second home, the delegate, which keeps selling while the app is locked. The two homes exchange their outlets.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
@@ -39,7 +39,7 @@ export const outletList = z.array(outletSchema);
 const otherHomeDocument = singleDocument('other-home-outlets', z.strictObject({ version: z.literal(1), outlets: outletList }));
 /**
  * Holds the other home's outlets in memory while the profile has no sealed shares.
- * Without the document, version 0.3.0 can still open the profile.
+ * Version 0.3.0 does not know the document for these outlets, so not writing it lets that version still open the profile.
  */
 const unstored = new WeakMap<LocalHome, Outlet[]>();
 

@@ -1,7 +1,7 @@
 /**
- * Handles the operations with which an owner shares data with one partner (docs/spec/shares.md).
- * The owner adds a share, sends its invitation file, and confirms the partner who has accepted it.
- * Every share belongs to a hidden listing, so the background work in ../listings delivers the data like a sale.
+ * Handles the operations with which an owner shares data with one partner (docs/spec/shares.md). The owner adds a share, sends its
+ * invitation file, and confirms the partner who has accepted it. Every share belongs to a hidden listing (a signed description of the data
+ * and its price), so the background work in ../listings delivers the data like a sale.
  */
 
 import type { Hex } from '../../../../base/bytes.ts';
@@ -65,7 +65,7 @@ export function openShares(member: MemberContext, selling: Selling, features: La
     const planned = await (choice.datasetId === undefined
       ? planFeedShare(member, await features.feeds(), await features.sources(), choice)
       : planDatasetShare(member, selling, choice));
-    // A sealed (end-to-end encrypted) share needs judges that support it.
+    // A sealed (end-to-end encrypted) share needs support from the judges, the services that decide unconfirmed sales.
     // The check is skipped while offline, because each offer repeats it.
     const market = tradeTools(openHome).deployment.market.address;
     if (planned.view.sealed) await whileOnline(() => requireSealingJudges(openHome, market, 'eventually'), undefined);
@@ -102,13 +102,13 @@ export function openShares(member: MemberContext, selling: Selling, features: La
   };
 
   const confirm = async (request: RequestOf<'share.confirm'>) => {
-    // Fetch the newest listing first, so a home from a backup learns if the share has ended since.
+    // Fetch the newest listing first. If the owner has restored a backup, the share may have ended since that backup was made.
     await currentListing(openHome, newestListing((await requireShare(openHome, request.shareId)).stored).listingId);
     const own = await requireActiveShare(openHome, request.shareId);
     const { shareId, confirmed } = own.share;
     const partner = await openHome.index.reading(async () => identifyPartner(openHome, own, await selling.readBook(), request));
-    // A code proves who the partner is.
-    // A confirmed name proves that only if the authorities are honest, so such a partner is marked as vouched for.
+    // The owner identifies the partner either by a code that they compare by phone, or by a company name that the network's authorities
+    // have confirmed. The name is reliable only if the authorities are honest, so such a partner is marked as vouched for.
     const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
     await storePartner(own, partner, newestListing(own.stored).sealedData && !hasCode);
     return currentView(shareId);

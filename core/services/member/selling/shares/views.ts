@@ -1,7 +1,8 @@
 /**
  * Builds the view of an owner's share for the app and the command line. A share gives data to one partner, who accepts an invitation and is
  * then confirmed by the owner. The view shows the share's state, who has asked for the data, how many offers are open, and what was
- * delivered. Most of these facts come from the book, the owner's summary of the requests and offers on the chain.
+ * delivered. Most of these facts come from the book, the owner's summary of the requests and offers on the chain. Each share belongs to a
+ * listing, the signed description of its dataset or feed.
  */
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';

@@ -1,8 +1,8 @@
 /**
  * Connects a customer's machine to its maker's fleet, the table in which the maker collects readings from many machines.
  * The customer chooses a sensor series for each column of the maker's template, including columns that the maker adds later.
- * Each machine becomes one feed that promises no conditions, and is shared with the maker with end-to-end encryption.
- * A `Supply` is the customer's accepted invitation to the fleet.
+ * Each machine becomes one feed, which sends its readings period by period without promising any conditions.
+ * The feed is shared with the maker with end-to-end encryption. A `Supply` is the customer's accepted invitation to the fleet.
  */
 import { type Sentence, say, verbatim } from '../../../../base/sentence.ts';
 import type { MachineChoice, MatchedColumn } from '../../../../operations/invited-fleets.ts';
@@ -65,7 +65,7 @@ export async function addMachine(context: SupplyContext, supply: Supply, request
   await supply.save({ machines: [...supply.record.machines.filter((other) => other !== known), { name: request.machine, ...made }] });
 }
 
-/** Returns the machine's earlier feeds from this source, also under other invitations. */
+/** Returns the feeds that this machine has had from the same source (its connection), including those under other invitations. */
 async function earlierFeeds({ member, feeds }: SupplyContext, { machine, source }: MachineChoice): Promise<StoredFeed[]> {
   const supplied = (await member.openHome.records(supplyDocument)).flatMap(({ machines }) => machines);
   const named = supplied.filter(({ name }) => nameKey(name) === nameKey(machine));
@@ -73,8 +73,8 @@ async function earlierFeeds({ member, feeds }: SupplyContext, { machine, source 
 }
 
 /**
- * Returns the pauses that the machine's earlier feeds have skipped, as ranges of the new feed's periods.
- * They must stay private even if the customer now sends past readings.
+ * A customer can pause a machine, and skip the readings of that pause. This returns the pauses that the machine's earlier feeds have
+ * skipped, as ranges of the new feed's periods. Those readings must stay private even if the customer now sends past readings.
  */
 async function earlierPauses(context: SupplyContext, { template }: Supply, request: MachineChoice): Promise<[number, number][]> {
   const pauses: [number, number][] = [];

@@ -1,8 +1,9 @@
 /**
- * Handles the `supply.*` operations, with which a customer sends its machines' readings to their maker's fleet
- * (docs/spec/invited-fleets.md). The customer accepts the maker's invitation after checking a code by phone, and then adds, pauses or ends
- * machines. Each accepted invitation is a `Supply` with its own background task. By signing a mandate, the customer can pass an invitation
- * on to its delegate, a home on an unattended computer.
+ * Handles the `supply.*` operations, with which a customer sends its machines' readings to their maker's fleet, the table in which the
+ * maker collects many machines (docs/spec/invited-fleets.md). The customer accepts the maker's invitation after checking a code by phone,
+ * and then adds, pauses or ends machines. Each accepted invitation is a `Supply` with its own background task. By signing a mandate, the
+ * customer can pass an invitation on to its delegate, a second home (a folder of keys and data) on an unattended computer. `letter` is the
+ * maker's latest message to the customer.
  */
 import { isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
@@ -149,16 +150,16 @@ export class Supplies implements Feature<'supply.'> {
       machines: [],
     });
     if (file.mandate !== undefined) await this.#requireOwnMandate(supply, file.mandate.delegate);
-    // A known maker is trusted only under the name that it used before.
-    // Otherwise it could replace another maker's file and take that name, and nobody would be asked for the code.
+    // A known maker is trusted only under the name that it used before. Otherwise that maker could swap another maker's invitation for its
+    // own, under the other's name, and nobody would be asked for the code.
     const shownName = (each: Supply) => each.file.from ?? each.template.name;
     const isKnown = this.#all.some((known) => known.file.fleet.maker === maker && shownName(known) === shownName(supply));
     return { supply, isTrusted: file.mandate !== undefined || isKnown };
   }
 
   /**
-   * Checks that an invitation's mandate is for this delegate.
-   * The mandate replaces the maker's code, so it must be signed by the pseudonym that funds the delegate.
+   * Checks that an invitation's mandate is for this delegate. The mandate replaces the maker's code, so it must be signed by the member's
+   * pseudonym (its account on the chain) that funds the delegate.
    */
   async #requireOwnMandate({ customer }: Supply, delegate: Hex): Promise<void> {
     const { openHome } = this.#context.member;
@@ -267,7 +268,7 @@ export class Supplies implements Feature<'supply.'> {
     try {
       await this.#context.shares.handlers['share.confirm']({ shareId, again: true }, caller);
     } catch (error) {
-      // The storage nodes have shown that this machine was ended after the backup.
+      // `SHARE_ENDED` is expected here. It means that the machine was ended after the restored backup was made.
       if (!isAppError(error, 'SHARE_ENDED')) throw error;
     }
   }

@@ -3,6 +3,8 @@
  * Both sides keep an encrypted status message, a letter, in a mailbox at the storage nodes.
  * Each round reads the maker's letter, with its template and decisions, and updates the customer's letter, which lists the shared machines.
  * Invariant: a letter of the maker can end shares, but never causes any data to be sent.
+ * A share gives one machine's readings (its feed) to the maker. A home is the folder with a member's keys and data.
+ * A pseudonym is one of a member's accounts on the chain.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../../../base/assert.ts';
@@ -115,7 +117,8 @@ export class Supply {
   /** Takes the next steps, and returns the pause before the next round. The caller must hold the task's mutex. */
   async round(caller: CallContext): Promise<number | null> {
     const { member } = this.#context;
-    // Only a single command enrols a new member here. A running program has a separate task for that.
+    // A one-off command has no background tasks, so it completes a new member's registration here.
+    // A long-running program has a separate task for that.
     const isMember = member.openHome.pseudonyms.length > 0 || (!this.task?.isActive && (await enrolIfApproved(member)));
     if (!isMember) return PAUSE_MS.joining;
     const isStored = this.record.letter.isWithdrawn || (await this.#read());
@@ -138,8 +141,9 @@ export class Supply {
   }
 
   /**
-   * The signature that lets this home write for the customer's pseudonym.
-   * Even the member's own home needs one, if another of its pseudonyms has signed for its delegates.
+   * Returns the mandate, a signature by which the customer's pseudonym lets this home write letters for it. Delegates get theirs with the
+   * invitation. The member's own home needs a mandate only if it has signed its delegates' mandates with a different pseudonym than the one
+   * that writes its letters.
    */
   get #mandate(): Hex | undefined {
     const index = this.record.signerIndex ?? FLEET_PSEUDONYM;
@@ -154,7 +158,8 @@ export class Supply {
     const { letters, isStored } = await readLetters(this.#context.member.openHome, FLEET_PSEUDONYM, mailboxOf(fleet), sent?.serial);
     const makers = letters.find(({ author }) => author === fleet.maker);
     if (makers !== undefined) await this.#take(makers);
-    // The serial must match exactly. A home from a backup may find a later letter of its own, which names machines that it no longer has.
+    // The letter's serial number must match exactly.
+    // A home from a backup may find a later letter of its own, which names machines that it no longer has.
     return isStored && letters.some(({ author, serial }) => author === this.#author && serial === sent?.serial);
   }
 

@@ -1,9 +1,10 @@
 /**
  * The agenda is a member's persistent job queue. A job is unfinished work on a dataset, request, offer, purchase or deletion, and survives
  * restarts and outages. A run is one attempt to advance a job. Jobs normally run in the background, but a caller can also "attend" a job,
- * which runs it at once and waits for the result.
+ * which runs it at once and waits for the result. A caller is either the app or a command on the command line.
  * Invariants: a job has at most one run at a time, and a run acts only on the user's decisions.
- * An order or a subscription buys only while it attends the job. That permission is never stored, so a job that resumes cannot buy with it.
+ * An order or a subscription, which buys automatically for the user, may buy only while it attends the job.
+ * That permission is never stored, so a job that resumes cannot buy with it.
  */
 import { type AppError, cancelled, isAppError, isCancelled } from '../../../../base/app-error.ts';
 import type { Clock } from '../../../../base/ports.ts';
@@ -159,7 +160,7 @@ export class Agenda {
       // A command without background work is cancelled by ending its process.
       // Its job is therefore saved only after the run, so a cancelled job does not resume.
       await this.#store(item, !isCommand || this.#phase === 'begun');
-      // This is always a new run, because an active one may have read the chain too early, or may lack a decision.
+      // Always start a new run. A run that is already active may have read the chain too early, or may lack this caller's decision.
       await item.task.runNow(async () => {
         isRunning = !signal.aborted && !item.job.paused;
         end = isRunning ? await this.#run(item, caller.rule) : { kind: 'error', error: cancelled() };
@@ -234,7 +235,7 @@ export class Agenda {
       name: `${job.kind} ${job.id}`,
       run: async () => nextRunOf(item, await this.#run(item)),
       retryMs: () => item.rest.againMs,
-      // `onChange` reports the errors.
+      // The task needs no topics to refresh in the app, because `onChange` already reports the job's errors.
       topics: [],
       pool,
     });
@@ -307,7 +308,7 @@ export class Agenda {
     if (this.#phase === 'closed') return end;
 
     if (state === 'failed' && againMs === null) void this.#retryIfLocked(item);
-    // A refusal ends the decision to buy. Otherwise a restart could buy an offer that has changed since.
+    // An error that is not retried cancels the decision to buy. Otherwise a restart could buy an offer that has changed since.
     if (state === 'failed' && againMs === null && item.job === ran) item.job = { ...ran, decided: { ...ran.decided, accept: false } };
     if (item.callers.size > 0) return end;
 

@@ -1,7 +1,8 @@
 /**
- * Watches whether readings keep flowing through each source (a connection to a machine), feed and subscription (docs/spec/health.md). Every
- * ten seconds, it examines each one, and finds it working, late or stopped. Views show the current result, but only lasting changes are
- * announced, by notification, log and webhook. The home stores what was announced, so a restart repeats no announcement.
+ * Watches whether readings keep flowing through each source (a connection to a machine), feed (which sells the readings) and subscription
+ * (which buys them) (docs/spec/health.md). Every ten seconds, it examines each one, and finds it working, late or stopped.
+ * Views show the current result, but only lasting changes are announced, by notification, log and webhook.
+ * The monitor saves what was announced, so a restart repeats no announcement.
  */
 import { hostname } from 'node:os';
 import { z } from 'zod';
@@ -211,8 +212,8 @@ export class HealthMonitor {
     }
 
     const news = changes.filter(isNews);
-    // With `logHealth`, scripts read the notices, and expect each to report a problem of the one subject that it names.
-    // A person instead gets one notice for all changes.
+    // If the host implements `logHealth`, its notices are read by scripts.
+    // They expect each notice to report a problem of exactly one subject. A person instead gets one notice for all changes.
     const troubles = news.filter(({ health }) => severityOf(health) > 0);
     for (const group of host.logHealth === undefined ? [news] : troubles.map((trouble) => [trouble])) {
       const notice = noticeOf(group);
@@ -231,7 +232,7 @@ function findingView(finding: Finding, sinceMs: number | null): HealthView {
 /** Notes since when the health differs from the announced one. Returns whether that has lasted long enough. */
 function trackChange(tracked: Tracked, before: Change['before'], nowMs: number): boolean {
   const { health } = tracked.entry;
-  // An unknown health neither begins nor ends a problem. An answer or a timeout will soon settle it.
+  // An unknown health neither begins nor ends a problem. It lasts only until the network's services respond or time out.
   if (health.cause === 'unknown') return false;
   if (before === undefined ? health.cause === 'ended' : keyOf(before) === keyOf(health)) {
     tracked.pending = undefined;

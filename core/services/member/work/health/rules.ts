@@ -1,7 +1,8 @@
 /**
  * Decides whether a flow of readings is working, late or stopped, and explains the cause and the remedy to the user. There is one function
  * for each kind of flow. A source collects readings from a machine, a feed sells them in periods such as hours, and a subscription buys
- * those periods. The functions are pure, and their rules are listed in order of priority.
+ * those periods. The functions are pure, and their rules are listed in order of priority. Each `...Facts` type holds the observations that
+ * one of the functions needs.
  */
 
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
@@ -264,7 +265,7 @@ export interface SubscriptionFacts {
   readonly startMs: number;
   /** When the latest paid period was offered. */
   readonly deliveredMs: number | null;
-  /** Whom the owner has confirmed as its partner. It is set only for a share that has delivered nothing yet. */
+  /** For a feed that is shared by invitation: whom the owner has confirmed as its partner. It is set only until the first delivery. */
   readonly confirmation?: Confirmation | undefined;
 }
 
@@ -312,7 +313,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
   if (trouble !== null) return trouble;
   if (facts.confirmation === 'none')
     return { state: 'late', cause: 'waiting', why: say`Only the partner whom the owner confirms gets deliveries.` };
-  // An earlier subscription of the feed may have bought the latest period.
+  // This subscription has no recent delivery yet. An old `deliveredMs` can come from an earlier subscription to the same feed.
   if (deliveredMs === null || expectedPeriods(timetable, deliveredMs, nowMs, OVERDUE_PERIODS.late) >= OVERDUE_PERIODS.late)
     return { state: 'late', cause: 'waiting', why: say`The first data is sent when a period has ended.` };
   if (isOffAt(timetable.calendar, nowMs)) return offHours;

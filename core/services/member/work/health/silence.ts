@@ -43,7 +43,8 @@ export function seriesFlow(pace: Pace, newestMs: number, defaultMs: number, read
   const usualMs = usualPauseMs(pace);
   if (usualMs === null) return { newestMs, arrivedMs, limitMs: defaultMs };
   const limitMs = Math.max(2 * MINUTE_MS, Math.min(3 * usualMs, usualMs + 2 * HOUR_MS)) - MARGIN_MS;
-  // Old files are read in quick succession, which says nothing about when the next one comes.
+  // A source that reads files first imports the existing ones in quick succession.
+  // That pace says nothing about when the next file comes, so the limit is then at least the default.
   const isSteady = pace.pausesMs.length >= 3 && pace.pausesMs.slice(-3).every((ms) => ms < limitMs);
   const isBacklog = readsFiles && (!isSteady || arrivedMs - newestMs > limitMs);
   return { newestMs, arrivedMs, limitMs: isBacklog ? Math.max(limitMs, defaultMs) : limitMs };
@@ -74,7 +75,10 @@ export function hasLasted(limitMs: number, sinceMs: number, nowMs: number, calen
   return false;
 }
 
-/** Counts the periods since `sinceMs` that should bring a delivery, with the fractions at both ends. It stops at `most`. */
+/**
+ * Counts the periods since `sinceMs` that should bring a delivery, including partial periods at both ends.
+ * Counting may stop once it reaches `countMax`.
+ */
 export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: number, most: number): number {
   const { calendar, cadence } = timetable;
   const periodMs = 1000 * cadence.periodSeconds;
