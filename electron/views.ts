@@ -201,7 +201,6 @@ export type InspectionView = z.infer<typeof inspectionView>;
 /** An account statement. Each of its cells holds text, a signed amount, or a time that is shown as a date. */
 export { type StatementView, statementView } from '../core/operations/statement-file.ts';
 
-
 /** The maximum number of sample files that a buyer can check against a draft request at the same time. */
 export const SAMPLES_MAX = 8;
 

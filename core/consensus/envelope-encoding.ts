@@ -184,17 +184,17 @@ export function decodeEnvelope(encoding: Uint8Array): Envelope {
 }
 
 /** Caches the encoding of each message, because the same message goes to many peers. */
-const encoded = new WeakMap<Message, readonly Uint8Array[]>();
+const encodingCache = new WeakMap<Message, readonly Uint8Array[]>();
 
 /** Encodes a message, and splits it if it does not fit into one envelope. */
 function encodePieces(whole: Message): readonly Uint8Array[] {
-  const known = encoded.get(whole);
+  const known = encodingCache.get(whole);
   if (known !== undefined) return known;
   const encoding = encodeAs(message, whole);
   const halves = encoding.length <= envelopeBytesMax - envelopeHeadBytes ? [] : halve(whole);
   assert(halves !== null, 'a message that cannot be split must fit into an envelope');
   const pieces = halves.length === 0 ? [encoding] : halves.flatMap(encodePieces);
-  encoded.set(whole, pieces);
+  encodingCache.set(whole, pieces);
   return pieces;
 }
 

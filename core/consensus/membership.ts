@@ -59,15 +59,15 @@ export function transitionFault(members: Members, next: Members): Sentence | nul
   const fault = membershipFault(next);
   if (fault !== null) return fault;
   if (next.length !== members.length) return groupChangeFault(members, next);
-  const had = new Set(members.flat().map(toHex));
-  const has = new Set(next.flat().map(toHex));
-  const leaving = members.flat().filter((key) => !has.has(toHex(key)));
-  const coming = next.flatMap((keys, group) => keys.filter((key) => !had.has(toHex(key))).map((key) => ({ key, group })));
-  if (leaving.length > 1 || coming.length > 1) return say`only one validator may be changed at a time`;
-  const change = changeOf(leaving[0], coming[0]);
-  const reached = change === null ? { members } : changeMembers(members, change);
-  if ('fault' in reached) return reached.fault;
-  return isSame(reached.members, next)
+  const oldKeys = new Set(members.flat().map(toHex));
+  const newKeys = new Set(next.flat().map(toHex));
+  const leaving = members.flat().filter((key) => !newKeys.has(toHex(key)));
+  const joining = next.flatMap((keys, group) => keys.filter((key) => !oldKeys.has(toHex(key))).map((key) => ({ key, group })));
+  if (leaving.length > 1 || joining.length > 1) return say`only one validator may be changed at a time`;
+  const change = changeOf(leaving[0], joining[0]);
+  const applied = change === null ? { members } : changeMembers(members, change);
+  if ('fault' in applied) return applied.fault;
+  return isSame(applied.members, next)
     ? null
     : say`remaining validators must keep their group and position, and a new validator must come last`;
 }
@@ -82,12 +82,12 @@ function groupChangeFault(members: Members, next: Members): Sentence | null {
   return isAdded || isRemoved ? null : say`only one group may be added at the end or removed, and the others must stay as they are`;
 }
 
-function changeOf(leaving: Uint8Array | undefined, coming: { key: Uint8Array; group: number } | undefined): MembershipChange | null {
-  if (leaving === undefined) return coming === undefined ? null : { kind: 'add', ...coming };
-  return coming === undefined ? { kind: 'remove', key: leaving } : { kind: 'replace', key: leaving, by: coming.key };
+function changeOf(leaving: Uint8Array | undefined, joining: { key: Uint8Array; group: number } | undefined): MembershipChange | null {
+  if (leaving === undefined) return joining === undefined ? null : { kind: 'add', ...joining };
+  return joining === undefined ? { kind: 'remove', key: leaving } : { kind: 'replace', key: leaving, by: joining.key };
 }
 
 function isSame(left: Members, right: Members): boolean {
-  const spell = (members: Members): string => members.map((keys) => keys.map(toHex).join()).join(';');
-  return spell(left) === spell(right);
+  const serialize = (members: Members): string => members.map((keys) => keys.map(toHex).join()).join(';');
+  return serialize(left) === serialize(right);
 }

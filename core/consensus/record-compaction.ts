@@ -14,26 +14,26 @@ import type { DurableRecord } from './record.ts';
  */
 export function neededRecords(written: readonly DurableRecord[], settledHeight: number): readonly DurableRecord[] {
   const lost = written.filter(({ kind }) => kind === 'lost').slice(0, 1);
-  return [...lost, ...neededInEpoch(withEpochs(written.filter(({ kind }) => kind !== 'lost')), settledHeight)];
+  return [...lost, ...neededInEpoch(insertMissingEpochs(written.filter(({ kind }) => kind !== 'lost')), settledHeight)];
 }
 
 function neededInEpoch(records: readonly DurableRecord[], settledHeight: number): readonly DurableRecord[] {
-  const epochAt = records.findLastIndex((record) => record.kind === 'epoch' && record.start.height <= settledHeight);
+  const epochIndex = records.findLastIndex((record) => record.kind === 'epoch' && record.start.height <= settledHeight);
   // Records from earlier epochs are obsolete.
-  const epoch = epochAt === -1 ? records : records.slice(epochAt);
-  const finalAt = epoch.findLastIndex((record) => record.kind === 'final' && record.certificate.height <= settledHeight);
-  const final = epoch[finalAt];
+  const epoch = epochIndex === -1 ? records : records.slice(epochIndex);
+  const finalIndex = epoch.findLastIndex((record) => record.kind === 'final' && record.certificate.height <= settledHeight);
+  const final = epoch[finalIndex];
   if (final?.kind !== 'final') return epoch;
   const { height } = final.certificate;
-  const kept = new Set([...viewRecords(epoch.slice(0, finalAt)), finalAt]);
+  const kept = new Set([...viewRecordIndexes(epoch.slice(0, finalIndex)), finalIndex]);
   return epoch.filter((record, index) => {
-    if (index > finalAt || kept.has(index) || record.kind === 'epoch') return true;
+    if (index > finalIndex || kept.has(index) || record.kind === 'epoch') return true;
     return (getRecordHeight(record) ?? 0) > height;
   });
 }
 
 /** Inserts missing `epoch` records. Such a record is missing if the validator crashed right after it logged an epoch's last block. */
-function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
+function insertMissingEpochs(records: readonly DurableRecord[]): DurableRecord[] {
   const completed: DurableRecord[] = [];
   const bodies = new Map<Hex, ProposedBlock>();
   let epoch = 0;
@@ -56,18 +56,18 @@ function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
  * Returns the indexes of the records that restore the member's view after a restart.
  * These records give the current view, how the member entered that view, the latest VIEW-CHANGE, and the Raft term.
  */
-function viewRecords(records: readonly DurableRecord[]): number[] {
+function viewRecordIndexes(records: readonly DurableRecord[]): number[] {
   let view = 0;
-  let highestViewAt = -1;
+  let highestViewIndex = -1;
   records.forEach((record, index) => {
     const recordView = getRecordView(record) ?? 0;
     if (recordView <= view) return;
     view = recordView;
-    highestViewAt = index;
+    highestViewIndex = index;
   });
   const last = (matches: (record: DurableRecord) => boolean) => records.findLastIndex((record) => matches(record));
   return [
-    highestViewAt,
+    highestViewIndex,
     last(({ kind }) => kind === 'view-change'),
     last((record) => record.kind === 'entry' && record.view === view),
     // Keep this `final` record, because the member may have entered the view through the record's COMMIT certificate.

@@ -156,10 +156,10 @@ export function isNewView(committee: Committee, verify: Verify, epochStart: Epoc
   const { view, viewChanges, finalCertificate, lockCertificate } = newView;
   if (viewChanges.length > committee.size || new Set(viewChanges.map(({ member }) => member)).size !== viewChanges.length) return false;
   if (!viewChanges.every((viewChange) => viewChange.newView === view && isViewChangeSigned(committee, verify, viewChange))) return false;
-  const members = new Map<GroupId, number>();
-  for (const { member } of viewChanges) members.set(committee.groupOf(member), (members.get(committee.groupOf(member)) ?? 0) + 1);
-  if (members.size !== committee.quorum) return false;
-  if (![...members].every(([group, count]) => count === committee.majority(group))) return false;
+  const countByGroup = new Map<GroupId, number>();
+  for (const { member } of viewChanges) countByGroup.set(committee.groupOf(member), (countByGroup.get(committee.groupOf(member)) ?? 0) + 1);
+  if (countByGroup.size !== committee.quorum) return false;
+  if (![...countByGroup].every(([group, count]) => count === committee.majority(group))) return false;
   const summary = summarizeViewChanges(viewChanges);
   if (summary === null) return false;
   const { finalHeight, finalHash, lock } = summary;

@@ -133,7 +133,7 @@ export class VoteBook {
     const value = { phase, height, view, blockHash, member: this.#self, signature };
     this.#votes.set(ballotKey(ballot), value);
     this.#advanceTo(height, view);
-    forgetLowest(this.#votes, this.#view);
+    evictEarlierView(this.#votes, this.#view);
     return { outcome: 'new', value };
   }
 
@@ -156,7 +156,7 @@ export class VoteBook {
     const value = { ...unsigned, signature: this.#sign(proposalBytes(this.#committee, unsigned)) };
     this.#proposals.set(slotKey(height, view), value);
     this.#advanceTo(height, view);
-    forgetLowest(this.#proposals, this.#view);
+    evictEarlierView(this.#proposals, this.#view);
     return { outcome: 'new', value };
   }
 
@@ -174,7 +174,7 @@ export class VoteBook {
 }
 
 /** Evicts one signature of an earlier view if the map is full. This is safe because the book never signs in that view again. */
-function forgetLowest(signed: Map<string, { readonly view: number }>, ownView: number): void {
+function evictEarlierView(signed: Map<string, { readonly view: number }>, ownView: number): void {
   if (signed.size <= ownVotesMax) return;
   for (const [key, { view }] of signed) {
     if (view >= ownView) continue;

@@ -91,7 +91,8 @@ export async function sealBox(
       {
         what: 'The message key of the recipient is not a usable X25519 public key.',
         consequence: 'Nothing was encrypted and nothing was sent.',
-        remedy: "Fetch the recipient's registration (enrolment) from the network again. If it still has this key, the recipient must register again.",
+        remedy:
+          "Fetch the recipient's registration (enrolment) from the network again. If it still has this key, the recipient must register again.",
       },
       { cause },
     );

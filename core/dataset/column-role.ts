@@ -47,7 +47,7 @@ const amountUnit = /^(|1|\{.*\}|pcs|stk|counts?|[kMG]?J|N?m[3³]|l|.*gal.*|kg|t|
 
 const CHANGES_MIN = 8;
 /** If a counter falls below this fraction of its value, we assume that it was reset. */
-const RESET_SHARE = 0.5;
+const RESET_FRACTION = 0.5;
 const LEVELS_MAX = 12;
 /** A code or a state stays the same for this many readings, on average. */
 const RUN_MIN = 4;
@@ -66,7 +66,7 @@ function splitIntoWords(name: string): string[] {
  * Returns the words of the last meaningful part of a series' path.
  * Earlier parts and tags are ignored, because they name the machine or the message, as in `press/status/oil`.
  */
-function ownWords(path: string): string[] {
+function lastPartWords(path: string): string[] {
   const parts = path
     .replace(/[\w-]+=[^,./]*/g, '')
     .split(/[./]/)
@@ -81,7 +81,7 @@ function ownWords(path: string): string[] {
 export function roleByName({ title, unit, series }: NamedColumn): ColumnRole | null {
   if (energyUnit.test(unit)) return 'counter';
   if (!amountUnit.test(unit)) return 'measurement';
-  const all = [series ?? '', title].flatMap(ownWords);
+  const all = [series ?? '', title].flatMap(lastPartWords);
   const lastRole = (some: string[]) => some.flatMap((word) => rolePatterns.find(([, pattern]) => pattern.test(word))?.[0] ?? []).at(-1);
   return lastRole(all.filter((word) => !qualifiers.test(word))) ?? lastRole(all) ?? null;
 }
@@ -97,7 +97,7 @@ export function roleByValues(values: readonly number[], reportsChanges = false):
   for (const [index, value] of values.entries()) {
     const before = values[index - 1] ?? value;
     if (value > before) rises++;
-    else if (value < before && value < RESET_SHARE * before) resets++;
+    else if (value < before && value < RESET_FRACTION * before) resets++;
     else if (value < before) dips++;
   }
   const changes = rises + resets + dips;
@@ -114,16 +114,16 @@ export function roleByValues(values: readonly number[], reportsChanges = false):
 
 /** Weighs the name against the values. Without values, the name decides. */
 export function roleOf(column: NamedColumn, values: readonly number[] = [], reportsChanges = false): ColumnRole {
-  const named = roleByName(column);
-  const seen = roleByValues(values, reportsChanges);
-  if (named === null) return seen ?? 'measurement';
-  if (named === 'measurement') {
-    const isSum = amountUnit.test(column.unit) && ownWords(column.title).some((word) => sumWords.test(word));
-    return isSum && seen === 'counter' ? seen : named;
+  const nameRole = roleByName(column);
+  const valuesRole = roleByValues(values, reportsChanges);
+  if (nameRole === null) return valuesRole ?? 'measurement';
+  if (nameRole === 'measurement') {
+    const isSum = amountUnit.test(column.unit) && lastPartWords(column.title).some((word) => sumWords.test(word));
+    return isSum && valuesRole === 'counter' ? valuesRole : nameRole;
   }
-  if (values.every(Number.isInteger)) return named;
+  if (values.every(Number.isInteger)) return nameRole;
   // Fractional values contradict the name, so the values decide.
   // For example, a drive's `following error` is not a code, and an `energy` that goes up and down is not a counter.
-  if (seen === 'counter' || (named === 'counter' && seen === null)) return 'counter';
+  if (valuesRole === 'counter' || (nameRole === 'counter' && valuesRole === null)) return 'counter';
   return 'measurement';
 }

@@ -69,8 +69,8 @@ export function compareDecimals(left: Decimal, right: Decimal): number {
   if (left.digits === 0n || right.digits === 0n || left.digits < 0n !== right.digits < 0n)
     return Math.sign(Number(sign(left.digits) - sign(right.digits)));
   // The signs are equal. Compare the orders of magnitude first, and compare the digits only if the orders are equal.
-  const height = leadingPower(left) - leadingPower(right);
-  if (height !== 0) return Math.sign(height) * Number(sign(left.digits));
+  const magnitudeDifference = leadingPower(left) - leadingPower(right);
+  if (magnitudeDifference !== 0) return Math.sign(magnitudeDifference) * Number(sign(left.digits));
   const shift = left.exponent - right.exponent;
   const difference = shift >= 0 ? left.digits * 10n ** BigInt(shift) - right.digits : left.digits - right.digits * 10n ** BigInt(-shift);
   return Number(sign(difference));

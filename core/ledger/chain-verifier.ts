@@ -129,7 +129,7 @@ export class ChainVerifier {
    * The caller must still verify that the returned hash belongs to the chain.
    */
   block(bytes: Uint8Array): HashedBlock {
-    const block = decoded(() => decodeBlock(bytes));
+    const block = decodeUntrusted(() => decodeBlock(bytes));
     const { header, transactions } = block;
     if (header.chainId !== this.#options.chainId) throw new VerificationError(say`the block belongs to the chain ${header.chainId}`);
     if (header.transactionsRoot !== toHex(orderedTrieRoot(transactions, this.keccak256)))
@@ -147,7 +147,7 @@ export class ChainVerifier {
       throw new VerificationError(say`block ${height} does not belong to epoch ${epoch.number}`);
     if (certificate.kind !== rbftCertificate) throw new VerificationError(say`block ${height} has no certificate of the validators`);
     const hash = blockHash(header, this.keccak256);
-    const votes = decoded(() => decodeAs(certificateFormat, certificate.votes));
+    const votes = decodeUntrusted(() => decodeAs(certificateFormat, certificate.votes));
     if (votes.phase !== 'commit' || votes.height !== height || votes.blockHash !== hash)
       throw new VerificationError(say`the certificate does not make block ${height} final`);
     const committee = this.#committeeOf(epoch);
@@ -186,7 +186,7 @@ export class ChainVerifier {
   linkedHeaders(from: number, headers: readonly Uint8Array[]): HashedHeader[] {
     const linked: HashedHeader[] = [];
     for (const bytes of headers) {
-      const header = decoded(() => decodeHeader(bytes));
+      const header = decodeUntrusted(() => decodeHeader(bytes));
       requireChainPosition(header, from + linked.length, linked.at(-1)?.hash);
       linked.push({ hash: toHex(this.keccak256(bytes)), header });
     }
@@ -208,7 +208,7 @@ export class ChainVerifier {
    */
   #receiptsOf(header: BlockHeader, bytes: Uint8Array, transactions?: Block['transactions']): Receipt[] {
     const mismatch = () => new VerificationError(say`the receipts of block ${header.height} do not match its header`);
-    const given = decoded(() => decodeReceipts(new Decoder(bytes)));
+    const given = decodeUntrusted(() => decodeReceipts(new Decoder(bytes)));
     if (transactions ? given.length !== transactions.length : given.some(({ type }) => type > 2)) throw mismatch();
     // The root does not cover `gasUsed` and `contractAddress`, so the node's values cannot be trusted, and are replaced.
     const receipts = given.map((receipt, index): Receipt => {
@@ -242,7 +242,7 @@ export function anchorAfter(epoch: LedgerEpoch, { hash, block }: HashedBlock): A
 }
 
 /** Decodes untrusted bytes. @throws VerificationError */
-export function decoded<Value>(decode: () => Value): Value {
+export function decodeUntrusted<Value>(decode: () => Value): Value {
   try {
     return decode();
   } catch (error) {

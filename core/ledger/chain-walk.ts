@@ -10,7 +10,7 @@ import {
   type BlockId,
   type CertifiedBytes,
   type ChainVerifier,
-  decoded,
+  decodeUntrusted,
   type HashedHeader,
   VerificationError,
 } from './chain-verifier.ts';
@@ -38,7 +38,7 @@ export class MissingBlockError extends Error {
  * @throws VerificationError
  */
 export async function anchorsUpTo(verifier: ChainVerifier, source: BlockSource, anchor: Anchor, target: CertifiedBytes): Promise<Anchor[]> {
-  const { epoch: targetEpoch } = decoded(() => decodeBlockHeader(target.block));
+  const { epoch: targetEpoch } = decodeUntrusted(() => decodeBlockHeader(target.block));
   const anchors: Anchor[] = [];
   let reached = anchor;
   for (let epoch = anchor.epoch.number; epoch < targetEpoch; epoch++) {

@@ -31,9 +31,9 @@ export async function estimateGas(ledger: Ledger, fields: CallFields, client: Rp
   const request = callRequest(fields, gasMaxOf(client, transactionGasMax));
   const first = await run(ledger, request, client);
   if (first.kind !== 'returned') throw callError(first);
-  for (const bound of [first.gasUsed, (first.gasUsed * 65n) / 64n + 2_300n, (first.gasUsed * 5n) / 4n + 10_000n]) {
-    if (bound >= request.gasLimit) break;
-    if ((await run(ledger, { ...request, gasLimit: bound }, client)).kind === 'returned') return bound;
+  for (const candidateLimit of [first.gasUsed, (first.gasUsed * 65n) / 64n + 2_300n, (first.gasUsed * 5n) / 4n + 10_000n]) {
+    if (candidateLimit >= request.gasLimit) break;
+    if ((await run(ledger, { ...request, gasLimit: candidateLimit }, client)).kind === 'returned') return candidateLimit;
   }
   return request.gasLimit;
 }

@@ -62,12 +62,12 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
         const newest = heightOfTag(ledger, tag);
         if (newest === undefined) throw new RpcError(rpcErrorCodes.server, 'unknown block');
         const length = Math.min(Number(count), feeHistoryBlocksMax, newest + 1);
-        const none = percentiles?.map(() => '0x0');
+        const zeroRewards = percentiles?.map(() => '0x0');
         return {
           oldestBlock: quantity(newest - length + 1),
           baseFeePerGas: new Array<string>(length + 1).fill('0x0'),
           gasUsedRatio: new Array<number>(length).fill(0),
-          ...(none === undefined ? {} : { reward: new Array<string[]>(length).fill(none) }),
+          ...(zeroRewards === undefined ? {} : { reward: new Array<string[]>(length).fill(zeroRewards) }),
         };
       }),
       eth_sendRawTransaction: method([bytes], async (raw) => {
@@ -133,22 +133,22 @@ function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
     }
   };
   return {
-    eth_getTransactionCount: method([address, blockTag.default('latest')], (of, tag) => {
-      if (tag === 'pending') return quantity(ledger.nextNonce(of));
+    eth_getTransactionCount: method([address, blockTag.default('latest')], (account, tag) => {
+      if (tag === 'pending') return quantity(ledger.nextNonce(account));
       requireLatest(tag);
-      return quantity(ledger.account(of).nonce);
+      return quantity(ledger.account(account).nonce);
     }),
-    eth_getBalance: method([address, blockTag.default('latest')], (of, tag) => {
+    eth_getBalance: method([address, blockTag.default('latest')], (account, tag) => {
       requireLatest(tag);
-      return quantity(ledger.account(of).balance);
+      return quantity(ledger.account(account).balance);
     }),
-    eth_getCode: method([address, blockTag.default('latest')], (of, tag) => {
+    eth_getCode: method([address, blockTag.default('latest')], (account, tag) => {
       requireLatest(tag);
-      return toHex(ledger.code(of));
+      return toHex(ledger.code(account));
     }),
-    eth_getStorageAt: method([address, slot, blockTag.default('latest')], (of, key, tag) => {
+    eth_getStorageAt: method([address, slot, blockTag.default('latest')], (account, key, tag) => {
       requireLatest(tag);
-      return toHex(ledger.storage(of, key));
+      return toHex(ledger.storage(account, key));
     }),
     eth_call: methodWithClient([call, blockTag.default('latest')], async (client, fields, tag) => {
       requireLatest(tag);

@@ -37,7 +37,7 @@ export interface PositionedLog {
 }
 
 /** The matching logs, or the reason why the query is too large. */
-type LogsVerdict = { readonly ok: true; readonly logs: readonly PositionedLog[] } | { readonly ok: false; readonly reason: string };
+type LogsResult = { readonly ok: true; readonly logs: readonly PositionedLog[] } | { readonly ok: false; readonly reason: string };
 
 interface FinalBlocksOptions {
   readonly store: StoreView;
@@ -51,7 +51,11 @@ const recentBlocksMax = 64;
  * Reads a block, its receipts or its certificate. Returns undefined only above the head, and for the genesis block's certificate.
  * @throws AppError `LEDGER_STORE_CORRUPT`
  */
-export function finalEntry(store: Pick<StoreView, 'get'>, keyOf: (height: number) => Uint8Array, height: number): Uint8Array | undefined {
+export function readFinalEntry(
+  store: Pick<StoreView, 'get'>,
+  keyOf: (height: number) => Uint8Array,
+  height: number,
+): Uint8Array | undefined {
   const key = keyOf(height);
   const value = store.get(key);
   if (value !== undefined) return value;
@@ -81,8 +85,8 @@ export class FinalBlocks {
     const recent = this.#recent.get(height);
     if (recent !== undefined) return recent;
     const { store } = this.#options;
-    const blockBytes = finalEntry(store, blockKey, height);
-    const receiptBytes = finalEntry(store, receiptsKey, height);
+    const blockBytes = readFinalEntry(store, blockKey, height);
+    const receiptBytes = readFinalEntry(store, receiptsKey, height);
     if (blockBytes === undefined || receiptBytes === undefined) return undefined;
     const block = decodeBlock(blockBytes);
     const transactions = block.transactions.map((raw) => {
@@ -100,8 +104,8 @@ export class FinalBlocks {
 
   /** Returns a final block with its certificate. Returns undefined for the genesis block, which has no certificate. */
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined {
-    const block = finalEntry(this.#options.store, blockKey, height);
-    const certificate = finalEntry(this.#options.store, certificateKey, height);
+    const block = readFinalEntry(this.#options.store, blockKey, height);
+    const certificate = readFinalEntry(this.#options.store, certificateKey, height);
     return block === undefined || certificate === undefined
       ? undefined
       : { block: decodeBlock(block), certificate: decodeCertificate(certificate) };
@@ -129,7 +133,7 @@ export class FinalBlocks {
   }
 
   /** Returns the matching logs from `fromHeight` to `toHeight`, inclusive. */
-  async logs(filter: LogFilter, fromHeight: number, toHeight: number): Promise<LogsVerdict> {
+  async logs(filter: LogFilter, fromHeight: number, toHeight: number): Promise<LogsResult> {
     const heights = await candidateHeights(this.#options.store, filter, fromHeight, toHeight);
     if (heights === null) return { ok: false, reason: `query covers more than ${logQueryBlocksMax} blocks: narrow the block range` };
     const logs: PositionedLog[] = [];
@@ -151,7 +155,7 @@ export class FinalBlocks {
   /** Returns a block's matching logs. It does not decode the transactions, because recovering their senders is slow. */
   #logsAt(height: number, filter: LogFilter): PositionedLog[] {
     const { store, keccak256 } = this.#options;
-    const receiptBytes = finalEntry(store, receiptsKey, height);
+    const receiptBytes = readFinalEntry(store, receiptsKey, height);
     if (receiptBytes === undefined) return [];
     const found = numberedLogs(decodeReceipts(new Decoder(receiptBytes))).filter(({ log }) => matchesLog(filter, log));
     if (found.length === 0) return [];

@@ -95,10 +95,10 @@ export function createGenesisDocument(fields: {
 
 /** Checks a document that was read from a file or received. @throws AppError `GENESIS_VERSION`, `GENESIS_INVALID` */
 export function parseGenesisDocument(document: unknown): GenesisDocument {
-  const stated = z.object({ format: z.literal(format), version: z.int() }).safeParse(document);
-  if (stated.success && stated.data.version > version) {
+  const versionFields = z.object({ format: z.literal(format), version: z.int() }).safeParse(document);
+  if (versionFields.success && versionFields.data.version > version) {
     throw new AppError('GENESIS_VERSION', {
-      what: say`The genesis document has format version ${stated.data.version}; this program reads version ${version}.`,
+      what: say`The genesis document has format version ${versionFields.data.version}; this program reads version ${version}.`,
       consequence: 'The network cannot be joined with this program.',
       remedy: 'Install a newer version of Vouchsafe.',
     });

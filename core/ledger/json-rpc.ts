@@ -79,7 +79,7 @@ const requestSchema = z.object({
 export async function handleRpc(handler: RpcHandler, text: string, client: RpcClient): Promise<string | null> {
   let body: unknown;
   try {
-    body = await workFor(client, () => JSON.parse(text));
+    body = await runWithinBudget(client, () => JSON.parse(text));
   } catch {
     return JSON.stringify(failure(null, new RpcError(rpcErrorCodes.parse, 'request is not JSON')));
   }
@@ -99,7 +99,7 @@ export async function handleRpc(handler: RpcHandler, text: string, client: RpcCl
   return responses.length === 0 ? null : `[${responses.join()}]`;
 }
 
-function workFor<Result>({ guest }: RpcClient, piece: () => Result): Result | Promise<Awaited<Result>> {
+function runWithinBudget<Result>({ guest }: RpcClient, piece: () => Result): Result | Promise<Awaited<Result>> {
   return guest === null ? piece() : guest.work(piece);
 }
 
@@ -123,7 +123,7 @@ async function handleOne(handler: RpcHandler, body: unknown, client: RpcClient, 
     if (budget.length <= 0) throw tooLong();
     const implementation = handler.methods.get(method);
     if (implementation === undefined) throw new RpcError(rpcErrorCodes.method, `method ${method} is not available`);
-    const result = await workFor(client, () => implementation(params ?? [], client));
+    const result = await runWithinBudget(client, () => implementation(params ?? [], client));
     const encode = () => JSON.stringify({ jsonrpc: '2.0', id: id ?? null, result });
     response = client.guest === null ? encode() : client.guest.finish(encode);
     budget.length -= response.length;

@@ -12,8 +12,8 @@ import type { PastBlock, StateEntry } from '../consensus/rbft/message.ts';
 import type { Verify } from '../consensus/signing.ts';
 import { blockHash, decodeBlockHeader, decodeCertificate } from './block.ts';
 import { encodedBlockWrites } from './block-writes.ts';
-import { anchorAfter, ChainVerifier, decoded, type HashedHeader, type LinkedBlock, VerificationError } from './chain-verifier.ts';
-import { finalEntry } from './final-blocks.ts';
+import { anchorAfter, ChainVerifier, decodeUntrusted, type HashedHeader, type LinkedBlock, VerificationError } from './chain-verifier.ts';
+import { readFinalEntry } from './final-blocks.ts';
 import { type GenesisDocument, genesisAccounts } from './genesis.ts';
 import { decodeHeadRecord, encodeHeadRecord } from './head-record.ts';
 import {
@@ -46,7 +46,7 @@ export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   const blocks: PastBlock[] = [];
   let bytes = 0;
   for (let height = fromHeight; blocks.length < pastBlocksMax; height++) {
-    const [block, certificate, receipts] = [blockKey, certificateKey, receiptsKey].map((keyOf) => finalEntry(store, keyOf, height));
+    const [block, certificate, receipts] = [blockKey, certificateKey, receiptsKey].map((keyOf) => readFinalEntry(store, keyOf, height));
     if (block === undefined || certificate === undefined || receipts === undefined) break;
     bytes += block.length + certificate.length + receipts.length;
     if (blocks.length > 0 && bytes > snapshotBytesMax) break;
@@ -68,12 +68,12 @@ export async function statePart(store: StoreView, after: Uint8Array): Promise<St
 }
 
 /** Returns whether `store` holds an unfinished copy of the same chain as `localStore`, the validator's current ledger. */
-export function isResumable(store: StoreView, own: StoreView): boolean {
+export function isResumable(store: StoreView, localStore: StoreView): boolean {
   const progress = store.get(progressKey);
   if (progress === undefined) return false;
-  const key = blockKey(Math.min(decodeAs(progressFormat, progress).height, decodeHeadRecord(own.get(headKey) as Uint8Array).height));
-  const [copied, owned] = [store.get(key), own.get(key)];
-  return copied !== undefined && owned !== undefined && equalBytes(copied, owned);
+  const key = blockKey(Math.min(decodeAs(progressFormat, progress).height, decodeHeadRecord(localStore.get(headKey) as Uint8Array).height));
+  const [copied, localBlock] = [store.get(key), localStore.get(key)];
+  return copied !== undefined && localBlock !== undefined && equalBytes(copied, localBlock);
 }
 
 export interface LedgerCopyOptions {
@@ -129,17 +129,17 @@ export class LedgerCopy {
   }
 
   /** Starts or resumes a copy, and adds the blocks that the local ledger already has. Returns null if cancelled. */
-  static async begin(options: LedgerCopyOptions, own: StoreView, isWanted: () => boolean): Promise<LedgerCopy | null> {
+  static async begin(options: LedgerCopyOptions, localStore: StoreView, isWanted: () => boolean): Promise<LedgerCopy | null> {
     const { store, genesis } = options;
-    const { genesisHash } = decodeHeadRecord(own.get(headKey) as Uint8Array);
+    const { genesisHash } = decodeHeadRecord(localStore.get(headKey) as Uint8Array);
     if (store.get(progressKey) === undefined) {
       const stateBytesMax = genesisAccounts(genesis).reduce((bytes, { code }) => bytes + accountBytesMax + 2 * code.length, 0);
       const keys = [blockKey(0), receiptsKey(0), heightKey(genesisHash), epochKey(0)];
-      await store.write([...keys.map((key) => ({ key, value: own.get(key) as Uint8Array })), progressWrite(0, stateBytesMax)]);
+      await store.write([...keys.map((key) => ({ key, value: localStore.get(key) as Uint8Array })), progressWrite(0, stateBytesMax)]);
     }
     const copy = new LedgerCopy(options, genesisHash);
     while (isWanted()) {
-      const blocks = pastBlocks(own, copy.height + 1);
+      const blocks = pastBlocks(localStore, copy.height + 1);
       // Skip the signature checks, because the local ledger has already verified these certificates.
       // If a local block is damaged, stop here, and get the rest from the peers.
       if (blocks.length === 0 || !(await copy.#add(blocks, async () => true, false))) return copy;
@@ -251,7 +251,7 @@ function progressWrite(height: number, stateBytesMax: number): StoreWrite {
 /** Returns the result of `check`, or null if it throws because the data is false or malformed. */
 function unlessInvalid<Value>(check: () => Value): Value | null {
   try {
-    return decoded(check);
+    return decodeUntrusted(check);
   } catch (error) {
     if (error instanceof VerificationError) return null;
     throw error;

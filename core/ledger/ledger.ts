@@ -334,7 +334,8 @@ export class Ledger implements OrderedLedger {
     return {
       height,
       timestampSeconds,
-      blockHash: (wanted) => (wanted < height && wanted >= height - blockHashesMax ? this.#blockHashes.get(wanted) : undefined),
+      blockHash: (requestedHeight) =>
+        requestedHeight < height && requestedHeight >= height - blockHashesMax ? this.#blockHashes.get(requestedHeight) : undefined,
     };
   }
 }

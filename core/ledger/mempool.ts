@@ -118,7 +118,7 @@ export class Mempool {
         'replacement transaction underpriced: another transaction with this nonce is already pending, and cannot be replaced because this chain has no gas price',
       );
     const overQuota = quotaRefusal(account);
-    if (overQuota !== null) return limited(overQuota);
+    if (overQuota !== null) return refusedOverQuota(overQuota);
     let spent = transaction.value - (sameNonce?.value ?? 0n);
     for (const other of waiting?.values() ?? []) spent += other.value;
     if (spent > account.balance) return refused(`insufficient funds for transfer: balance ${account.balance}, waiting transfers ${spent}`);
@@ -135,7 +135,9 @@ export class Mempool {
       }
     }
     if (lacksRoom())
-      return limited('transaction pool is full. The transaction was refused. Try again later; accounts with coins are served first.');
+      return refusedOverQuota(
+        'transaction pool is full. The transaction was refused. Try again later; accounts with coins are served first.',
+      );
     for (const { hash } of evicted) this.remove(hash);
     this.#byHash.set(transaction.hash, transaction);
     this.#arrivedAt.set(transaction.hash, this.#blocks);
@@ -249,20 +251,20 @@ export class Mempool {
   #quotaRefusal({ sender, nonce, gasLimit }: SignedTransaction, account: AccountState): string | null {
     const waiting = this.#bySender.get(sender);
     if (!isFunded(account)) {
-      const poor = `account ${sender} holds less than 0.01 coin`;
+      const unfundedText = `account ${sender} holds less than 0.01 coin`;
       if (gasLimit > unfundedTransactionGasMax)
-        return `${poor}, so its transactions may have at most ${unfundedTransactionGasMax} gas; this one has ${gasLimit}. The transaction was refused. Get coins from the network's operator, or send one with less gas.`;
+        return `${unfundedText}, so its transactions may have at most ${unfundedTransactionGasMax} gas; this one has ${gasLimit}. The transaction was refused. Get coins from the network's operator, or send one with less gas.`;
       if (nonce > account.nonce)
-        return `${poor}, so it may have only one waiting transaction, which must have nonce ${account.nonce}; this one has nonce ${nonce}. The transaction was refused. Wait until the previous transaction of this account is final, or get coins from the network's operator.`;
+        return `${unfundedText}, so it may have only one waiting transaction, which must have nonce ${account.nonce}; this one has nonce ${nonce}. The transaction was refused. Wait until the previous transaction of this account is final, or get coins from the network's operator.`;
       return null;
     }
-    const later = 'The transaction was refused. Wait until some of them are final, then send it again.';
+    const retryAdvice = 'The transaction was refused. Wait until some of them are final, then send it again.';
     if ((waiting?.size ?? 0) >= accountTransactionsMax)
-      return `account ${sender} has ${accountTransactionsMax} waiting transactions already. ${later}`;
+      return `account ${sender} has ${accountTransactionsMax} waiting transactions already. ${retryAdvice}`;
     let gas = gasLimit - (waiting?.get(nonce)?.gasLimit ?? 0n);
     for (const other of waiting?.values() ?? []) gas += other.gasLimit;
     return gas > accountWaitingGasMax
-      ? `account ${sender} would have ${gas} gas in waiting transactions, more than the ${accountWaitingGasMax} that one account may have. ${later}`
+      ? `account ${sender} would have ${gas} gas in waiting transactions, more than the ${accountWaitingGasMax} that one account may have. ${retryAdvice}`
       : null;
   }
 
@@ -309,6 +311,6 @@ function refused(reason: string): MempoolVerdict {
   return { kind: 'refused', reason, quota: false };
 }
 
-function limited(reason: string): MempoolVerdict {
+function refusedOverQuota(reason: string): MempoolVerdict {
   return { kind: 'refused', reason, quota: true };
 }

@@ -40,7 +40,7 @@ const wordBytes = 32;
  * The proof's offset in the call data. The selector and seven 32-byte ABI words come first.
  * The words hold five arguments, the proof's offset and the proof's length.
  */
-const proofAt = selector.length + 7 * wordBytes;
+const proofOffset = selector.length + 7 * wordBytes;
 
 /** Returns the call data that records a proof. The proof must be valid. */
 export function encodeRecordCall(committee: Committee, misbehaviour: Misbehaviour): Uint8Array {
@@ -72,17 +72,17 @@ export function decodeRecordCall(
   verify: Verify,
   committeeOf: (epoch: number) => Committee | undefined,
 ): { readonly committee: Committee; readonly misbehaviour: Misbehaviour } | null {
-  const misbehaviour = proofIn(data);
+  const misbehaviour = extractProof(data);
   const committee = misbehaviour === null ? undefined : committeeOf(misbehaviour.epoch);
   if (misbehaviour === null || committee === undefined || !isProof(committee, verify, misbehaviour.evidence)) return null;
   return equalBytes(encodeRecordCall(committee, misbehaviour), data) ? { committee, misbehaviour } : null;
 }
 
-function proofIn(data: Uint8Array): Misbehaviour | null {
-  if (data.length > proofAt + proofBytesMax) return null;
+function extractProof(data: Uint8Array): Misbehaviour | null {
+  if (data.length > proofOffset + proofBytesMax) return null;
   try {
     const decoder = new Decoder(data);
-    decoder.fixed(proofAt - wordBytes);
+    decoder.fixed(proofOffset - wordBytes);
     const proof = decodeAs(proofFormat, decoder.fixed(decoder.count(wordBytes)));
     return proof.version === version ? { epoch: proof.epoch, evidence: proof.evidence } : null;
   } catch (error) {

@@ -233,7 +233,7 @@ function callOf(raw: Uint8Array): { readonly to: Uint8Array; readonly data: Uint
     return null; // the ledger refuses an undecodable transaction later, when it executes the block
   }
   if (!Array.isArray(decoded)) return null;
-  const toAt = kind === 2 ? 5 : kind === 1 ? 4 : 3;
-  const [to, , data]: unknown[] = decoded.slice(toAt, toAt + 3);
+  const recipientIndex = kind === 2 ? 5 : kind === 1 ? 4 : 3;
+  const [to, , data]: unknown[] = decoded.slice(recipientIndex, recipientIndex + 3);
   return to instanceof Uint8Array && data instanceof Uint8Array ? { to, data } : null;
 }

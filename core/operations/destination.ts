@@ -24,8 +24,8 @@ export const bucketAccess = z.strictObject({
 });
 export type BucketAccess = z.infer<typeof bucketAccess>;
 
-const askedAccess = bucketAccess.partial({ region: true });
-export type AskedAccess = z.infer<typeof askedAccess>;
+const requestedBucketAccess = bucketAccess.partial({ region: true });
+export type RequestedBucketAccess = z.infer<typeof requestedBucketAccess>;
 
 /**
  * The bucket settings that the app's ordinary window may send. It never sends a secret, an AWS profile or a local path.
@@ -48,7 +48,7 @@ export const destinationFields = {
    * `if-new` turns compaction on only for a new Delta table.
    */
   compact: z.union([z.boolean(), z.literal('if-new')]).optional(),
-  bucket: askedAccess.optional(),
+  bucket: requestedBucketAccess.optional(),
   /**
    * The program keeps its own copy of each period.
    * Once a period is in the table, that copy is deleted this many days after the period's end. Null keeps all copies.

@@ -137,7 +137,7 @@ export function unpromisedChoice(template: Template) {
  * Fills in the default settings.
  * The default waiting times for late readings are shortened as far as the template's recording deadline requires.
  */
-export function settingsUnder(template: Template | null, chosen: z.input<typeof feedSettings>): FeedSettings {
+export function settingsForTemplate(template: Template | null, chosen: z.input<typeof feedSettings>): FeedSettings {
   const settings = feedSettings.parse(chosen);
   const spareSeconds = (template?.recordWithinSeconds ?? Infinity) - RECORDING_SECONDS;
   const graceSeconds = chosen.graceSeconds ?? Math.min(settings.graceSeconds, spareSeconds);

@@ -36,7 +36,7 @@ import {
 export const admitted = z.enum(['all', 'approved', 'link']);
 export type Admitted = z.infer<typeof admitted>;
 
-export function refusalEffect(admits: Admitted): LocalizedText {
+export function describeRefusalEffect(admits: Admitted): LocalizedText {
   if (admits === 'all')
     return say`A refusal applies only to this account (pseudonym) of the buyer. The same buyer can still buy with another account, because the listing is public.`;
   return say`A refusal applies only to this account (pseudonym) of the buyer. If the buyer uses a new account, that account needs your approval. Your other buyers are not affected.`;

@@ -24,9 +24,9 @@ import { acceptUnsealed, address, done, errorView, id32, line, localizedText, of
  * (the delegate). The app uses this field to route the call, and the handler ignores it.
  */
 const home = z.strictObject({ inDelegate: z.boolean().optional() });
-const routed = { inDelegate: (request: Record<string, unknown>) => request.inDelegate === true };
-const listed = { ...routed, withoutDelegate: 'empty' } as const;
-const saved = { ...routed, saveAs: `invitation.${INVITATION_EXTENSION}` };
+const routingOptions = { inDelegate: (request: Record<string, unknown>) => request.inDelegate === true };
+const listOptions = { ...routingOptions, withoutDelegate: 'empty' } as const;
+const saveOptions = { ...routingOptions, saveAs: `invitation.${INVITATION_EXTENSION}` };
 
 /** Identifies a share. A command may give a prefix of its id, or the owner's name for the partner. */
 const shareRef = home.extend({ shareId: z.string().min(1).max(80) });
@@ -192,13 +192,13 @@ const admits = z.boolean().optional();
 
 export const shareOperations = {
   /** A dry run: validates the choice, and reports what it would share. */
-  'share.plan': vault.query(shareChoice, sharePlanView, routed),
+  'share.plan': vault.query(shareChoice, sharePlanView, routingOptions),
   /**
    * Creates a share, and writes its invitation to `path`.
    * Repeating the same choice for the same partner returns the same share, until that share is ended.
    */
   'share.add': vault.task(shareChoice.extend({ with: shortName, ...invitationFile }), savedShareView, {
-    ...saved,
+    ...saveOptions,
     windowRequest: (request) => request.omit(notFromWindow).extend({ keepsSelling, admits }),
     windowResponse: (response) => response.nullable(),
   }),
@@ -209,21 +209,21 @@ export const shareOperations = {
   'share.make': noWindow.task(shareChoice.extend({ with: shortName, agreed: sharePlanView.optional() }), shareView.pick({ shareId: true })),
   /** Writes the invitation again. */
   'share.save': vault.action(shareRef.extend(invitationFile), savedShareView, {
-    ...saved,
+    ...saveOptions,
     windowRequest: (request) => request.omit(notFromWindow),
     windowResponse: (response) => response.nullable(),
   }),
   /** Lists the owner's shares, newest first. */
-  'share.list': vault.query(home, z.array(shareView), listed),
+  'share.list': vault.query(home, z.array(shareView), listOptions),
   /**
    * Confirms the partner. It takes one of: the partner's code, its exact confirmed name, or `again` for the partner of a `restored` share.
    */
   'share.confirm': vault.action(
     shareRef.extend({ code: z.string().optional(), name: z.string().optional(), again: z.boolean().optional() }),
     shareView,
-    routed,
+    routingOptions,
   ),
-  'share.end': vault.task(shareRef, shareView, { ...routed, cancellable: false }),
+  'share.end': vault.task(shareRef, shareView, { ...routingOptions, cancellable: false }),
 } as const;
 
 export const invitationView = sharedData.extend({
@@ -276,15 +276,15 @@ export const invitationOperations = {
    * With `viaDelegate`, this home publishes no request, and waits for `invitation.handOver`.
    */
   'invitation.accept': noWindow.task(acceptance.extend({ viaDelegate: z.boolean().optional() }), invitationView),
-  'invitation.consent': vault.task(shareRef.extend(shareConsent.shape), invitationView, { ...routed, cancellable: false }),
+  'invitation.consent': vault.task(shareRef.extend(shareConsent.shape), invitationView, { ...routingOptions, cancellable: false }),
   /** Authorises one of the member's delegates to use the invitation. Returns the request for that delegate's `invitation.accept`. */
   'invitation.handOver': noWindow.action(shareRef.extend({ delegate: address }), acceptance),
   /** Lists the accepted invitations, newest first. `withoutFleets` omits those whose feed is a machine of a fleet. */
   'invitation.list': vault.query(
     home.extend({ shareId: z.string().max(80).optional(), withoutFleets: z.boolean().optional() }),
     z.array(invitationView),
-    listed,
+    listOptions,
   ),
   /** Stops the order or subscription, if there is one, and forgets the invitation. Received data stays. */
-  'invitation.remove': vault.task(shareRef, done, { ...routed, cancellable: false }),
+  'invitation.remove': vault.task(shareRef, done, { ...routingOptions, cancellable: false }),
 } as const;

@@ -37,7 +37,7 @@ interface LetterParts extends Pick<Letter, 'sections' | 'closing'> {
   readonly recipient: string | null;
 }
 
-export function letterOf(
+export function buildLetter(
   { number, month, isOver }: Pick<OwnStatement, 'number' | 'month' | 'isOver'>,
   { issuer, recipient, sections, closing }: LetterParts,
   translate: Translate,
@@ -74,15 +74,15 @@ export function sectionsOf(
 ): Letter['sections'] {
   const columns = [say`Description`, say`Other party`, say`Deliveries`, say`Coins`].map((name) => translate(name));
   if (currency !== null) columns.push(currency);
-  const figuresOf = (some: readonly EntryView[]): Cell[] => [
-    { decimal: String(some.length) },
-    some.every(({ wei }) => isFree(wei))
+  const amountCells = (trades: readonly EntryView[]): Cell[] => [
+    { decimal: String(trades.length) },
+    trades.every(({ wei }) => isFree(wei))
       ? { wei: '0', label: translate(say`Free`) }
-      : weiTotal(some.map(({ wei }) => wei.replace('-', ''))),
-    ...(currency === null ? [] : [moneyTotal(some.map(({ money }) => money?.replace('-', '') ?? null))]),
+      : weiTotal(trades.map(({ wei }) => wei.replace('-', ''))),
+    ...(currency === null ? [] : [moneyTotal(trades.map(({ money }) => money?.replace('-', '') ?? null))]),
   ];
-  const partyOf = (some: readonly EntryView[]) => {
-    const parties = [...new Map(some.map((entry) => [entry.other, entry])).values()];
+  const partyOf = (trades: readonly EntryView[]) => {
+    const parties = [...new Map(trades.map((entry) => [entry.other, entry])).values()];
     return parties.length > 3 ? translate(say`${parties.length} members`) : parties.map((entry) => nameOf(entry).slice(0, 300)).join(', ');
   };
   return Object.entries(headings).flatMap(([kind, heading]) => {
@@ -92,8 +92,8 @@ export function sectionsOf(
     return {
       heading: translate(heading),
       columns,
-      rows: lines.map((line) => [descriptionOf(line, translate), partyOf(line), ...figuresOf(line)]),
-      total: [translate(say`Total`), '', ...figuresOf(ofKind)],
+      rows: lines.map((line) => [descriptionOf(line, translate), partyOf(line), ...amountCells(line)]),
+      total: [translate(say`Total`), '', ...amountCells(ofKind)],
     };
   });
 }

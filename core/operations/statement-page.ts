@@ -75,8 +75,10 @@ function headerHtml({ issuer, recipient, facts }: Letter): string {
 
 function tableHtml({ columns, rows, total }: Table, language: Language): string {
   const cells = (values: readonly Cell[]) =>
-    values.map((value) => `<td class="${kindOf(value)}">${cellHtml(value, language)}</td>`).join('');
-  const head = columns.map((name, index) => `<th${kindOf(rows[0]?.[index]) === 'amount' ? ' class="amount"' : ''}>${escaped(name)}</th>`);
+    values.map((value) => `<td class="${cssClassOf(value)}">${cellHtml(value, language)}</td>`).join('');
+  const head = columns.map(
+    (name, index) => `<th${cssClassOf(rows[0]?.[index]) === 'amount' ? ' class="amount"' : ''}>${escaped(name)}</th>`,
+  );
   return [
     `<table${columns.length <= 3 ? ' class="narrow"' : ''}><thead><tr>${head.join('')}</tr></thead><tbody>`,
     ...rows.map((values) => `<tr>${cells(values)}</tr>`),
@@ -89,9 +91,9 @@ function tableHtml({ columns, rows, total }: Table, language: Language): string 
  * Returns a cell's CSS class. Only a text with a very long word gets `long`, which allows line breaks inside words.
  * Otherwise a narrow column would also break short words and offer ids.
  */
-function kindOf(value: Cell = ''): string {
+function cssClassOf(value: Cell = ''): string {
   if (typeof value === 'string') return /\S{21}/.test(value) ? 'long' : 'text';
-  if ('name' in value) return kindOf(value.name);
+  if ('name' in value) return cssClassOf(value.name);
   if ('detail' in value) return 'described';
   return 'wei' in value || 'decimal' in value ? 'amount' : 'day';
 }
@@ -102,5 +104,5 @@ function cellHtml(value: Cell, language: Language): string {
   if ('detail' in value) return `${escaped(value.title)}<small>${escaped(value.detail)}</small>`;
   if ('label' in value) return escaped(value.label);
   const text = cellText('wei' in value ? { decimal: roundedCoins(value.wei) } : value, language);
-  return escaped(kindOf(value) === 'amount' ? text.replace(/\d+/, (whole) => BigInt(whole).toLocaleString(language)) : text);
+  return escaped(cssClassOf(value) === 'amount' ? text.replace(/\d+/, (whole) => BigInt(whole).toLocaleString(language)) : text);
 }

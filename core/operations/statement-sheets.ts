@@ -10,7 +10,7 @@ import { isZeroMoney, negatedMoney } from '../sharing/accounting/rates.ts';
 import { madeOffline } from './offline.ts';
 import type { RoleName } from './shapes.ts';
 import { type Cell, moneyTotal, priceCell, type Sheet, type Table, weiTotal } from './statement-file.ts';
-import { letterOf, type NameOf, otherRole, pseudonymOf, sectionsOf, type Translate } from './statement-letter.ts';
+import { buildLetter, type NameOf, otherRole, pseudonymOf, sectionsOf, type Translate } from './statement-letter.ts';
 import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from './statements.ts';
 
 const kinds = { bought: say`Purchase`, sold: say`Sale`, 'deposit-lost': say`Deposit lost`, 'deposit-received': say`Deposit received` };
@@ -26,9 +26,9 @@ const sums = {
 type SumName = keyof typeof sums;
 const allSums = Object.keys(sums) as SumName[];
 const ownSums = ['bought', 'sold', 'deposits', 'owed'] as const;
-const printedSums = { ...sums, owed: say`Result`, paid: say`Paid externally` };
+const printedSumLabels = { ...sums, owed: say`Result`, paid: say`Paid externally` };
 /** The labels for a positive and for a negative sum. The page shows them instead of a sign. */
-const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
+const labelsBySign: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
   deposits: [say`Deposits received`, say`Deposits lost`],
   owed: [say`Amount due to you`, say`Amount that you owe`],
   paid: [say`Already paid to you`, say`Already paid by you`],
@@ -39,8 +39,8 @@ const directedSums: Partial<Record<SumName, readonly [Sentence, Sentence]>> = {
  * Builds the operator's statement of a month.
  * With `isForOneMember`, `statement` covers a single member, and the sheet is addressed to that member.
  */
-export function settlementSheet(statement: SettlementView, isOfOne: boolean, translate: Translate, nowMs: number): Sheet {
-  const one = isOfOne ? statement.lines[0] : undefined;
+export function settlementSheet(statement: SettlementView, isForOneMember: boolean, translate: Translate, nowMs: number): Sheet {
+  const one = isForOneMember ? statement.lines[0] : undefined;
   return one === undefined ? networkSheet(statement, translate, nowMs) : memberSheet(statement, one, translate, nowMs);
 }
 
@@ -57,7 +57,7 @@ function memberSheet(statement: SettlementView, line: SettlementView['lines'][nu
   };
   return {
     title: translate(say`Statement ${month}: ${name.slice(0, 100)}`),
-    letter: letterOf(statement, parts, translate, nowMs),
+    letter: buildLetter(statement, parts, translate, nowMs),
     notes: [...(note === '' ? [] : [note]), ...operatorNotes(statement, translate)],
     summary: sumTable(line.markedAtMs === null ? ownSums : allSums, line, currency, translate),
     ...tradeTable(entries, currency, translate, (entry) => ({ address: entry.other, name: nameOf(entry) })),
@@ -82,13 +82,13 @@ function networkSheet(statement: SettlementView, translate: Translate, nowMs: nu
   const isInMoney = currency !== null && lines.every(({ money }) => money.open !== null);
   return {
     title: translate(say`Settlement ${month}: ${network}`),
-    letter: letterOf(statement, { issuer: letterhead.issuer || network, recipient: null, sections, closing: '' }, translate, nowMs),
+    letter: buildLetter(statement, { issuer: letterhead.issuer || network, recipient: null, sections, closing: '' }, translate, nowMs),
     notes: [
       translate(say`A result with a minus sign is what the member owes.`),
       translate(say`Amounts without a currency are in coins.`),
       ...operatorNotes(statement, translate),
     ],
-    summary: memberTable(statement, translate, printedSums, isInMoney ? ownSums : allSums),
+    summary: memberTable(statement, translate, printedSumLabels, isInMoney ? ownSums : allSums),
     columns: [translate(say`Member`), ...trades.columns],
     rows: trades.rows.map((row, index) => [entries[index]?.name ?? '', ...row]),
     total: trades.total && [translate(say`Total`), '', ...trades.total.slice(1)],
@@ -134,9 +134,9 @@ export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: n
   return {
     title: translate(say`Statement ${month}: ${(member ?? network).slice(0, 100)}`),
     ...(asOfMs !== undefined && { warning: translate(madeOffline(asOfMs)) }),
-    letter: letterOf(statement, parts, translate, nowMs),
+    letter: buildLetter(statement, parts, translate, nowMs),
     notes: [...(isInDebt ? [translate(reasonForDebt)] : []), ...notesOf(statement, translate)],
-    summary: sumTable(ownSums, statement, currency, translate, isSettled ? directedSums : {}),
+    summary: sumTable(ownSums, statement, currency, translate, isSettled ? labelsBySign : {}),
     ...tradeTable(entries, currency, translate, (entry) => ({ address: entry.other, name: nameOf(entry) })),
   };
 }
@@ -193,19 +193,21 @@ function sumTable<Name extends SumName>(
   line: Record<Name, string> & { readonly money: Record<Name, string | null> },
   currency: string | null,
   translate: Translate,
-  directed = directedSums,
+  directed = labelsBySign,
 ): Table {
   const rowOf = (name: Name): Cell[] => {
     const labels = directed[name];
     const money = line.money[name];
-    const isTurned = labels !== undefined && (money ?? line[name]).startsWith('-');
-    const wei = isTurned ? -BigInt(line[name]) : BigInt(line[name]);
+    const isSignFlipped = labels !== undefined && (money ?? line[name]).startsWith('-');
+    const wei = isSignFlipped ? -BigInt(line[name]) : BigInt(line[name]);
     // Omit the coins where they could contradict the real money that the member pays, which can happen if several rates apply.
     const hasCoins = labels === undefined || money === null || ((name === 'owed' || name === 'deposits') && wei >= 0n);
     return [
-      translate(labels === undefined || isZeroMoney(money ?? roundedCoins(line[name])) ? printedSums[name] : labels[isTurned ? 1 : 0]),
+      translate(
+        labels === undefined || isZeroMoney(money ?? roundedCoins(line[name])) ? printedSumLabels[name] : labels[isSignFlipped ? 1 : 0],
+      ),
       hasCoins ? { wei: String(wei) } : { decimal: null },
-      ...(currency === null ? [] : [{ decimal: isTurned ? negatedMoney(money) : money }]),
+      ...(currency === null ? [] : [{ decimal: isSignFlipped ? negatedMoney(money) : money }]),
     ];
   };
   const rows = names.filter((name) => name !== 'deposits' || line[name] !== '0' || !isZeroMoney(line.money[name] ?? '0')).map(rowOf);

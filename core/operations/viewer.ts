@@ -118,22 +118,22 @@ export type ViewerPeriod = z.infer<typeof viewerPeriod>;
  * Declares calls that run in the app's process that stores the subject.
  * Datasets and purchases are in the vault, which holds the member's keys. All other subjects are in the background process, the delegate.
  */
-const holder = operationsIn('vault', {
+const subjectProcess = operationsIn('vault', {
   inDelegate: ({ subject }) => !['dataset', 'purchase'].includes((subject as ViewerSubject).kind),
 });
 
 export const viewerOperations = {
-  'viewer.describe': holder.query(subjectRef, viewerOutline),
+  'viewer.describe': subjectProcess.query(subjectRef, viewerOutline),
   /**
    * Returns chart data. The range is divided into at most about `buckets` intervals, which begin at the multiples of `step`. While a large
    * table is being summarised for the first time, `progress` is a fraction and `series` is empty, and the caller must ask again.
    */
-  'viewer.read': holder.query(
+  'viewer.read': subjectProcess.query(
     rangeRef.extend({ series: z.array(seriesName).max(SERIES_READ_MAX), buckets: z.int().min(1).max(BUCKETS_MAX) }),
     z.strictObject({ step: z.number(), series: z.array(viewerTrace), progress: figure, warnings }),
   ),
   /** Returns a page of rows. Each row has its time in ISO 8601, if the table has times, and then one cell for each series. */
-  'viewer.rows': holder.query(
+  'viewer.rows': subjectProcess.query(
     tableRef.extend({ offset: z.int().min(0), count: z.int().min(1).max(ROWS_READ_MAX) }),
     z.strictObject({ totalRows: z.int(), rows: z.array(z.array(line(CELL_LENGTH_MAX))), warnings }),
   ),
@@ -142,13 +142,13 @@ export const viewerOperations = {
    * `isComplete` is false while a feed checks old periods against new conditions.
    * A fleet's machine and its subscriptions also have `findings`: the latest {@link FINDINGS_MAX} problems in the range, oldest first.
    */
-  'viewer.periods': holder.query(
+  'viewer.periods': subjectProcess.query(
     rangeRef,
     z.strictObject({ items: z.array(viewerPeriods), isComplete: z.boolean(), findings: z.array(periodFinding).optional() }),
   ),
-  'viewer.period': holder.query(subjectRef.extend({ atMs: axisPosition }), viewerPeriod.nullable()),
+  'viewer.period': subjectProcess.query(subjectRef.extend({ atMs: axisPosition }), viewerPeriod.nullable()),
   /** Writes all rows of the range. It replaces an existing file unless `replaces` is false. */
-  'viewer.export': holder.task(
+  'viewer.export': subjectProcess.task(
     tableRef.extend({ format: z.enum(exportFormats), path, replaces: z.boolean().optional() }),
     z.strictObject({ path, rows: z.int(), warnings }),
     {

@@ -71,7 +71,7 @@ export interface RunningApp {
 
 /** Assembles the app and shows it in `frame`, which is a window that is already open. */
 export function startApp(frame: WindowFrame): RunningApp {
-  const parts = openParts(frame);
+  const parts = createComponents(frame);
   const { window, translate, installation, lock, log, services, show, collecting } = parts;
   const quit = () => void listRunningWork(parts).then((running) => quitIfConfirmed(consequencesOfQuitting(running), translate));
   const lockNow = () => void lock.lock().catch((error: unknown) => log(`locking failed: ${english(viewOfError(error).what)}`));
@@ -126,7 +126,7 @@ export function startApp(frame: WindowFrame): RunningApp {
 }
 
 /** Opens a `vouchsafe:` link, or the invitation at a path. The window asks the user before anything happens. */
-async function followLinkOrFile({ window, links, invitations }: Parts, link: string): Promise<void> {
+async function followLinkOrFile({ window, links, invitations }: AppComponents, link: string): Promise<void> {
   const target = isAbsolute(link) ? null : readLink(link, []);
   window.show();
   if (target === null) await invitations.open(link);
@@ -138,7 +138,7 @@ async function followLinkOrFile({ window, links, invitations }: Parts, link: str
  * Creates the long-lived objects of the main process.
  * They depend on each other, so some callbacks refer to objects that are created further down.
  */
-function openParts(frame: WindowFrame) {
+function createComponents(frame: WindowFrame) {
   const userData = app.getPath('userData');
   const appFolders = userFolders(userData);
   const { store, unreadable } = openInstallationFile(userData);
@@ -214,8 +214,8 @@ function openParts(frame: WindowFrame) {
       .then(() => copies.reconcileAll());
   };
   const recovery = new Recovery({ installation, appFolders, ask, openSpare: (request) => askOnce('unseal', 'openSpare', request) });
-  const ofDelegates = { stopDelegates: () => delegates.stopAll(), endConnections: () => delegates.endConnections() };
-  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, ...ofDelegates });
+  const delegateHooks = { stopDelegates: () => delegates.stopAll(), endConnections: () => delegates.endConnections() };
+  const lock = newLock({ installation, services, tasks, files, secretWindow, log, changed, unlocked, ...delegateHooks });
   const key = () => lock.key();
   const serviceKey = () => lock.serviceKey();
   const networks = new Networks({
@@ -281,10 +281,10 @@ function openParts(frame: WindowFrame) {
     askSecret: ask,
   };
 }
-type Parts = ReturnType<typeof openParts>;
+type AppComponents = ReturnType<typeof createComponents>;
 
 /** Routes the window's calls to the main process or to a service. */
-function createWindowCalls(parts: Parts, languageChanged: () => void): WindowCalls {
+function createWindowCalls(parts: AppComponents, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
   const handlers = mainHandlers({ ...parts, languageChanged });
   assert(unhandled(handlers).length === 0, 'main must have a handler for each of its channels');
@@ -387,7 +387,7 @@ function newLock(parts: {
  * At start-up, starts the services that may run while the app is locked, if the user has enabled that.
  * A failure is only logged, because the lock screen shows which work is waiting.
  */
-function continueUnattended({ lock, networks, validators, delegates, installation, log }: Parts): void {
+function continueUnattended({ lock, networks, validators, delegates, installation, log }: AppComponents): void {
   lock
     .startUnattended(() =>
       Promise.all([networks.startWanted(), validators.startWanted(), installation.state.settings.keepRunning && delegates.startAll()]),
@@ -396,7 +396,7 @@ function continueUnattended({ lock, networks, validators, delegates, installatio
 }
 
 /** Collects what would stop if the app quit now, for the dialog that asks the user to confirm. */
-async function listRunningWork({ networks, services, collecting, lock }: Parts): Promise<Running> {
+async function listRunningWork({ networks, services, collecting, lock }: AppComponents): Promise<Running> {
   const isShared = async (id: string) => {
     const { nodes, authorities } = (await networkOf(await networks.networkFile(id))).network;
     return (nodes?.length ?? 0) > 1 || (authorities?.members.length ?? 0) > 1;
@@ -414,7 +414,7 @@ async function listRunningWork({ networks, services, collecting, lock }: Parts):
 }
 
 /** Removes the unfinished folders that the previous run of the app left behind. */
-function clearInterruptedWork({ installation, appFolders, backups, log, setAside }: Parts): void {
+function clearInterruptedWork({ installation, appFolders, backups, log, setAside }: AppComponents): void {
   const logFailure = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
   backups.clearInterrupted().catch(logFailure);
   // Skip the remaining clean-up if the installation file was unreadable and has been renamed.

@@ -22,9 +22,9 @@ export const running = started.promise;
 const paintMsMax = 2_000;
 
 app.setName('Vouchsafe');
-const shortened = argsWithoutLongLink(process.argv);
+const shortenedArgs = argsWithoutLongLink(process.argv);
 if (isHeadless(process.argv)) await runHeadless(process.argv);
-else if (shortened !== null) relaunch(shortened);
+else if (shortenedArgs !== null) relaunch(shortenedArgs);
 else if (app.requestSingleInstanceLock()) openWindows();
 else exitWithoutInstanceLock();
 
@@ -107,8 +107,8 @@ function openWindows(): void {
       const { followLink, showWindow } = await running;
       follow = followLink;
       show = showWindow;
-      const first = linkAmong(process.argv) ?? invitationAmong(process.argv, process.cwd());
-      for (const link of first === undefined ? links : [first, ...links]) followLink(link);
+      const startupLink = linkAmong(process.argv) ?? invitationAmong(process.argv, process.cwd());
+      for (const link of startupLink === undefined ? links : [startupLink, ...links]) followLink(link);
     })
     .catch(failToStart);
 }

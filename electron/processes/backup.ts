@@ -47,28 +47,34 @@ runService(async (_, { main }) => ({
     save: async (value: unknown, context: CallContext) => {
       const { home, key, file, passphrase, delegate } = backupRequest.parse(value);
       const reportProgress = progressReporter(context);
-      const watch = { signal: context.signal, onProgress: (progress: Progress) => reportProgress(withStepPrefix('backup', progress)) };
+      const progressOptions = {
+        signal: context.signal,
+        onProgress: (progress: Progress) => reportProgress(withStepPrefix('backup', progress)),
+      };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
       // A profile's backup may overwrite an existing file, because the user confirmed the overwrite in the save dialog. A network's backup
       // never overwrites a file, because the file could be another network's only backup.
       const replaces = !('homes' in opened);
-      const inner = join(home, delegateBackup);
+      const delegateFile = join(home, delegateBackup);
       try {
         if (delegate !== undefined) {
-          await saveBackup(await openForBackup(delegate.home, { key: delegate.key }), inner, passphrase, { ...watch, replaces: true });
-          await rehearseBackup(inner, passphrase, watch);
+          await saveBackup(await openForBackup(delegate.home, { key: delegate.key }), delegateFile, passphrase, {
+            ...progressOptions,
+            replaces: true,
+          });
+          await rehearseBackup(delegateFile, passphrase, progressOptions);
         }
-        const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
+        const { bytes } = await saveBackup(opened, file, passphrase, { ...progressOptions, replaces });
         // Verify the backup by reading the saved file.
-        await rehearseBackup(file, passphrase, watch);
+        await rehearseBackup(file, passphrase, progressOptions);
         return { bytes };
       } finally {
-        await rm(inner, { force: true });
+        await rm(delegateFile, { force: true });
       }
     },
     schedule: async (value: unknown) => {
-      const { home, key, artifactFolder: _, ...wish } = scheduleRequest.parse(value);
-      await setSchedule(await openForBackup(home, { key }), wish);
+      const { home, key, artifactFolder: _, ...settings } = scheduleRequest.parse(value);
+      await setSchedule(await openForBackup(home, { key }), settings);
       return {};
     },
     restore: async (value: unknown, context: CallContext) => {
@@ -111,15 +117,15 @@ async function restoreDelegate(
   delegate: z.infer<typeof delegateHome> | undefined,
   signal: AbortSignal,
 ): Promise<void> {
-  const inner = join(home, delegateBackup);
-  if (delegate === undefined || !existsSync(inner)) return;
+  const delegateFile = join(home, delegateBackup);
+  if (delegate === undefined || !existsSync(delegateFile)) return;
   try {
-    await restoreBackup(inner, passphrase, delegate.home, { key: delegate.key }, { signal });
+    await restoreBackup(delegateFile, passphrase, delegate.home, { key: delegate.key }, { signal });
   } catch (error) {
     await rm(home, { recursive: true, force: true });
     throw error;
   }
-  await rm(inner);
+  await rm(delegateFile);
 }
 
 function singleServiceError(kind: string): AppError {

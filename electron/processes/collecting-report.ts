@@ -14,7 +14,7 @@ import { name as sampleName } from './delegate/sample-machine.ts';
 import type { Surroundings } from './service-process.ts';
 
 /** Changes within this time share one report. */
-const GATHER_MS = 200;
+const DEBOUNCE_MS = 200;
 const RETRY_MS = 10_000;
 
 const countedTopics: readonly Topic[] = ['health', 'listings', 'shares', 'orders'];
@@ -26,14 +26,14 @@ const countedTopics: readonly Topic[] = ['health', 'listings', 'shares', 'orders
 export function collectingReporter(host: MemberHost, { main, log }: Surroundings) {
   let program: { readonly call: Call; readonly stopping: AbortSignal } | undefined;
   let trades: TradeCounts = { listings: 0, shares: 0, orders: 0, approvals: 0 };
-  let isDue = false;
+  let isScheduled = false;
   const mutex = createQueue();
   const sendAfter = (ms: number) => {
-    if (!isDue) setTimeout(() => void mutex(send), ms).unref();
-    isDue = true;
+    if (!isScheduled) setTimeout(() => void mutex(send), ms).unref();
+    isScheduled = true;
   };
   const send = async () => {
-    isDue = false;
+    isScheduled = false;
     if (program === undefined || program.stopping.aborted) return;
     try {
       const entries = await program.call('health.list', {});
@@ -50,13 +50,13 @@ export function collectingReporter(host: MemberHost, { main, log }: Surroundings
   const notify: MemberHost['notify'] = (event, value) => {
     host.notify(event, value);
     if (event === 'changed' && (value as MemberEvents['changed']).topics.some((topic) => countedTopics.includes(topic)))
-      sendAfter(GATHER_MS);
+      sendAfter(DEBOUNCE_MS);
   };
   return {
     host: { ...host, notify },
     begin(call: Call, stopping: AbortSignal): void {
       program = { call, stopping };
-      sendAfter(GATHER_MS);
+      sendAfter(DEBOUNCE_MS);
     },
   };
 }
@@ -81,14 +81,14 @@ async function countTrades(call: Call): Promise<TradeCounts> {
 /** Counts the sources, feeds and subscriptions in the health list. Any source except the sample keeps the computer awake. */
 export function reportOf(entries: readonly HealthEntryView[]): Omit<CollectingReport, keyof TradeCounts> {
   // Do not count the items that the user has paused.
-  const wanted = entries.filter(({ health }) => health.state !== 'stopped' || health.needsAttention);
-  const ofKind = (kind: string) => wanted.filter(({ about }) => about.kind === kind);
+  const unpaused = entries.filter(({ health }) => health.state !== 'stopped' || health.needsAttention);
+  const ofKind = (kind: string) => unpaused.filter(({ about }) => about.kind === kind);
   return {
     sources: ofKind('source').length,
     feeds: ofKind('feed').length,
     subscriptions: ofKind('subscription').length,
     // If a feed is in trouble only because of its source, count the problem once, for the source.
-    troubled: wanted.filter(({ health }) => health.needsAttention && health.cause !== 'source').length,
+    troubled: unpaused.filter(({ health }) => health.needsAttention && health.cause !== 'source').length,
     keepsAwake: ofKind('source').some(({ name }) => name !== sampleName),
   };
 }

@@ -49,7 +49,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
   let service: StartedService | undefined;
   let starting: Promise<void> | undefined;
   const peers = new Map<string, PromiseWithResolvers<Link>>();
-  const expected = (kind: string) => {
+  const connectionTo = (kind: string) => {
     const known = peers.get(kind) ?? Promise.withResolvers<Link>();
     peers.set(kind, known);
     return known;
@@ -62,7 +62,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     const link = new Link(port, service?.peerHandlers ?? {}, log);
     // Callers that are already waiting get this connection. Also store the connection for later callers.
     // It replaces any older connection, which is dead if the peer has restarted.
-    expected(kind).resolve(link);
+    connectionTo(kind).resolve(link);
     const newest = Promise.withResolvers<Link>();
     newest.resolve(link);
     peers.set(kind, newest);
@@ -86,7 +86,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
   );
   runProxyScriptsWith((url) => main.call('resolveProxy', url));
   const begin = async (config: unknown) => {
-    service = await start(config, { main, peer: (kind) => expected(kind).promise, log });
+    service = await start(config, { main, peer: (kind) => connectionTo(kind).promise, log });
     main.serve({ ...service.handlers, stop });
   };
   const stop = async () => {

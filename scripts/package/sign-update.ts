@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseUpdateInfo } from 'electron-updater/out/providers/Provider.js';
-import { ownPlatform, sha512Of, signedRelease, signRelease, type UpdateTrust } from '../../electron/main/lifecycle/signed-update.ts';
+import { ownPlatform, sha512Of, signRelease, type UpdateTrust, verifyRelease } from '../../electron/main/lifecycle/signed-update.ts';
 
 /** Signs with each key in `pems`. One of them must belong to `trust.key`, or the new app could never update itself. */
 export async function signUpdates(folder: string, pems: string, trust: UpdateTrust): Promise<void> {
@@ -17,7 +17,7 @@ export async function signUpdates(folder: string, pems: string, trust: UpdateTru
     const text = readFileSync(path, 'utf8');
     const signatures = keys.map((key) => signRelease(parse(text), trust.platform, key));
     const signed = `${text.trimEnd()}\nsignatures: ${JSON.stringify(signatures)}\n`;
-    for (const { url, sha512 } of signedRelease(parse(signed), trust).files)
+    for (const { url, sha512 } of verifyRelease(parse(signed), trust).files)
       if ((await sha512Of(join(folder, url))) !== sha512) throw new Error(`${url} does not match its hash in ${name}`);
     writeFileSync(path, signed);
   }

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { regionOf } from '../../base/bucket-region.ts';
 import { sessionTokenLengthMax } from '../../base/limits.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
-import type { AskedAccess, BucketAccess } from '../../operations/destination.ts';
+import type { BucketAccess, RequestedBucketAccess } from '../../operations/destination.ts';
 import { serviceUrl } from '../../sharing/network/network-file.ts';
 
 const credential = z.string().regex(/^[!-~]{1,256}$/);
@@ -47,7 +47,7 @@ export const profileRemedy = say`Check the name of the AWS profile, and that ~/.
  * Fills in the settings that the user did not enter. `stored` holds the bucket's earlier settings, if any.
  * The stored region stays the default while the endpoint is the same, so entering new keys does not change the region.
  */
-export function withDefaults(entered: AskedAccess, stored?: BucketAccess | null): ServiceSettings {
+export function withDefaults(entered: RequestedBucketAccess, stored?: BucketAccess | null): ServiceSettings {
   const region = entered.region ?? (stored?.endpoint === entered.endpoint ? stored.region : regionOf(entered.endpoint));
   return { ...entered, region, virtualHosted: entered.virtualHosted ?? false };
 }

@@ -34,7 +34,7 @@ export function costOfFirstKey({ sizes: [a, b, c] }: Constraints): number {
 }
 
 /** Throws unless the phase 1 file has a contribution, is prepared for phase 2, and is large enough for the circuit. */
-export function requireFit(powers: Powers, circuit: Constraints): void {
+export function requireUsablePowers(powers: Powers, circuit: Constraints): void {
   requireContribution(powers);
   if (!isPrepared(powers.sections)) throw powersInvalid(say`The phase 1 file has not been prepared for phase 2.`);
   if (powers.power < circuit.power)

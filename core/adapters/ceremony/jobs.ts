@@ -6,7 +6,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { Arithmetic } from './arithmetic.ts';
 import { Constraints } from './constraints.ts';
-import { computeFixedPart, costOfFirstKey, type FirstKey, requireFit, writeFirstKey } from './first-key.ts';
+import { computeFixedPart, costOfFirstKey, type FirstKey, requireUsablePowers, writeFirstKey } from './first-key.ts';
 import { extendPowers, initialPowers, powersFactsOf, withBases, writePowers } from './phase-one.ts';
 import { extendKey, type KeyPaths, keyFactsOf, readCheckedKey } from './phase-two.ts';
 import { randomSecret } from './points.ts';
@@ -15,7 +15,7 @@ import { forEachSecret } from './powers-file.ts';
 import { writeSections } from './section-file.ts';
 
 /** The approximate fraction of each job's time that is spent checking its input, for progress reports. */
-const checkShare = { contributeToPowers: 0.1, preparePowers: 0.01, firstKeys: 0.5, contribute: 0.2 };
+const checkTimeFraction = { contributeToPowers: 0.1, preparePowers: 0.01, firstKeys: 0.5, contribute: 0.2 };
 
 export const jobs = {
   async beginPowers(arithmetic: Arithmetic, input: { constraints: readonly string[]; out: string }) {
@@ -25,7 +25,7 @@ export const jobs = {
   },
 
   async contributeToPowers(arithmetic: Arithmetic, input: { latest: string; name: string; out: string }) {
-    arithmetic.beginStage(checkShare.contributeToPowers);
+    arithmetic.beginStage(checkTimeFraction.contributeToPowers);
     const latest = await readCheckedPowers(arithmetic, input.latest);
     arithmetic.beginStage(1);
     const factors = forEachSecret(() => randomSecret(arithmetic.curve));
@@ -33,7 +33,7 @@ export const jobs = {
   },
 
   async preparePowers(arithmetic: Arithmetic, input: { latest: string; out: string }) {
-    arithmetic.beginStage(checkShare.preparePowers);
+    arithmetic.beginStage(checkTimeFraction.preparePowers);
     const latest = await readCheckedPowers(arithmetic, input.latest);
     arithmetic.beginStage(1);
     return writePowers(input.out, await withBases(arithmetic, latest));
@@ -44,11 +44,11 @@ export const jobs = {
   },
 
   async computeFirstKeys(arithmetic: Arithmetic, input: { powers: string; circuits: readonly { constraints: string; out: string }[] }) {
-    arithmetic.beginStage(checkShare.firstKeys);
+    arithmetic.beginStage(checkTimeFraction.firstKeys);
     const powers = await readCheckedPowers(arithmetic, input.powers);
     const circuits = [];
     for (const { constraints, out } of input.circuits) circuits.push({ circuit: await Constraints.read(constraints), out });
-    for (const { circuit } of circuits) requireFit(powers, circuit);
+    for (const { circuit } of circuits) requireUsablePowers(powers, circuit);
     arithmetic.beginStage(1);
     arithmetic.expectCost(circuits.reduce((sum, { circuit }) => sum + costOfFirstKey(circuit), 0));
     const keys: FirstKey[] = [];
@@ -61,7 +61,7 @@ export const jobs = {
     const fixedParts: Hex[] = [];
     for (const path of input.constraints) {
       const circuit = await Constraints.read(path);
-      requireFit(powers, circuit);
+      requireUsablePowers(powers, circuit);
       fixedParts.push(await computeFixedPart(arithmetic, powers.sections, circuit));
     }
     return { powers: powersFactsOf(powers), fixedParts };
@@ -72,7 +72,7 @@ export const jobs = {
   },
 
   async contribute(arithmetic: Arithmetic, input: KeyPaths & { name: string; out: string }) {
-    arithmetic.beginStage(checkShare.contribute);
+    arithmetic.beginStage(checkTimeFraction.contribute);
     const latest = await readCheckedKey(arithmetic, input);
     arithmetic.beginStage(1);
     const key = await extendKey(arithmetic, latest, input.name, randomSecret(arithmetic.curve));

@@ -18,7 +18,7 @@ import { type FolderKeys, folderName } from './home-folders.ts';
 import { fileIn, type KeyedFolder, plainDescription, storedFile, writeDescription } from './keyed-folder.ts';
 
 /** The files of earlier releases that reveal something about the readings. Proofs are public, so they are not encrypted. */
-const sealedNames = /^(?:table|original|column-\d+|commitment\.json|misread-units\.json)$/;
+const sensitiveFileNames = /^(?:table|original|column-\d+|commitment\.json|misread-units\.json)$/;
 
 export interface SealingWatch {
   /** Reports the progress in bytes. The last call has `done` equal to `total`. It is not called if there is nothing to do. */
@@ -49,7 +49,7 @@ export async function sealFolders(
     const path = join(home, name);
     try {
       if (plainDescription(path) === undefined) continue;
-      const files = readdirSync(path).filter((file) => sealedNames.test(file));
+      const files = readdirSync(path).filter((file) => sensitiveFileNames.test(file));
       const bytes = files.reduce((sum, file) => sum + statSync(join(path, file)).size, 1);
       waiting.push({ folder: { path, key: keys(name) }, files, bytes });
     } catch (cause) {

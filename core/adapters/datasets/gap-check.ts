@@ -35,8 +35,8 @@ export interface EarlierImport {
 }
 
 export async function removedReadingsIn(folder: KeyedFolder, earlier: EarlierImport): Promise<readonly RemovedReadings[]> {
-  const kept = z.array(removedShape).safeParse(tryParseJson(readNote(folder, resultName))).data;
-  if (kept !== undefined) return kept;
+  const savedResult = z.array(removedShape).safeParse(tryParseJson(readNote(folder, resultName))).data;
+  if (savedResult !== undefined) return savedResult;
   const { original, areGapsChecked } = await readTableDocument(folder);
   if (original === null || areGapsChecked) return [];
   const file = { ...(await storedFile(folder, 'original')), name: original.name };
@@ -67,10 +67,10 @@ async function compareWithFile(stored: Table, file: InputFile, scratch: KeyedFol
 
   const answers = reconstructValueOptions(first, earlier);
   const options = answers.reduce(withOptions, earlier.answers);
-  const found = await compareWithReading(stored, answers.length === 0 ? first : await read(options), scratch, earlier);
+  const found = await compareWithNewImport(stored, answers.length === 0 ? first : await read(options), scratch, earlier);
   if (found !== null || series === null || options.split !== undefined) return found ?? [];
   // The earlier import may have put several machines into one column.
-  return (await compareWithReading(stored, await read({ ...options, split: [] }), scratch, earlier)) ?? [];
+  return (await compareWithNewImport(stored, await read({ ...options, split: [] }), scratch, earlier)) ?? [];
 }
 
 function hasMark(header: readonly string[]): boolean {
@@ -101,10 +101,10 @@ function reconstructValueOptions({ header, questions }: Reading, { presets }: Ea
  * Imports the file into `scratch`, and returns the readings that the stored table lacks.
  * Returns null if the tables have different numbers of rows.
  */
-async function compareWithReading(stored: Table, reading: Reading, scratch: KeyedFolder, earlier: EarlierImport) {
+async function compareWithNewImport(stored: Table, reading: Reading, scratch: KeyedFolder, earlier: EarlierImport) {
   let outliers: readonly ColumnOutliers[] = [];
-  const fill = async (room: TableDestination) => {
-    const filled = await fillTable(reading, {}, room);
+  const fill = async (destination: TableDestination) => {
+    const filled = await fillTable(reading, {}, destination);
     outliers = filled.outliers;
     return filled;
   };

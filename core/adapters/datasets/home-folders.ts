@@ -91,7 +91,7 @@ export class HomeFolders {
  * `datasetIds` lists the datasets whose documents were saved. This function finishes the imports of these datasets.
  * It deletes all other unfinished imports, all partial files and all temporary decrypted payloads.
  */
-export async function settleFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
+export async function cleanUpFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
   await ifWritable(async () => {
     for (const folder of ['datasets', 'ciphertexts', 'received']) await mkdir(join(home, folder), { recursive: true, mode: 0o700 });
     // Only temporary entries have a dot in their name. A final name is a hexadecimal dataset id or a decimal offer id.

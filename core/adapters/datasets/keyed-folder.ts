@@ -48,12 +48,12 @@ export function fileIn({ path, key }: KeyedFolder, name: string): { readonly pat
 export async function storedFile(folder: KeyedFolder, name: string): Promise<KeyedPath> {
   const file = fileIn(folder, name);
   const plain = plainDescription(folder.path);
-  if (plain === undefined || (await opens(file))) return file;
+  if (plain === undefined || (await isDecryptable(file))) return file;
   const key = name === 'table' ? plain.key : name === 'original' ? plain.original?.key : undefined;
   return key === undefined ? { path: file.path, key: null } : { path: file.path, key, isCounterMode: true };
 }
 
-async function opens(file: KeyedPath): Promise<boolean> {
+async function isDecryptable(file: KeyedPath): Promise<boolean> {
   try {
     await (await KeyedFile.open(file)).close();
     return true;

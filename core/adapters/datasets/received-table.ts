@@ -20,7 +20,7 @@ import { type CheckedSeal, isSealedFor, NOT_SEALED, type SealedFor } from '../..
 import type { KeyedFolder } from './keyed-folder.ts';
 import { isUndecryptable, type Payload, PayloadIsSealed, readPayload, type TableKey } from './payload-file.ts';
 import { TableFile } from './table-file.ts';
-import { describeFolder, openCells, type TableDocument, writeCells, writeOriginal } from './table-folder.ts';
+import { openCells, type TableDocument, writeCells, writeOriginal, writeTableDocument } from './table-folder.ts';
 
 /** The properties that the data must have, according to the chain. */
 export interface ExpectedTable {
@@ -67,13 +67,13 @@ export async function openTable(
     const { document, original } = manifest;
     const table = await openCells(folder, document);
     try {
-      const facts = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
+      const commitmentInputs = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
       const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
-      const commitment = await commitTable(table, facts, hash, watch);
+      const commitment = await commitTable(table, commitmentInputs, hash, watch);
       if (commitment.root !== expected.datasetRoot) return { ok: false, step: 4, reason: 'the dataset root differs from the chain' };
       if (expected.asked !== null && (await hasCollidingText(table, expected.asked.requirement, expected.asked.positions)))
         return { ok: false, step: 4, reason: 'a text differs from the requested text but has the same hash' };
-      await describeFolder(folder, document);
+      await writeTableDocument(folder, document);
       kept = true;
       return { ok: true, document, commitment };
     } finally {

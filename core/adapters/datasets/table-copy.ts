@@ -8,7 +8,7 @@ import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { fileIn, type KeyedFolder, storedFile } from './keyed-folder.ts';
-import { describeFolder, readTableDocument } from './table-folder.ts';
+import { readTableDocument, writeTableDocument } from './table-folder.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /**
@@ -25,7 +25,7 @@ export async function copyTable(source: KeyedFolder, target: KeyedFolder, column
         for await (const piece of KeyedFile.pieces(await storedFile(source, name))) file.append(piece);
       });
     }
-    await describeFolder(target, { ...document, columns: [...columns], seed: null });
+    await writeTableDocument(target, { ...document, columns: [...columns], seed: null });
     if ((await misreadUnitsIn(source)).length === 0) await confirmUnitsIn(target);
   } catch (error) {
     await rm(target.path, { recursive: true, force: true });

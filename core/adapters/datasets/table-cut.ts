@@ -70,9 +70,9 @@ export function writeCut(
       onProgress?.(done, total);
     });
     const file = withOriginal ? await storedFile(source, 'original') : null;
-    const kept = file && original && { name: original.name, pieces: () => KeyedFile.pieces(file) };
+    const originalToCopy = file && original && { name: original.name, pieces: () => KeyedFile.pieces(file) };
     const misread = await misreadUnitsIn(source);
-    await writeTableFolder(target, ({ put }) => cutInto(blocks, put), kept, signal);
+    await writeTableFolder(target, ({ put }) => cutInto(blocks, put), originalToCopy, signal);
     const inherited = plan.columns.flatMap(({ source: position, column: { title } }) =>
       misread.filter((unit) => unit.title === table.columns[position]?.title).map((unit) => ({ ...unit, title })),
     );

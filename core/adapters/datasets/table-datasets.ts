@@ -18,7 +18,7 @@ import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type BeyondTable, beyondTable, readingKey } from '../../dataset/import/beyond-table.ts';
 import { choosableOf, isAmong, namesForLater } from '../../dataset/import/columns/renaming.ts';
-import { optionsForLater } from '../../dataset/import/columns/units.ts';
+import { optionsForPreset } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import { asWritten, type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
@@ -96,7 +96,7 @@ export interface TableFacts {
  * A dataset to encrypt.
  * With `seal`, its payload first gets an inner layer of encryption, which only the owner's chosen partners can remove.
  */
-interface EncryptedFacts extends TableFacts {
+interface DatasetToEncrypt extends TableFacts {
   readonly seal?: Sealing | undefined;
 }
 
@@ -191,13 +191,13 @@ export class TableDatasets extends HomeFolders {
     const found = choosableOf(reading.recipe);
     const chosen = picked ?? indexesOfColumns(reading, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
-    const kept = chosen === undefined ? {} : { columns: new Set(chosen) };
+    const columnSelection = chosen === undefined ? {} : { columns: new Set(chosen) };
     const original = originalOf(files);
     const named = { ...original, name: fileName ?? original.name };
     const folder = this.importedFiles(datasetId);
     const outliers: ColumnOutliers[] = [];
-    const fill = async (room: TableDestination) => {
-      const filled = await fillTable(reading, kept, room);
+    const fill = async (destination: TableDestination) => {
+      const filled = await fillTable(reading, columnSelection, destination);
       outliers.push(...filled.outliers);
       return filled;
     };
@@ -210,11 +210,11 @@ export class TableDatasets extends HomeFolders {
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
       reading: readingKey(answers),
-      beyond: beyondTable(reading, answers, kept.columns),
+      beyond: beyondTable(reading, answers, columnSelection.columns),
       period: (await withTable(folder, (table) => planCut(table, {}))).period,
       ...(outliers.length > 0 && { outliers }),
     };
-    return { ...document, report: { ...report, answers: namesForLater(reading, optionsForLater(reading, answers)), source: origin } };
+    return { ...document, report: { ...report, answers: namesForLater(reading, optionsForPreset(reading, answers)), source: origin } };
   }
 
   /** Writes a table from memory into a temporary folder. `finishImport` completes it. */
@@ -464,11 +464,11 @@ export class TableDatasets extends HomeFolders {
   async #commitment({ datasetId, seed }: TableFacts, options: TransferOptions): Promise<Commitment> {
     const folder = this.ownFiles(datasetId);
     // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
-    const cached = tryParseJson(readNote(folder, commitmentName), revived);
+    const cached = tryParseJson(readNote(folder, commitmentName), bigintReviver);
     if (cached !== undefined) return cached as Commitment;
     const commitment = await this.#hashOwn({ datasetId, seed }, options);
     await notePayload(folder, seed, commitment.root);
-    await writeNote(folder, commitmentName, JSON.stringify(commitment, withIntegers));
+    await writeNote(folder, commitmentName, JSON.stringify(commitment, bigintReplacer));
     return commitment;
   }
 
@@ -498,7 +498,7 @@ export class TableDatasets extends HomeFolders {
    * @throws AppError `DATASET_NOT_SOUND`
    */
   async encrypt(
-    facts: EncryptedFacts,
+    facts: DatasetToEncrypt,
     key: Uint8Array,
     label: FileLabel,
     options: TransferOptions,
@@ -656,10 +656,10 @@ function indexesOfColumns({ recipe }: Reading, names: readonly string[] | undefi
   return names && found.flatMap((column, index) => (isAmong(names, column) ? [index] : []));
 }
 
-function withIntegers(_: string, value: unknown): unknown {
+function bigintReplacer(_: string, value: unknown): unknown {
   return typeof value === 'bigint' ? `${value}n` : value;
 }
 
-function revived(_: string, value: unknown): unknown {
+function bigintReviver(_: string, value: unknown): unknown {
   return typeof value === 'string' && integerText.test(value) ? BigInt(value.slice(0, -1)) : value;
 }

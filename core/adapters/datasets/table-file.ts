@@ -51,12 +51,12 @@ export class TableFile implements Table, TableBlocks {
 
   /** Copies the frames of a payload to `file`. @throws MalformedTable if a frame's length is invalid */
   static async receive(file: KeyedFile, { columns, rows }: TableShape, bytes: ByteSource): Promise<void> {
-    requireIntegers({ columns, rows });
+    requireIntegerColumnsFit({ columns, rows });
     for (let block = 0; block < blockCount(rows); block++) {
       for (const { kind } of columns) {
         const length = await bytes.exactly(LENGTH_BYTES);
         const size = lengthOf(length);
-        requireFrame(kind, size);
+        requireFrameSize(kind, size);
         file.append(length);
         file.append(await bytes.exactly(size));
       }
@@ -65,14 +65,14 @@ export class TableFile implements Table, TableBlocks {
 
   /** @throws MalformedTable if the file's frames do not match `shape` */
   static async open(location: KeyedPath, shape: TableShape): Promise<TableFile> {
-    requireIntegers(shape);
+    requireIntegerColumnsFit(shape);
     const file = await KeyedFile.open(location);
     try {
       const offsets = new Float64Array(blockCount(shape.rows) * shape.columns.length + 1);
       for (let frame = 0; frame + 1 < offsets.length; frame++) {
         const offset = offsets[frame] as number;
         const length = lengthOf(await readExactly(file, offset, LENGTH_BYTES));
-        requireFrame((shape.columns[frame % shape.columns.length] as Column).kind, length);
+        requireFrameSize((shape.columns[frame % shape.columns.length] as Column).kind, length);
         offsets[frame + 1] = offset + LENGTH_BYTES + length;
       }
       requireTable(offsets.at(-1) === file.size, 'the frames must fill the table file exactly');
@@ -109,7 +109,7 @@ export class TableFile implements Table, TableBlocks {
       read += bytes.length;
       this.#bytes[position] = Math.max(read, this.#bytes[position] as number);
       // We learn the size of a text column only by reading it. So we check the table's total size after each block.
-      requireFrames(this.#bytes.reduce((sum, each) => sum + each, 0));
+      requireTotalSize(this.#bytes.reduce((sum, each) => sum + each, 0));
       yield decodeTexts(bytes, blockRows(this.rows, block));
     }
   }
@@ -140,11 +140,11 @@ function isFrameError(error: unknown): boolean {
 }
 
 /** Checks that the total size of the number and time columns is within the limit. This size is known without reading the file. */
-function requireIntegers({ columns, rows }: TableShape): void {
-  requireFrames(INTEGER_BYTES * rows * columns.filter(({ kind }) => kind !== 'text').length);
+function requireIntegerColumnsFit({ columns, rows }: TableShape): void {
+  requireTotalSize(INTEGER_BYTES * rows * columns.filter(({ kind }) => kind !== 'text').length);
 }
 
-function requireFrames(bytes: number): void {
+function requireTotalSize(bytes: number): void {
   requireTable(bytes <= FRAMES_BYTES_MAX, 'all frames together must have at most 2^33 bytes');
 }
 
@@ -152,7 +152,7 @@ function lengthOf(bytes: Uint8Array): number {
   return new DataView(bytes.buffer, bytes.byteOffset, LENGTH_BYTES).getUint32(0);
 }
 
-function requireFrame(kind: Column['kind'], length: number): void {
+function requireFrameSize(kind: Column['kind'], length: number): void {
   const bytesMax = kind === 'text' ? TEXT_FRAME_BYTES_MAX : INTEGER_FRAME_BYTES_MAX;
   requireTable(length <= COMPRESSION_GROWTH * bytesMax + 64, 'a compressed frame must be within the size limit of its column kind');
 }

@@ -64,7 +64,7 @@ export interface Original {
 /** Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder. */
 export async function writeTableFolder(
   folder: KeyedFolder,
-  fill: (room: TableDestination) => Promise<TableFacts>,
+  fill: (destination: TableDestination) => Promise<TableFacts>,
   original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {
@@ -81,9 +81,9 @@ export async function writeTableFolder(
         await rm(join(path, scratchName));
       }
     });
-    const kept = original && { name: cutName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
+    const kept = original && { name: truncateFileName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
     const document = { columns: [...columns], rows, original: kept, seed: null, areGapsChecked: true as const };
-    await describeFolder(folder, document);
+    await writeTableDocument(folder, document);
     return document;
   } catch (error) {
     await rm(path, { recursive: true, force: true });
@@ -115,11 +115,11 @@ export function writeOriginal(
 }
 
 /** Writes the description. Call this function last, because the description marks the folder as complete. */
-export function describeFolder(folder: KeyedFolder, document: TableDocument): Promise<void> {
+export function writeTableDocument(folder: KeyedFolder, document: TableDocument): Promise<void> {
   return writeDescription(folder, documentName, JSON.stringify(documentShape.parse({ version: 2, ...document })));
 }
 
-function cutName(given: string): string {
+function truncateFileName(given: string): string {
   let name = given.toWellFormed();
   while (utf8(name).length > nameBytesMax) name = name.slice(0, -1).toWellFormed();
   return name;

@@ -77,7 +77,7 @@ async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>):
   // If a node lacks a certificate or sends a false one, the search asks the other nodes.
   const found = await follower.search(async ({ client }) => {
     const certified = await awaitSteps(located, ({ linked }) => client.certifiedBlock(linked.block.header.height));
-    const validatorChanges = await fetchChanges(client, verifier, located.ending.linked.block.header.epoch);
+    const validatorChanges = await fetchValidatorChanges(client, verifier, located.ending.linked.block.header.epoch);
     if (validatorChanges === null || Object.values(certified).includes(null)) return null;
     const steps = mapSteps(located, ({ linked, index }, name) => ({
       ...toCertifiedTransaction(linked.block, required(certified[name]).certificate.votes, index, verifier),
@@ -91,7 +91,11 @@ async function fetchCertified(follower: Follower, events: Steps<TimelineEntry>):
 }
 
 /** Returns the transactions that lead from the first validators to those of `lastEpoch`, or null if the node lacks one. */
-async function fetchChanges(client: BlockClient, verifier: ChainVerifier, lastEpoch: number): Promise<CertifiedTransaction[] | null> {
+async function fetchValidatorChanges(
+  client: BlockClient,
+  verifier: ChainVerifier,
+  lastEpoch: number,
+): Promise<CertifiedTransaction[] | null> {
   const changes: CertifiedTransaction[] = [];
   for (let epoch = 1; epoch <= lastEpoch; epoch++) {
     const height = await client.epochStart(epoch);

@@ -85,8 +85,8 @@ async function requireTraded(table: Table, seed: Hex, { trade, originalSha256 }:
     positions.every((position) => position < table.columns.length) && isDeepStrictEqual(columnMappingOf(table.columns, positions), mapping);
   if (!hasOfferedColumns) throw new VerificationError(say`the table does not have the offered columns`);
 
-  const facts = { seed: fromHex(seed), original: originalSha256 && fromHex(originalSha256), datasetId: BigInt(trade.datasetId) };
-  const commitment = await commitTable(table, facts, await loadPoseidon(), { signal, onProgress, pause: () => setImmediate() });
+  const commitmentInputs = { seed: fromHex(seed), original: originalSha256 && fromHex(originalSha256), datasetId: BigInt(trade.datasetId) };
+  const commitment = await commitTable(table, commitmentInputs, await loadPoseidon(), { signal, onProgress, pause: () => setImmediate() });
   if (commitment.root !== trade.datasetRoot) throw new VerificationError(say`the table is not the one that the owner recorded`);
 
   // Check the buyer's conditions directly against the columns' statistics (`facts`).

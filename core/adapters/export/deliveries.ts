@@ -7,7 +7,7 @@ import type { Cells } from '../../dataset/table/exported.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import type { ExportFile } from './export-table.ts';
-import { assertFits, fitted, fleetColumns, type HeldColumn, widened } from './growing/columns.ts';
+import { assertFits, fitToColumns, fleetColumns, type HeldColumn, widenColumns } from './growing/columns.ts';
 import type { ListedSeries, WrittenCheck } from './growing/shapes.ts';
 import { exportPieces } from './pieces.ts';
 
@@ -42,9 +42,9 @@ export async function exportDeliveries(
       const table = await open(offerId);
       try {
         const machine = stretch.machines?.[index];
-        if (machine === undefined) held = await widened(held, stretch.columns, table);
+        if (machine === undefined) held = await widenColumns(held, stretch.columns, table);
         else await assertFits(stretch, machine, table);
-        const { columns, blocks } = fitted(table, held, { machine, check: stretch.checks?.[index] });
+        const { columns, blocks } = fitToColumns(table, held, { machine, check: stretch.checks?.[index] });
         for await (const block of blocks()) yield { columns, block: within(block, stretch) };
       } finally {
         await table.close();

@@ -38,34 +38,34 @@ export async function* parquetOfValues(
   const output = new ByteWriter();
   const schema = [
     { name: 'table', num_children: columns.length },
-    ...columns.map((column, position) => elementOf(column, names[position] ?? '', long[position] === true, doubles)),
+    ...columns.map((column, position) => buildSchemaElement(column, names[position] ?? '', long[position] === true, doubles)),
   ];
   const file = new ParquetWriter({ writer: output, schema, createdBy: 'Vouchsafe' });
-  const written = () => {
+  const takeWrittenBytes = () => {
     const bytes = new Uint8Array(output.getBuffer());
     output.index = 0;
     return bytes;
   };
-  let kept: unknown[][] = columns.map(() => []);
+  let bufferedColumns: unknown[][] = columns.map(() => []);
   const writeGroup = async () => {
-    const rows = kept[0]?.length ?? 0;
+    const rows = bufferedColumns[0]?.length ?? 0;
     await file.write({
-      columnData: kept.map((data, position) => ({ name: names[position] ?? '', data })),
+      columnData: bufferedColumns.map((data, position) => ({ name: names[position] ?? '', data })),
       rowGroupSize: Math.max(rows, 1),
     });
-    kept = columns.map(() => []);
-    return written();
+    bufferedColumns = columns.map(() => []);
+    return takeWrittenBytes();
   };
   for await (const block of blocks) {
-    for (const [position, values] of block.entries()) for (const value of values) kept[position]?.push(value);
-    if ((kept[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();
+    for (const [position, values] of block.entries()) for (const value of values) bufferedColumns[position]?.push(value);
+    if ((bufferedColumns[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();
   }
-  if ((kept[0]?.length ?? 0) > 0) yield await writeGroup();
+  if ((bufferedColumns[0]?.length ?? 0) > 0) yield await writeGroup();
   await file.finish();
-  yield written();
+  yield takeWrittenBytes();
 }
 
-function elementOf({ kind, decimals }: Column, name: string, isLong: boolean, doubles: boolean): SchemaElement {
+function buildSchemaElement({ kind, decimals }: Column, name: string, isLong: boolean, doubles: boolean): SchemaElement {
   const element = { name, repetition_type: 'OPTIONAL' } as const;
   if (kind === 'text') return { ...element, type: 'BYTE_ARRAY', converted_type: 'UTF8' };
   if (isLong) {

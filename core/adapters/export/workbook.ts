@@ -5,7 +5,7 @@ import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
 import type { Zone } from '../../dataset/import/time/zones.ts';
 import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
-import { type ExportedTable, onClock, zoneOf } from '../../dataset/table/exported.ts';
+import { type ExportedTable, toLocalTime, zoneOf } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
@@ -30,7 +30,7 @@ const spreadsheet = 'application/vnd.openxmlformats-officedocument.spreadsheetml
  * The files that are the same in every workbook.
  * Cell style 1 is for column titles, style 2 is for times, and style 3 is for times with fractional seconds.
  */
-const parts = {
+const fixedFiles = {
   '[Content_Types].xml': `<Types xmlns="${packaged}/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/><Override PartName="/xl/workbook.xml" ContentType="${spreadsheet}.sheet.main+xml"/><Override PartName="/xl/worksheets/sheet1.xml" ContentType="${spreadsheet}.worksheet+xml"/><Override PartName="/xl/styles.xml" ContentType="${spreadsheet}.styles+xml"/></Types>`,
   '_rels/.rels': `<Relationships xmlns="${packaged}/relationships"><Relationship Id="rId1" Type="${relations}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
   'xl/workbook.xml': `<workbook xmlns="${main}" xmlns:r="${relations}"><sheets><sheet name="Data" sheetId="1" r:id="rId1"/></sheets></workbook>`,
@@ -51,7 +51,7 @@ export function workbookOf(table: ExportedTable): AsyncIterable<Uint8Array> {
   for (const stream of [zip, sheet]) stream.on('error', (error: Error) => output.destroy(error));
   // If the export is cancelled, the table must stop reading and close its files.
   output.on('close', () => sheet.destroy());
-  for (const [name, text] of Object.entries(parts)) zip.addBuffer(Buffer.from(`${header}\n${text}`), name);
+  for (const [name, text] of Object.entries(fixedFiles)) zip.addBuffer(Buffer.from(`${header}\n${text}`), name);
   zip.addReadStream(sheet, 'xl/worksheets/sheet1.xml');
   zip.end();
   return output;
@@ -81,7 +81,7 @@ async function* sheetOf(table: ExportedTable): AsyncGenerator<Buffer> {
 
 function numberCell(column: Column, integer: bigint, zone: Zone | null): string {
   if (integer === EMPTY) return '<c/>';
-  const value = decimalText(column.kind === 'time' ? onClock(integer, column.decimals, zone).local : integer, column.decimals);
+  const value = decimalText(column.kind === 'time' ? toLocalTime(integer, column.decimals, zone).local : integer, column.decimals);
   if (column.kind === 'number') return `<c><v>${value}</v></c>`;
   const days = Number(value) / SECONDS_A_DAY + DAYS_TO_1970;
   if (days < FIRST_DAY || days >= END_DAY) return textCell(cellText(column, integer));

@@ -15,8 +15,8 @@ import type { Hex } from '../../base/bytes.ts';
 import { archiveFailure, archiveUnreadable, BUSY_MS, createDatabase, openDatabase } from './archive-database.ts';
 
 export const archiveFile = 'archive.sqlite';
-const joined = 'delivery JOIN request ON key = delivery.request';
-const among = 'IN (SELECT value FROM json_each(?))';
+const DELIVERIES_WITH_REQUESTS = 'delivery JOIN request ON key = delivery.request';
+const IN_JSON_ARRAY = 'IN (SELECT value FROM json_each(?))';
 
 /** A paid purchase whose data has passed its check, or cannot be fetched any more. */
 export interface ArchivedDelivery {
@@ -121,7 +121,7 @@ export class Archive {
   /** Returns the offer that delivered a period. {@link periodsOf} must have listed that period at some time. */
   offerOf(requestId: Hex, period: number): string {
     // If the blockchain was restored from a backup, a second offer can deliver the same period. We prefer the row that is not outdated.
-    const sql = `SELECT offerId FROM ${joined} WHERE requestId = ? AND period = ? ORDER BY current DESC`;
+    const sql = `SELECT offerId FROM ${DELIVERIES_WITH_REQUESTS} WHERE requestId = ? AND period = ? ORDER BY current DESC`;
     const [row] = this.#rows<{ offerId: string }>(sql, requestId, period);
     if (row === undefined) throw archiveUnreadable(this.path, 'a delivery is missing');
     return row.offerId;
@@ -137,7 +137,7 @@ export class Archive {
   /** Returns the deliveries that were paid last, newest first. */
   newest(filter: DeliveryFilter, limit = -1): Pick<ArchivedDelivery, 'offerId' | 'seconds'>[] {
     const { where, values } = whereOf(filter);
-    const sql = `SELECT offerId, seconds FROM ${joined} WHERE ${where} ORDER BY seconds DESC, delivery.rowid DESC LIMIT ?`;
+    const sql = `SELECT offerId, seconds FROM ${DELIVERIES_WITH_REQUESTS} WHERE ${where} ORDER BY seconds DESC, delivery.rowid DESC LIMIT ?`;
     return this.#rows(sql, ...values, limit);
   }
 
@@ -171,7 +171,7 @@ export class Archive {
     const archived = offerIds.filter((offerId) => this.has(offerId));
     if (archived.length === 0) return false;
     this.#write(() => {
-      this.#run(`UPDATE delivery SET current = 0 WHERE offerId ${among}`, JSON.stringify(archived));
+      this.#run(`UPDATE delivery SET current = 0 WHERE offerId ${IN_JSON_ARRAY}`, JSON.stringify(archived));
       this.#recount(archived);
     });
     return true;
@@ -187,7 +187,7 @@ export class Archive {
     if (paths.length === 0 && !offerIds.some((offerId) => this.has(offerId))) return;
     this.#write(() => {
       for (const path of paths) this.#run('DELETE FROM file WHERE path = ?', path);
-      this.#run(`UPDATE delivery SET hasData = 0 WHERE offerId ${among}`, JSON.stringify(offerIds));
+      this.#run(`UPDATE delivery SET hasData = 0 WHERE offerId ${IN_JSON_ARRAY}`, JSON.stringify(offerIds));
       this.#recount(offerIds);
     });
   }
@@ -202,7 +202,7 @@ export class Archive {
   #recount(offerIds: readonly string[]): void {
     const sql = `UPDATE request SET (deliveries, withData, firstSeconds, lastSeconds) =
       (SELECT COUNT(*), SUM(hasData), MIN(seconds), MAX(seconds) FROM delivery WHERE request = key AND current = 1)
-      WHERE key IN (SELECT request FROM delivery WHERE offerId ${among})`;
+      WHERE key IN (SELECT request FROM delivery WHERE offerId ${IN_JSON_ARRAY})`;
     this.#run(sql, JSON.stringify(offerIds));
   }
 
@@ -250,7 +250,7 @@ export class Archive {
  */
 function countsByRequest(filter: DeliveryFilter): [sql: string, ...values: SQLInputValue[]] {
   const { where, values } = whereOf(filter);
-  if (filter.offerIds !== undefined) return [`SELECT price, 1 AS count FROM ${joined} WHERE ${where}`, ...values];
+  if (filter.offerIds !== undefined) return [`SELECT price, 1 AS count FROM ${DELIVERIES_WITH_REQUESTS} WHERE ${where}`, ...values];
   const { requestId = null, person = null, onlyWithData, within = [0, Number.MAX_SAFE_INTEGER] } = filter;
   const counted = `SELECT COUNT(*) FROM delivery INDEXED BY delivery_request WHERE request = key AND ${where}`;
   const sql = `SELECT price, iif(firstSeconds >= ? AND lastSeconds < ?, ${onlyWithData ? 'withData' : 'deliveries'}, (${counted})) AS count
@@ -261,7 +261,7 @@ function countsByRequest(filter: DeliveryFilter): [sql: string, ...values: SQLIn
 function whereOf({ offerIds, requestId, person, onlyWithData, within }: DeliveryFilter) {
   const conditions: [sql: string, value: SQLInputValue | undefined][] = [
     ['current = ?', 1],
-    [`offerId ${among}`, offerIds && JSON.stringify(offerIds)],
+    [`offerId ${IN_JSON_ARRAY}`, offerIds && JSON.stringify(offerIds)],
     ['requestId = ?', requestId],
     ['? IN (owner, buyer)', person],
     ['hasData = ?', onlyWithData ? 1 : undefined],

@@ -92,7 +92,7 @@ export interface BackupSink {
 export async function writeBackup(
   path: string,
   passphrase: string,
-  { kind, ...facts }: BackupOwner & Pick<BackupManifest, 'createdAtMs'>,
+  { kind, ...manifestFields }: BackupOwner & Pick<BackupManifest, 'createdAtMs'>,
   inputs: readonly BackupInput[],
   options: BackupOptions & { readonly cost?: PassphraseCost } = {},
 ): Promise<{ bytes: number }> {
@@ -101,9 +101,9 @@ export async function writeBackup(
   const files = sorted.map(({ path: name, size, sha256 }) => ({ path: name, size, sha256 }));
   const listedBytes = files.reduce((sum, file) => sum + file.path.length + entryBytesMax, chunkBytes);
   if (listedBytes > manifestBytesMax || tarBytes(files) + listedBytes > plaintextBytesMax) throw tooLarge();
-  const isFirst = kind === 'person' && !files.some(({ path: name }) => isTable(name));
-  const form = isFirst ? { version: 1 } : { version: kind === 'network' ? 3 : 2, kind };
-  const manifest = manifestShape.parse({ ...form, ...facts, files });
+  const fitsVersion1 = kind === 'person' && !files.some(({ path: name }) => isTable(name));
+  const versionFields = fitsVersion1 ? { version: 1 } : { version: kind === 'network' ? 3 : 2, kind };
+  const manifest = manifestShape.parse({ ...versionFields, ...manifestFields, files });
   const key = systemRandom.bytes(32);
   const { cost } = options;
   const lock = { passphrase, ...(cost ? { cost } : {}) };
@@ -116,7 +116,7 @@ export async function writeBackup(
     await file.write(prefix);
     await file.write(header);
     let bytes = prefix.length + header.length;
-    for await (const sealed of sealChunks(packed(manifest, sorted, options), new FileSealer(nodeAead, key, prefix, { chunkBytes }))) {
+    for await (const sealed of sealChunks(packArchive(manifest, sorted, options), new FileSealer(nodeAead, key, prefix, { chunkBytes }))) {
       await file.write(sealed);
       bytes += sealed.length;
     }
@@ -153,7 +153,7 @@ function headerOf(name: string, size: number): Header {
 }
 
 /** Yields the tar archive: first the manifest, then every file. */
-async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[], options: BackupOptions): AsyncGenerator<Uint8Array> {
+async function* packArchive(manifest: BackupManifest, inputs: readonly BackupInput[], options: BackupOptions): AsyncGenerator<Uint8Array> {
   const { signal, onProgress } = options;
   const total = inputs.reduce((sum, { size }) => sum + size, 0);
   let done = 0;
@@ -303,7 +303,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
   let position = 0;
   let done = 0;
   let total = 0;
-  const watched = async function* (bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const withProgress = async function* (bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     for await (const piece of bytes) {
       options.signal?.throwIfAborted();
       yield piece;
@@ -315,7 +315,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
     for await (const entry of tar) {
       const { name, size, type, pax, linkname } = entry.header;
       if (type !== 'file' || (pax ?? null) !== null || (linkname ?? null) !== null)
-        throw contentInvalid(say`the entry ${shown(name)} is not a plain file`);
+        throw contentInvalid(say`the entry ${quoteName(name)} is not a plain file`);
       if (manifest === undefined) {
         manifest = await readManifest(entry.header, entry);
         manifestBytes = size;
@@ -325,16 +325,16 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
       }
       const { files } = manifest;
       const expected = files[position];
-      if (expected === undefined) throw contentInvalid(say`it has ${shown(name)} after the last file of its manifest`);
+      if (expected === undefined) throw contentInvalid(say`it has ${quoteName(name)} after the last file of its manifest`);
       if (expected.path !== name || expected.size !== size)
-        throw contentInvalid(say`its manifest expects ${expected.path}, but the entry ${shown(name)} differs in name or size`);
+        throw contentInvalid(say`its manifest expects ${expected.path}, but the entry ${quoteName(name)} differs in name or size`);
       position++;
       const bytes = checkedBytes(
         expected,
         () => entry,
         () => contentInvalid(say`the SHA-256 of ${expected.path} differs from the manifest`),
       );
-      await sink.file(expected, watched(bytes), manifest);
+      await sink.file(expected, withProgress(bytes), manifest);
     }
   } catch (error) {
     // A decryption error also makes the tar parser fail. Throw the decryption error, because it is the real cause.
@@ -439,7 +439,7 @@ async function readAt(input: FileHandle, position: number, length: number, buffe
 }
 
 /** Makes an untrusted name safe to display. */
-function shown(name: string): string {
+function quoteName(name: string): string {
   return JSON.stringify(name.slice(0, 100));
 }
 

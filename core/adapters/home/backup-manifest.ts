@@ -47,7 +47,7 @@ const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|
  */
 const homeKinds = {
   person: {
-    paths: pathsOf(
+    paths: matchAnyOf(
       documentPath,
       `datasets/[0-9a-f]{64}/${folderFile}`,
       `received/(?:0|[1-9][0-9]{0,77})/${folderFile}`,
@@ -57,17 +57,17 @@ const homeKinds = {
     ),
     needed: ['documents/identity', 'network.json'],
   },
-  operator: { paths: pathsOf(documentPath, 'genesis\\.json'), needed: ['documents/operator', 'network.json'] },
+  operator: { paths: matchAnyOf(documentPath, 'genesis\\.json'), needed: ['documents/operator', 'network.json'] },
   pkg: {
-    paths: pathsOf(documentPath, 'service\\.json', 'pkg\\.sqlite'),
+    paths: matchAnyOf(documentPath, 'service\\.json', 'pkg\\.sqlite'),
     needed: ['documents/pkg-authority', 'network.json', 'service.json'],
   },
   proxy: {
-    paths: pathsOf(documentPath, 'service\\.json', 'proxy\\.sqlite', ciphertextPath, artifactPath),
+    paths: matchAnyOf(documentPath, 'service\\.json', 'proxy\\.sqlite', ciphertextPath, artifactPath),
     needed: ['documents/proxy-keys', 'network.json', 'service.json'],
   },
   network: {
-    paths: pathsOf(
+    paths: matchAnyOf(
       ...['network\\.json', 'genesis\\.json', artifactPath, ledgerPath],
       ...['node\\.json', 'validators/chain-state\\.json'],
       `${homeName}/(?:${documentPath}|genesis\\.json|service\\.json|(?:pkg|proxy)\\.sqlite|${ciphertextPath})`,
@@ -77,18 +77,18 @@ const homeKinds = {
 } as const;
 export type HomeKind = keyof typeof homeKinds;
 
-function pathsOf(...patterns: readonly string[]): RegExp {
+function matchAnyOf(...patterns: readonly string[]): RegExp {
   return new RegExp(`^(?:${patterns.join('|')})$`);
 }
 
-const networkHome = pathsOf(homeName);
+const networkHome = matchAnyOf(homeName);
 export const hash32 = z.custom<Hex>((text) => isHex(text) && text.length === 66, 'must be 32 bytes in hexadecimal');
 const fileShape = z.strictObject({
   path: z.string().max(200),
   size: z.int().min(0).max(plaintextBytesMax),
   sha256: hash32,
 });
-const facts = {
+const commonFields = {
   createdAtMs: z.int().min(0),
   /** The key that encrypts the home's documents. A restore encrypts this key with the new home's passphrase or keychain key. */
   homeKey: hash32,
@@ -99,18 +99,18 @@ const archivedShape = z.strictObject({ documents: z.int().min(0), received: z.in
 export type ArchivedCounts = z.infer<typeof archivedShape>;
 export const manifestShape = z
   .discriminatedUnion('version', [
-    z.strictObject({ version: z.literal(1), ...facts }),
+    z.strictObject({ version: z.literal(1), ...commonFields }),
     z.strictObject({
       version: z.literal(2),
       kind: z.enum(['person', 'operator', 'pkg', 'proxy']),
-      ...facts,
+      ...commonFields,
       archived: archivedShape.optional(),
     }),
     /** `homeKey` is the key of the operator's home. `homes` maps the folder of each home to that home's key. */
     z.strictObject({
       version: z.literal(3),
       kind: z.literal('network'),
-      ...facts,
+      ...commonFields,
       homes: z.record(z.string().regex(networkHome), hash32),
     }),
   ])

@@ -26,7 +26,7 @@ const isWindows = process.platform === 'win32';
 export async function listenInHome(home: string, onSocket: (socket: Socket) => void): Promise<{ address: string; close(): Promise<void> }> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
-    sockets.add(quiet(socket).once('close', () => sockets.delete(socket)));
+    sockets.add(closeOnError(socket).once('close', () => sockets.delete(socket)));
     onSocket(socket);
   });
   server.maxConnections = connectionsMax;
@@ -38,7 +38,7 @@ export async function listenInHome(home: string, onSocket: (socket: Socket) => v
   };
   try {
     await rm(file, { force: true });
-    await atAddress(home, (address) => once(server.listen(address), 'listening'));
+    await withSocketAddress(home, (address) => once(server.listen(address), 'listening'));
     if (!isWindows) await chmod(file, 0o600);
     return { address: isWindows ? await pipeOf(home) : file, close };
   } catch (cause) {
@@ -55,8 +55,8 @@ export function hasSocket(home: string): boolean {
 export async function connectToHome(home: string): Promise<Socket | null> {
   if (!(isWindows ? existsSync(home) : hasSocket(home))) return null;
   try {
-    return await atAddress(home, async (address) => {
-      const socket = quiet(createConnection(address));
+    return await withSocketAddress(home, async (address) => {
+      const socket = closeOnError(createConnection(address));
       await once(socket, 'connect');
       return socket;
     });
@@ -69,12 +69,12 @@ export async function connectToHome(home: string): Promise<Socket | null> {
 }
 
 /** Turns a socket error into the end of the connection. Without a listener, the error would crash the process. */
-function quiet(socket: Socket): Socket {
+function closeOnError(socket: Socket): Socket {
   return socket.on('error', () => socket.destroy());
 }
 
 /** Calls `use` with the socket's address. A path that is too long is reached through a short link, which exists only during the call. */
-async function atAddress<Result>(home: string, use: (address: string) => Promise<Result>): Promise<Result> {
+async function withSocketAddress<Result>(home: string, use: (address: string) => Promise<Result>): Promise<Result> {
   if (isWindows) return use(await pipeOf(home));
   const fits = (path: string) => Buffer.byteLength(path) <= pathBytesMax;
   if (fits(resolve(home, socketName))) return use(resolve(home, socketName));

@@ -50,7 +50,7 @@ const homeKeyName = 'home-key';
 const nextKeyName = 'home-key.next';
 const suffix = '.sealed';
 /** The maximum number of attempts to read a consistent snapshot while another process writes to the home. */
-const readingsMax = 1000;
+const snapshotAttemptsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
 
 const homeKeyDocument = z.object({ version: z.literal(1), key: z.string().refine((text) => isHex(text) && text.length === 66) });
@@ -158,7 +158,7 @@ export class HomeStore {
   static async openForBackup(folder: string, lock: DocumentLock, ports = systemSealing): Promise<Pick<HomeStore, 'folder' | 'snapshot'>> {
     await requireHome(folder);
     const key = await readHomeKey(folder, ports, lock);
-    return { folder, snapshot: async () => ({ key: key.slice(), documents: await documentsOfOneMoment(folder) }) };
+    return { folder, snapshot: async () => ({ key: key.slice(), documents: await readConsistentDocuments(folder) }) };
   }
 
   /** Opens a home that another process holds. The caller must not write to it. @throws the errors of {@link HomeStore.openForBackup} */
@@ -450,9 +450,9 @@ async function readDocuments(folder: string, documents: Map<string, Uint8Array>)
  * Reads all documents repeatedly until two consecutive reads return the same bytes. Sealing is randomized, so every save changes a file's
  * bytes. Two equal reads therefore prove that nothing was saved between them.
  */
-async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Array>> {
+async function readConsistentDocuments(folder: string): Promise<Map<string, Uint8Array>> {
   const documents = new Map<string, Uint8Array>();
-  for (let reading = 0; reading < readingsMax; reading++) if (!(await readDocuments(folder, documents))) return documents;
+  for (let attempt = 0; attempt < snapshotAttemptsMax; attempt++) if (!(await readDocuments(folder, documents))) return documents;
   throw new AppError(
     'HOME_BUSY',
     {

@@ -34,13 +34,13 @@ export interface Channel {
 export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Array): Promise<Channel | 'silent' | 'stranger'> {
   const read = readerOf(socket);
   const timer = setResponseTimeout(() => socket.destroy(), HANDSHAKE_MS);
-  const agreed = await shakeHands(socket, read, side, homeKey).finally(() => clearTimeout(timer));
-  if (typeof agreed === 'string') {
+  const sessionKeys = await shakeHands(socket, read, side, homeKey).finally(() => clearTimeout(timer));
+  if (typeof sessionKeys === 'string') {
     socket.destroy();
-    return agreed;
+    return sessionKeys;
   }
-  const sending = nodeAead.key(agreed.own);
-  const receiving = nodeAead.key(agreed.other);
+  const sending = nodeAead.key(sessionKeys.own);
+  const receiving = nodeAead.key(sessionKeys.other);
   let sent = 0n;
   let received = 0n;
   return {

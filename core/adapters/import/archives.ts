@@ -40,12 +40,12 @@ export async function unpacked(file: InputFile, filesMax = ENTRIES_MAX): Promise
   if (directory === null || directory.entries.some(({ name }) => DOCUMENT_PART.test(name))) return itself;
   const { files, skipped } = dataAmong(file.name, withoutTopFolder(directory.entries), filesMax);
   const bytes = files.reduce((sum, { entry }) => sum + entry.uncompressedSize, 0);
-  requireBounded(bytes, archive.size);
+  refuseZipBomb(bytes, archive.size);
   const members = files.map(({ name, entry }) => ({ ...file, name, unpack: () => entryPieces(directory.zip, entry) }));
   return { files: members.map((member) => (endingOf(member.name) === 'gz' ? gunzipped(member, archive.size) : member)), skipped };
 }
 
-function requireBounded(bytes: number, packedBytes: number): void {
+function refuseZipBomb(bytes: number, packedBytes: number): void {
   if (bytes > UNPACKED_BYTES_MAX || isZipBomb(bytes, packedBytes)) throw tooMuchPacked();
 }
 
@@ -104,7 +104,7 @@ function gunzipped(file: InputFile, outerBytes = Number.POSITIVE_INFINITY): Inpu
     try {
       for await (const piece of stream as AsyncIterable<Buffer>) {
         bytes += piece.length;
-        requireBounded(bytes, Math.min(stream.bytesWritten, outerBytes));
+        refuseZipBomb(bytes, Math.min(stream.bytesWritten, outerBytes));
         yield piece;
       }
     } catch (error) {

@@ -42,7 +42,7 @@ const SURE = { bytes: 100, lead: 2 };
 const western =
   /[°º](?=[CFK]|[^\x80-\uffff]|$)|µ(?=[A-Za-z])|(?<=[ms])[²³]|(?<![^\s\d([])[€£]|(?<=[A-Za-z])[äöüßéÄÖÜÉ]{1,2}|[äöüéÄÖÜÉ](?=[A-Za-z])/g;
 /** Control codes, private characters and the replacement character show that the encoding is wrong. */
-const noText = /[\x80-\x9f\p{Co}\ufffd]/u;
+const invalidCharacter = /[\x80-\x9f\p{Co}\ufffd]/u;
 /** Words rarely mix alphabets, and rarely have a capital after a small letter. */
 const oddWord = /[a-z][\p{sc=Cyrl}\p{sc=Grek}\p{sc=Hebr}\p{sc=Arab}\p{sc=Thai}]|(?![\p{ASCII}µ])\p{Ll}(?!\p{ASCII})\p{Lu}/u;
 const eastern = /[\p{sc=Han}\p{sc=Hang}\p{sc=Kana}]/u;
@@ -62,17 +62,19 @@ export function encodingName(encoding: Encoding): string {
  * If the guess is uncertain, also returns a question for the user, which shows the text in each possible encoding.
  */
 export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding: Encoding; readonly questions: readonly Question[] }> {
-  const bytes = foreignCells(lines);
+  const bytes = nonAsciiCells(lines);
   const decoded = (encoding: Encoding) => new TextDecoder(encoding).decode(bytes);
-  if (foreignCount(decoded('windows-1252').replaceAll(western, '')) === 0) return { encoding: 'windows-1252', questions: [] };
+  if (countNonAscii(decoded('windows-1252').replaceAll(western, '')) === 0) return { encoding: 'windows-1252', questions: [] };
   const ranked = await rankedTexts(bytes);
-  const possible = ranked.filter(({ text }, rank) => !noText.test(text) && ranked.findIndex((other) => other.text === text) === rank);
+  const possible = ranked.filter(
+    ({ text }, rank) => !invalidCharacter.test(text) && ranked.findIndex((other) => other.text === text) === rank,
+  );
   // A file in UTF-8 may have a few damaged bytes. Any other encoding would garble all its other characters.
   const utf8 = decoded('utf-8');
-  const isDamaged = foreignCount(utf8.replaceAll('\ufffd', '')) > foreignCount(utf8) / 2;
+  const isDamaged = countNonAscii(utf8.replaceAll('\ufffd', '')) > countNonAscii(utf8) / 2;
   if (isDamaged || possible.length === 0) possible.unshift({ encoding: 'utf-8', score: 0, text: utf8 });
   const [best, second] = possible as [(typeof possible)[number], ...typeof possible];
-  const isSure = foreignCount(bytes.toString('latin1')) >= SURE.bytes && best.score > SURE.lead * (second?.score ?? 0);
+  const isSure = countNonAscii(bytes.toString('latin1')) >= SURE.bytes && best.score > SURE.lead * (second?.score ?? 0);
   if (isSure) return { encoding: best.encoding, questions: [] };
   const cells = possible.map(({ text }) => text.match(/\S*\P{ASCII}\S*/gu) ?? []);
   const choices = possible.map(({ encoding }, rank) => {
@@ -91,14 +93,14 @@ export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding
  * Returns the distinct cells that have bytes beyond ASCII, one on each line.
  * The other cells are mostly numbers, which would dilute the statistics from which the encoding is guessed.
  */
-function foreignCells(lines: Uint8Array): Buffer {
+function nonAsciiCells(lines: Uint8Array): Buffer {
   const cells = Buffer.from(lines)
     .toString('latin1')
     .split(/[,;"\t\r\n]/);
   return Buffer.from([...new Set(cells.filter((cell) => /[\x80-\xff]/.test(cell)))].slice(0, CELLS_MAX).join('\n'), 'latin1');
 }
 
-function foreignCount(text: string): number {
+function countNonAscii(text: string): number {
   return text.match(/\P{ASCII}/gu)?.length ?? 0;
 }
 
@@ -113,7 +115,7 @@ async function rankedTexts(bytes: Uint8Array): Promise<{ readonly encoding: Enco
   // In a Latin text, non-ASCII bytes appear isolated among lower-case ASCII letters.
   // An East Asian encoding would wrongly pair them with those letters.
   const rest = new TextDecoder('windows-1252').decode(bytes).replaceAll(western, '');
-  const isLatin = foreignCount(rest.replaceAll(/(?<=[a-z])\P{ASCII}{1,2}(?!\P{ASCII})|(?<!\P{ASCII})\P{ASCII}(?=[a-z]{2})/gu, '')) === 0;
+  const isLatin = countNonAscii(rest.replaceAll(/(?<=[a-z])\P{ASCII}{1,2}(?!\P{ASCII})|(?<!\P{ASCII})\P{ASCII}(?=[a-z]{2})/gu, '')) === 0;
   return codePages
     .map(([encoding, name, weight]) => {
       const text = new TextDecoder(encoding).decode(bytes);

@@ -40,9 +40,9 @@ export interface Listing<File = InputFile> {
 export async function listInputs(inputs: Inputs): Promise<Listing> {
   const listings: Listing[] = [];
   const all = [inputs].flat();
-  const isAmbiguous = new Set(all.map((input) => (typeof input === 'string' ? basename(input) : input))).size < all.length;
+  const hasDuplicateNames = new Set(all.map((input) => (typeof input === 'string' ? basename(input) : input))).size < all.length;
   for (const input of all) {
-    const file = typeof input === 'string' ? { path: input, key: null, name: nameOf(input, isAmbiguous) } : input;
+    const file = typeof input === 'string' ? { path: input, key: null, name: nameOf(input, hasDuplicateNames) } : input;
     try {
       const found = await stat(file.path);
       if (found.isFile()) listings.push({ files: [file], skipped: [] });

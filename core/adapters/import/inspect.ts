@@ -44,9 +44,9 @@ export async function inspectTable(inputs: Inputs, options: InspectOptions = {},
     return { ...read, packedBeside, decisions: [...notes, ...read.decisions] };
   });
   const reading = withNames(found, importOptions);
-  const isAsFound =
+  const usesDetectedLayout =
     reading.recipe.source.tables === undefined && [...tableLocationOptions, 'unitsLine'].every((name) => !(name in importOptions));
-  return isAsFound ? reading : { ...reading, header: await readHeader(inputs, importOptions) };
+  return usesDetectedLayout ? reading : { ...reading, header: await readHeader(inputs, importOptions) };
 }
 
 /**
@@ -86,7 +86,7 @@ async function withSources<Result>(
   const { files, skipped, packedBeside } = await filesOf(listed ?? (await loadInputs(inputs, signal)));
   // Errors name the file in which they occur, unless the user has passed exactly this one file.
   const isAlone = files.length === 1 && isGiven(files[0] as InputFile, inputs);
-  const within: typeof withFileNameInErrors = isAlone ? (_, run) => run() : withFileNameInErrors;
+  const withErrorContext: typeof withFileNameInErrors = isAlone ? (_, run) => run() : withFileNameInErrors;
   const sources: NamedSource[] = [];
   const progress = new FilesProgress(files.length, onProgress);
   let path = '';
@@ -98,20 +98,20 @@ async function withSources<Result>(
         signal?.throwIfAborted();
         progress.report(index, done, total);
       };
-      const source = await within(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone));
+      const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone));
       if (source !== null) sources.push({ name: file.name, source });
     }
-    const filled = withoutIdle(sources);
-    const names = new Set(filled.map(({ name }) => name));
-    const idle = files.map(({ name }) => name).filter((name) => !names.has(name));
-    const [first, ...others] = filled;
-    if (first === undefined) throw inFile(titleList(idle), noRows());
+    const sourcesWithRows = withoutIdle(sources);
+    const names = new Set(sourcesWithRows.map(({ name }) => name));
+    const emptyFileNames = files.map(({ name }) => name).filter((name) => !names.has(name));
+    const [first, ...others] = sourcesWithRows;
+    if (first === undefined) throw inFile(titleList(emptyFileNames), noRows());
     const notes = [
-      ...(idle.length > 0 ? [say`These files hold no rows and are left out: ${titleList(idle)}.`] : []),
+      ...(emptyFileNames.length > 0 ? [say`These files hold no rows and are left out: ${titleList(emptyFileNames)}.`] : []),
       ...(skipped.length > 0 ? [say`These files are not named like tables and are left out: ${titleList(skipped)}.`] : []),
     ];
     const run = () => work([first, ...others], notes, packedBeside);
-    return await (others.length === 0 ? within(first.name, run) : run());
+    return await (others.length === 0 ? withErrorContext(first.name, run) : run());
   } catch (error) {
     throw unreadable(path, error);
   }
@@ -148,7 +148,7 @@ async function membersOf(file: InputFile): Promise<Listing> {
 async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptions, isAlone: boolean): Promise<RowSource | null> {
   try {
     const whole = await openRows(file, importOptions);
-    requireFit(whole, importOptions);
+    requireOptionsFitFormat(whole, importOptions);
     const source = await inRange(whole, importOptions);
     requireReadable(widthOf(source));
     return source;
@@ -159,7 +159,7 @@ async function sourceOf(file: SourceFile & InputFile, importOptions: ImportOptio
 }
 
 /** Refuses import settings that do not apply to the file's format, such as a sheet name for a CSV file. */
-function requireFit({ header, sheets }: RowSource, { sheet, delimiter, range, headerLine, unitsLine }: ImportOptions): void {
+function requireOptionsFitFormat({ header, sheets }: RowSource, { sheet, delimiter, range, headerLine, unitsLine }: ImportOptions): void {
   const unfit = [sheets === undefined ? sheet : delimiter, header && (range ?? headerLine ?? unitsLine)];
   if (unfit.some((option) => option !== undefined)) throw notForFormat();
 }

@@ -33,7 +33,7 @@ function invalid(what: Sentence): AppError {
 }
 
 export async function readInvitees(path: string): Promise<Invitee[]> {
-  const { rows, nameAt, coinsAt } = tableOf(await textIn(path), path);
+  const { rows, nameAt, coinsAt } = parseTable(await textIn(path), path);
   if (rows.length === 0 || rows.length > INVITEES_MAX)
     throw invalid(say`A list has 1 to ${INVITEES_MAX} companies, but the file ${path} has ${rows.length}.`);
   const lines = new Map<string, number>();
@@ -45,10 +45,10 @@ export async function readInvitees(path: string): Promise<Invitee[]> {
     const earlier = lines.get(key);
     if (earlier !== undefined) throw invalid(say`Lines ${earlier} and ${line} of ${path} both name "${invitee}".`);
     lines.set(key, line);
-    const typed = cells[coinsAt];
-    const coins = typed ? readCoins(typed) : undefined;
+    const coinsText = cells[coinsAt];
+    const coins = coinsText ? readCoins(coinsText) : undefined;
     if (coins?.ok === false)
-      throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${typed ?? ''}".`);
+      throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${coinsText ?? ''}".`);
     return { invitee, startingCoins: coins && String(coins.value) };
   });
 }
@@ -63,7 +63,7 @@ async function textIn(path: string): Promise<string> {
   return text.replace(/^"?sep=."?(?=[\r\n])/i, '');
 }
 
-function tableOf(text: string, path: string): { rows: Row[]; nameAt: number; coinsAt: number } {
+function parseTable(text: string, path: string): { rows: Row[]; nameAt: number; coinsAt: number } {
   const firstLine = /^.*[^\s,;].*$/m.exec(text)?.[0] ?? '';
   const delimiter = ['\t', ';', ','].find((each) => firstLine.includes(each)) ?? WHOLE_LINES;
   const titles = firstLine.split(delimiter).map((title) => title.replaceAll('"', '').trim());
@@ -72,8 +72,9 @@ function tableOf(text: string, path: string): { rows: Row[]; nameAt: number; coi
   if (nameAt < 0) return { rows: plainRows(text, path), nameAt: 0, coinsAt: -1 };
   const [header, ...rows] = rowsIn(text, delimiter);
   const columns = header?.cells ?? [];
-  const long = rows.find(({ cells }) => cells.slice(columns.length).some((cell) => cell !== ''));
-  if (long !== undefined) throw invalid(say`Line ${long.line} of ${path} has more cells than titles; put its name in double quotes.`);
+  const overlongRow = rows.find(({ cells }) => cells.slice(columns.length).some((cell) => cell !== ''));
+  if (overlongRow !== undefined)
+    throw invalid(say`Line ${overlongRow.line} of ${path} has more cells than titles; put its name in double quotes.`);
   // A title in quotes may contain the delimiter, so the positions come from the parsed row.
   return { rows, nameAt: columns.indexOf(titles[nameAt] as string), coinsAt: columns.findIndex((title) => coinsTitle.test(title)) };
 }

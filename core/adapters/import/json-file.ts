@@ -38,7 +38,7 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   ];
   const eachRecord = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
     const reader = new RecordReader(position.start, (text, line) => {
-      for (const cells of parsed(() => rowsOfRecord(text, position.inner), line)) visit(cells, line);
+      for (const cells of parseOrReportLine(() => rowsOfRecord(text, position.inner), line)) visit(cells, line);
     });
     for await (const piece of textOf(file)) {
       reader.push(piece);
@@ -76,11 +76,11 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   );
   const rowOf = (cells: ReadonlyMap<string, Json>) => textsOf(cells, decimals.mark);
   const before = file.beginning.slice(0, position.start);
-  const [, listed] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["[^\]]*\])/.exec(file.beginning) ?? [];
-  const isList = position.inner === null && /^\s*\[/.test(file.beginning.slice(position.start));
-  if (!isList) {
+  const [, columnNamesJson] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["[^\]]*\])/.exec(file.beginning) ?? [];
+  const areRecordsArrays = position.inner === null && /^\s*\[/.test(file.beginning.slice(position.start));
+  if (!areRecordsArrays) {
     const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
-    const unit = parsed(() => JSON.parse(quoted) as string | null, 1);
+    const unit = parseOrReportLine(() => JSON.parse(quoted) as string | null, 1);
     return {
       delimiter: ',',
       decimals,
@@ -98,7 +98,9 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
     delimiter: ',',
     decimals,
     decisions,
-    ...(listed === undefined ? {} : { header: { names: parsed(() => JSON.parse(listed) as string[], 1), units: columns.map(() => null) } }),
+    ...(columnNamesJson === undefined
+      ? {}
+      : { header: { names: parseOrReportLine(() => JSON.parse(columnNamesJson) as string[], 1), units: columns.map(() => null) } }),
     first: sample.map(({ cells }, row) => ({ cells: rowOf(cells), line: row + 1 })),
     last: [],
     rows: (sink) => {
@@ -113,7 +115,7 @@ async function columnRows(file: TextFile, importOptions: ImportOptions): Promise
   if (file.size > RECORD_LENGTH_MAX) throw rowTooLong(1, RECORD_LENGTH_MAX);
   let text = '';
   for await (const piece of textOf(file)) text += piece;
-  const found = parsed(() => columnLists(text), text.split('\n').length);
+  const found = parseOrReportLine(() => columnLists(text), text.split('\n').length);
   if (found === null) throw noRecords();
   const decimals = programDecimals(
     found.rows.slice(0, SAMPLE_ROWS).map((values) => values.map((value) => cellText(value, null))),
@@ -140,7 +142,7 @@ function cellText(value: Json, mark: NumberMark): string {
   return value === null ? '' : JSON.stringify(value);
 }
 
-function parsed<Value>(parse: () => Value, line: number): Value {
+function parseOrReportLine<Value>(parse: () => Value, line: number): Value {
   try {
     return parse();
   } catch (error) {

@@ -45,14 +45,19 @@ export function firstOf(notations: readonly (Notation | undefined)[]): Notation 
 /** Throws unless the file is read like the earlier ones, or the owner has chosen how to read it. @throws AppError `IMPORT_NEEDS_OWNER` */
 export async function requireNotation(recipe: Recipe, earlier: Notation, importOptions: ImportOptions, isPartlyStored = false) {
   const { dateOrder, decimalMark } = importOptions;
-  const chooseOrder = isPartlyStored ? say`If the stored rows of this file have wrong dates, reset its series first. ${byHand}` : byHand;
+  const chooseOrder = isPartlyStored
+    ? say`If the stored rows of this file have wrong dates, reset its series first. ${chooseDateOrderRemedy}`
+    : chooseDateOrderRemedy;
   const { plan } = recipe;
   const date = orderedDate(plan);
   if (date !== undefined && dateOrder === undefined && isOtherOrder(plan, earlier))
-    throw undecided(say`In the date "${date}", day and month seem to be in a different order than in the earlier dates.`, chooseOrder);
-  const cell = decimalMark === undefined ? await doubtfulNumber(recipe, earlier) : undefined;
+    throw needsOwnerError(
+      say`In the date "${date}", day and month seem to be in a different order than in the earlier dates.`,
+      chooseOrder,
+    );
+  const cell = decimalMark === undefined ? await findAmbiguousNumber(recipe, earlier) : undefined;
   if (cell === undefined) return;
-  throw undecided(
+  throw needsOwnerError(
     say`The number "${cell}" would be read with another decimal mark than the earlier numbers.`,
     say`Import the file by hand, choose the decimal mark, and keep the settings.`,
   );
@@ -63,9 +68,9 @@ export function isOtherNotation(recipe: Recipe, other: Notation): boolean {
   return isOtherOrder(recipe.plan, other) || columnsWithOtherMark(recipe, other).length > 0;
 }
 
-const byHand = say`Import the file by hand, choose the order of its dates, and keep the settings.`;
+const chooseDateOrderRemedy = say`Import the file by hand, choose the order of its dates, and keep the settings.`;
 
-function undecided(what: Sentence, remedy: Sentence): AppError {
+function needsOwnerError(what: Sentence, remedy: Sentence): AppError {
   return new AppError('IMPORT_NEEDS_OWNER', { what, consequence: 'The file is not imported yet.', remedy });
 }
 
@@ -100,7 +105,7 @@ function columnsWithOtherMark(recipe: Recipe, { decimals }: Notation): number[] 
  * Finds an ambiguous number, such as `3,125`, in a column whose decimal mark has changed.
  * A number such as `3,5` can be read in only one way.
  */
-async function doubtfulNumber(recipe: Recipe, earlier: Notation): Promise<string | undefined> {
+async function findAmbiguousNumber(recipe: Recipe, earlier: Notation): Promise<string | undefined> {
   const columns = columnsWithOtherMark(recipe, earlier);
   if (columns.length === 0) return undefined;
   const hasTwoValues = (cell = '') => /[.,]/.test(cell) && parseNumber(cell, '.') !== null && parseNumber(cell, ',') !== null;

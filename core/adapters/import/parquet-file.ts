@@ -27,12 +27,12 @@ export async function parquetRows(source: SourceFile, importOptions: ImportOptio
   if (columns.length === 0 && causes[0] !== undefined) throw unsupported(say`${causes[0]} The file has no other column that can be read.`);
   if (groups.length === 0 || columns.length === 0) throw noRows();
   const isNumber = columns.map(({ isNested, leaves }) => !isNested && /number|duration/.test(leaves[0]?.type.kind ?? ''));
-  const marked = (cells: readonly string[], mark: NumberMark) =>
+  const withDecimalMark = (cells: readonly string[], mark: NumberMark) =>
     mark === '.' ? cells : cells.map((cell, column) => (isNumber[column] ? withMark(cell, mark) : cell));
   const first: Row[] = [];
   await withFile(source, (file) => readRows(file, groups, columns, (cells, line) => first.push({ cells, line }), SAMPLE_ROWS));
   const decimals = programDecimals(
-    first.map(({ cells }) => marked(cells, null)),
+    first.map(({ cells }) => withDecimalMark(cells, null)),
     importOptions,
   );
   const total = groups.reduce((sum, { num_rows }) => sum + Number(num_rows), 0);
@@ -41,11 +41,11 @@ export async function parquetRows(source: SourceFile, importOptions: ImportOptio
     decimals,
     decisions,
     header: { names: columns.map(({ name }) => name), units: columns.map(({ unit }) => unit) },
-    first: first.map(({ cells, line }) => ({ cells: marked(cells, decimals.mark), line })),
+    first: first.map(({ cells, line }) => ({ cells: withDecimalMark(cells, decimals.mark), line })),
     last: [],
     rows: (sink) =>
       withFile(source, (file) =>
-        readRows(file, groups, columns, (cells, line) => sink(marked(cells, decimals.mark), line), total, source.onRead),
+        readRows(file, groups, columns, (cells, line) => sink(withDecimalMark(cells, decimals.mark), line), total, source.onRead),
       ),
   };
 }
@@ -67,7 +67,7 @@ async function readFooter(file: InputBytes): Promise<ParquetColumns & { readonly
     const metadata = await parquetMetadataAsync({ byteLength: file.size, slice });
     return { ...columnsOf(metadata), groups: metadata.row_groups.filter(({ num_rows }) => num_rows > 0n) };
   } catch (error) {
-    return failed(error);
+    return throwDecodingFailure(error);
   }
 }
 
@@ -85,7 +85,7 @@ async function readRows(
     if (row === rowsMax) return;
     onRead?.(row, rowsMax);
     const readers: (() => string)[] = [];
-    for (const column of columns) readers.push(await cellsOf(file, group, column).catch(failed));
+    for (const column of columns) readers.push(await cellsOf(file, group, column).catch(throwDecodingFailure));
     for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end; ) sink(nextRow(readers), ++row);
   }
 }
@@ -94,10 +94,10 @@ function nextRow(readers: readonly (() => string)[]): readonly string[] {
   try {
     return readers.map((next) => next());
   } catch (error) {
-    return failed(error);
+    return throwDecodingFailure(error);
   }
 }
 
-function failed(error: unknown): never {
+function throwDecodingFailure(error: unknown): never {
   throw decodingFailure(say`Parquet`, error);
 }

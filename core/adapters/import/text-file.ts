@@ -79,11 +79,11 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
 /** Yields the whole decoded text in chunks. */
 export function textOf(text: TextFile): AsyncGenerator<string> {
   // Read the file again if the sample has an invalid character, because only the strict decoder reports that as an error.
-  return text.isWhole && !text.beginning.includes('\ufffd') ? keptText(text) : streamedText(text);
+  return text.isWhole && !text.beginning.includes('\ufffd') ? textFromSample(text) : streamedText(text);
 }
 
 /** Yields a small file's text from its sample, so the file need not be opened again. The sample is the whole text plus one line break. */
-async function* keptText({ file, beginning }: TextFile): AsyncGenerator<string> {
+async function* textFromSample({ file, beginning }: TextFile): AsyncGenerator<string> {
   const length = beginning.length - 1;
   for (let at = 0; at < length; at += CHUNK_BYTES) {
     // Yield to the event loop, so a cancellation can arrive.
@@ -135,31 +135,31 @@ const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 /** Reads the rows of delimited text, such as CSV. @throws AppError `DATASET_CSV_MALFORMED` */
 export function delimitedRows(file: TextFile, { delimiter: chosen, range, headerLine, unitsLine }: ImportOptions): RowSource {
   const labview = labviewDelimiter(file.beginning);
-  const hasPoints = chosen === undefined && isLineProtocol(file.beginning);
+  const isInfluxLineProtocol = chosen === undefined && isLineProtocol(file.beginning);
   // If the user specifies a cell range or line numbers, we skip the special readers for Sea-Bird, LabVIEW and interval files.
-  const hasLines = (range ?? headerLine ?? unitsLine) !== undefined;
-  const isSeabird = chosen === undefined && !hasLines && isSeabirdFile(file.beginning);
-  const delimiter = hasPoints || isSeabird ? WHOLE_LINES : (chosen ?? labview ?? delimiterOf(file.beginning));
+  const hasChosenLines = (range ?? headerLine ?? unitsLine) !== undefined;
+  const isSeabird = chosen === undefined && !hasChosenLines && isSeabirdFile(file.beginning);
+  const delimiter = isInfluxLineProtocol || isSeabird ? WHOLE_LINES : (chosen ?? labview ?? delimiterOf(file.beginning));
   const first = rowsOf(file.beginning, delimiter);
   const isCut = file.size > BEGINNING_BYTES;
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
   const isWrapped = first.some(({ cells }) => cells.some((cell) => wrapped.test(cell)));
-  const bare = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
+  const unwrapCells = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
   const source: RowSource = {
     delimiter,
     ...(delimiter === ALIGNED ? { alignedLines: file.beginning.split(/\r\n?|\n/, SAMPLE_ROWS) } : {}),
     decisions: encodingDecisions(file),
-    first: first.map(({ cells, line }) => ({ cells: bare(cells), line })),
-    last: rowsOf(file.end, delimiter).map(({ cells, line }) => ({ cells: bare(cells), line })),
+    first: first.map(({ cells, line }) => ({ cells: unwrapCells(cells), line })),
+    last: rowsOf(file.end, delimiter).map(({ cells, line }) => ({ cells: unwrapCells(cells), line })),
     rows: async (sink) => {
-      const splitter = new RecordSplitter(delimiter, isWrapped ? (cells, line) => sink(bare(cells), line) : sink);
+      const splitter = new RecordSplitter(delimiter, isWrapped ? (cells, line) => sink(unwrapCells(cells), line) : sink);
       for await (const piece of textOf(file)) splitter.push(piece);
       splitter.end();
     },
   };
-  if (hasPoints) return pointRows(source);
+  if (isInfluxLineProtocol) return pointRows(source);
   if (isSeabird) return seabirdRows(source);
-  if (hasLines) return source;
+  if (hasChosenLines) return source;
   if (labview !== undefined) return labviewRows(source);
   return isIntervalFile(source.first) ? intervalRows(source) : source;
 }
@@ -212,7 +212,7 @@ async function readEnds(source: SourceFile): Promise<Ends> {
  */
 function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
   const head = String.fromCharCode(...bytes.subarray(0, 16));
-  if (head.startsWith(OFFICE_DOCUMENT)) throw officeDocument(Buffer.concat([bytes, end]));
+  if (head.startsWith(OFFICE_DOCUMENT)) throw officeDocumentError(Buffer.concat([bytes, end]));
   const signature = signatures.find(([begin]) => head.startsWith(begin));
   if (signature !== undefined)
     throw notATable(say`The file is ${signature[1]}, not a table in text form.`, 'Save the data as CSV and import that file.');
@@ -246,7 +246,7 @@ function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
 }
 
 /** Returns the error for an old `.xls` file or for an encrypted workbook. Both kinds of file begin with the same magic bytes. */
-function officeDocument(parts: Buffer): Error {
+function officeDocumentError(parts: Buffer): Error {
   const isEncrypted = parts.includes('EncryptedPackage', 0, 'utf16le');
   return isEncrypted
     ? notATable(

@@ -23,7 +23,7 @@ import { SheetNotes } from './workbook/sheet-notes.ts';
 export function workbookRows(file: SourceFile, importOptions: ImportOptions): Promise<RowSource> {
   return withArchive(file, async (archive) => {
     const book = await readWorkbook(archive);
-    const sheet = sheetOf(archive, book.sheets, importOptions.sheet);
+    const sheet = chooseSheet(archive, book.sheets, importOptions.sheet);
     const notes = new SheetNotes();
     const sheets = describeSheets(book.sheets, sheet, importOptions, notes);
     const merged = await mergedRanges(archive, sheet.part);
@@ -71,7 +71,7 @@ function hasNoResult({ hasFormula, value }: Cell): boolean {
 }
 
 /** Returns the sheet with the given name or number. Hidden sheets have no number. The default is the largest visible sheet. */
-function sheetOf(archive: Archive, sheets: readonly Sheet[], chosen: string | undefined): Sheet {
+function chooseSheet(archive: Archive, sheets: readonly Sheet[], chosen: string | undefined): Sheet {
   const visible = sheets.filter(({ isHidden }) => !isHidden);
   const sizes = visible.map(({ part }) => archive.sizeOf(part));
   const largest = visible[sizes.indexOf(sizes.reduce((most, size) => Math.max(most, size), 0))];

@@ -308,8 +308,8 @@ function spansOf(number: number, { end, hours, extent, growing }: Segment): Jour
   const lengthMs = times.reduce((sum, { from, to }) => sum + to - from, 0);
   const cursor = cursorAt(number, end);
   return times.map(({ from, to }) => {
-    const share = (to - from) / lengthMs;
-    return { from, to, bytes: share * end, readings: share * extent.readings, cursor, isGrowing: growing !== undefined };
+    const fraction = (to - from) / lengthMs;
+    return { from, to, bytes: fraction * end, readings: fraction * extent.readings, cursor, isGrowing: growing !== undefined };
   });
 }
 

@@ -84,7 +84,7 @@ export class Summary {
         tally.newest.ns = frame.nsAt(found);
         tally.newest.digest = digestOf(value);
       }
-      tally.last = typeof value === 'number' ? String(value) : cut(textOfReading(value));
+      tally.last = typeof value === 'number' ? String(value) : truncateText(textOfReading(value));
     }
   }
 
@@ -162,6 +162,6 @@ export class Summary {
   }
 }
 
-function cut(text: string): string {
+function truncateText(text: string): string {
   return text.length <= LAST_LENGTH_MAX ? text : structuredClone(`${text.slice(0, LAST_LENGTH_MAX).toWellFormed()}…`);
 }

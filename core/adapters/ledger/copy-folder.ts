@@ -20,14 +20,14 @@ import { openLevelLedgerStore } from './level-ledger-store.ts';
  */
 const freeBytesMin = 536_870_912;
 
-const unfinished = (folder: string): string => `${folder}-copy`;
-const whole = (folder: string): string => `${folder}-next`;
+const unfinishedCopyFolder = (folder: string): string => `${folder}-copy`;
+const completeCopyFolder = (folder: string): string => `${folder}-next`;
 
 /** Replaces the ledger with a complete copy, if there is one. Call it before the ledger is opened. */
 export async function adoptCopy(folder: string): Promise<void> {
-  if (existsSync(whole(folder))) {
+  if (existsSync(completeCopyFolder(folder))) {
     await rm(folder, { recursive: true, force: true });
-    await renameDurably(whole(folder), folder);
+    await renameDurably(completeCopyFolder(folder), folder);
   }
 }
 
@@ -53,9 +53,9 @@ export class CopyFolder {
    * Starts or resumes a copy, and reuses the blocks that our ledger has. Returns null if the caller cancels through `isWanted`.
    * This method can throw `DISK_FULL`, and so can later writes to the copy.
    */
-  async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
+  async begin(currentLedger: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
     await this.close();
-    const opened = await this.#open(present, isWanted);
+    const opened = await this.#open(currentLedger, isWanted);
     if (opened === null) return null;
     const write: LedgerStore['write'] = async (writes) => {
       await requireRoom(this.#folder, this.#freeBytesMin);
@@ -63,7 +63,7 @@ export class CopyFolder {
     };
     const store = { ...opened, write };
     this.#begun = { store, copy: null };
-    const own = present.freeze();
+    const own = currentLedger.freeze();
     try {
       const copy = await LedgerCopy.begin({ ...this.#options, store, verify: verifyInBackground }, own, isWanted);
       this.#begun = { store, copy };
@@ -74,13 +74,13 @@ export class CopyFolder {
   }
 
   /** Opens the earlier copy. If that is damaged or belongs to another chain, an empty store replaces it. Returns null if cancelled. */
-  async #open(present: LedgerStore, isWanted: () => boolean): Promise<LedgerStore | null> {
-    const folder = unfinished(this.#folder);
+  async #open(currentLedger: LedgerStore, isWanted: () => boolean): Promise<LedgerStore | null> {
+    const folder = unfinishedCopyFolder(this.#folder);
     try {
       const store = await openLevelLedgerStore(folder);
       this.#begun = { store, copy: null };
       if (!(await checkWhile(store, isWanted))) return null;
-      if (isResumable(store, present)) return store;
+      if (isResumable(store, currentLedger)) return store;
     } catch (error) {
       if (!isAppError(error, 'LEDGER_STORE_CORRUPT')) throw error;
     }
@@ -96,21 +96,21 @@ export class CopyFolder {
 
   async discard(): Promise<void> {
     await this.close();
-    await rm(unfinished(this.#folder), { recursive: true, force: true });
+    await rm(unfinishedCopyFolder(this.#folder), { recursive: true, force: true });
   }
 
   /** Adds our pending transactions to the copy, and marks the copy as complete. The copy replaces the ledger at the next start. */
-  async finish(present: LedgerStore): Promise<void> {
+  async finish(currentLedger: LedgerStore): Promise<void> {
     if (this.#begun === null || this.#begun.copy === null) return;
     const { store, copy } = this.#begun;
     // Skip the check for free space. The last write is small, and the old ledger will soon be deleted.
     this.#freeBytesMin = 0;
-    const waiting = await present.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
+    const waiting = await currentLedger.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
     await copy.finish(waiting.map(([key, value]) => ({ key, value })));
     await store.close();
     this.#begun = null;
-    await flushFolder(unfinished(this.#folder));
-    await renameDurably(unfinished(this.#folder), whole(this.#folder));
+    await flushFolder(unfinishedCopyFolder(this.#folder));
+    await renameDurably(unfinishedCopyFolder(this.#folder), completeCopyFolder(this.#folder));
   }
 }
 

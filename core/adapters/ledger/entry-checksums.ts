@@ -57,7 +57,7 @@ export const withChecksum = ({ key, value }: StoreWrite): StoreWrite => ({
   value: value && concatBytes(value, encodeUint32(checksumOf(key, value))),
 });
 
-export const hasChecksum = (key: Uint8Array, stored: Uint8Array) =>
+export const hasValidChecksum = (key: Uint8Array, stored: Uint8Array) =>
   equalBytes(stored.subarray(-checksumBytes), encodeUint32(checksumOf(key, stored.subarray(0, -checksumBytes))));
 
 /**
@@ -66,7 +66,7 @@ export const hasChecksum = (key: Uint8Array, stored: Uint8Array) =>
  */
 export function checksumView(plain: StoreView, damaged: () => Error): StoreView {
   const checked = (key: Uint8Array, stored: Uint8Array): Uint8Array => {
-    if (!hasChecksum(key, stored)) throw damaged();
+    if (!hasValidChecksum(key, stored)) throw damaged();
     return stored.subarray(0, -checksumBytes);
   };
   return {

@@ -55,7 +55,7 @@ export async function createEthereumjsEvm(options: {
     begin(blockContext) {
       overlay.reset(state);
       context = blockContext;
-      return { run: (transaction) => runIn(vm, overlay, blockOf(blockContext), transaction), seal: () => overlay.seal() };
+      return { run: (transaction) => runTransaction(vm, overlay, blockOf(blockContext), transaction), seal: () => overlay.seal() };
     },
     async call(request, blockContext, source) {
       // A call can block the event loop for seconds. Yield between calls, so that the process can handle I/O and signals.
@@ -63,7 +63,7 @@ export async function createEthereumjsEvm(options: {
       state.trim();
       overlay.reset(source === undefined ? state : new FlatState(options.store, keccak256, options.stateRoot, source));
       context = blockContext;
-      return callIn(vm, blockOf(blockContext), request);
+      return runCall(vm, blockOf(blockContext), request);
     },
     adopt: (change) => state.adopt(change),
     account(address): AccountState {
@@ -97,14 +97,14 @@ function blockOf(context: BlockContext): RunBlock {
   return block as RunBlock;
 }
 
-async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction: SignedTransaction): Promise<TransactionOutcome> {
-  const reason = await refusal(vm, transaction);
+async function runTransaction(vm: VM, overlay: StateOverlay, block: RunBlock, transaction: SignedTransaction): Promise<TransactionOutcome> {
+  const reason = await whyInvalid(vm, transaction);
   if (reason !== null) return { kind: 'invalid', reason };
   overlay.beginTransaction();
   let result: RunTxResult;
   try {
     result = await runTx(vm, {
-      tx: executable(transaction, transaction.sender, vm.common),
+      tx: toEvmTransaction(transaction, transaction.sender, vm.common),
       block,
       skipHardForkValidation: true,
       blockGasUsed: 0n,
@@ -127,7 +127,7 @@ async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction
 }
 
 /** Returns the reason why the transaction is invalid in the current state, or null if it is valid. */
-async function refusal(vm: VM, transaction: SignedTransaction): Promise<string | null> {
+async function whyInvalid(vm: VM, transaction: SignedTransaction): Promise<string | null> {
   const sender = createAddressFromString(transaction.sender);
   const account = (await vm.stateManager.getAccount(sender)) ?? new Account();
   if (account.nonce !== BigInt(transaction.nonce)) return `account has nonce ${account.nonce}, transaction has nonce ${transaction.nonce}`;
@@ -140,7 +140,7 @@ async function refusal(vm: VM, transaction: SignedTransaction): Promise<string |
  * Converts a transaction to the EVM's format, with all fees set to zero.
  * We set the sender directly, so the EVM does not need to recover it from the signature again.
  */
-function executable(transaction: Omit<CallRequest, 'from'> & { nonce?: number }, sender: Hex, common: Common): TypedTransaction {
+function toEvmTransaction(transaction: Omit<CallRequest, 'from'> & { nonce?: number }, sender: Hex, common: Common): TypedTransaction {
   const fields = {
     nonce: transaction.nonce ?? 0,
     gasPrice: 0n,
@@ -160,10 +160,10 @@ function executable(transaction: Omit<CallRequest, 'from'> & { nonce?: number },
   return built;
 }
 
-async function callIn(vm: VM, block: RunBlock, request: CallRequest): Promise<CallOutcome> {
+async function runCall(vm: VM, block: RunBlock, request: CallRequest): Promise<CallOutcome> {
   let prepared: TypedTransaction;
   try {
-    prepared = executable(request, request.from, vm.common);
+    prepared = toEvmTransaction(request, request.from, vm.common);
   } catch (error) {
     return { kind: 'failed', reason: error instanceof Error ? (error.message.split(' (')[0] as string) : 'call is not valid' };
   }

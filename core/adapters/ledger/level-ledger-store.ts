@@ -37,8 +37,8 @@ export async function openLevelLedgerStore(folder: string, onUpgrade?: (percent:
   const plain = await openLevel(folder);
   let reported = -1;
   const report = async (next: Uint8Array): Promise<void> => {
-    const share = (await plain.bytesBelow(next)) / Math.max(1, await plain.bytesBelow(ledgerRange.to));
-    const percent = Math.min(100, Math.floor(100 * share));
+    const fraction = (await plain.bytesBelow(next)) / Math.max(1, await plain.bytesBelow(ledgerRange.to));
+    const percent = Math.min(100, Math.floor(100 * fraction));
     if (percent <= reported) return;
     reported = percent;
     await noteUpgrade(folder, percent);

@@ -8,7 +8,7 @@ import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import {
   batches,
   checksumView,
-  hasChecksum,
+  hasValidChecksum,
   ledgerRange,
   newPass,
   passWrite,
@@ -57,7 +57,7 @@ async function addChecksums(plain: LedgerStore, damaged: () => Error): Promise<b
   // If the progress key is missing, the store normally has format 1, which has no checksums.
   // But if the first entry has a checksum, the store is damaged and has lost its progress key.
   const [first] = await plain.scan({ ...ledgerRange, limit: 1 });
-  if (progress === undefined && first !== undefined && hasChecksum(...first)) throw damaged();
+  if (progress === undefined && first !== undefined && hasValidChecksum(...first)) throw damaged();
   const from = progress?.[1] ?? ledgerRange.from;
   if (plain.get(totalKey) !== undefined || equalBytes(from, progressKey)) return false;
   for await (const { entries, next } of batches(plain, { from, to: progressKey }))

@@ -83,11 +83,11 @@ class Poseidon implements FieldHash {
     return this.#mutex(async () => {
       this.#trees += trees;
       const threads = trees > LANES && this.#trees > TREES_BEFORE_THREADS ? this.#startThreads() : undefined;
-      const share = LANES * Math.ceil(trees / LANES / (threads?.count ?? 1));
-      const jobs = Array.from({ length: Math.ceil(trees / share) }, (_, thread) => {
-        const stack = this.#threadMemory + thread * (STACK_BYTES + jobBytes(share, leaves)) + STACK_BYTES;
-        const own = words.subarray(thread * share * treeWords, (thread + 1) * share * treeWords);
-        return { job: stack, stack, read: this.#putJob(stack, TREE_ARITY, own, leaves) };
+      const treesPerThread = LANES * Math.ceil(trees / LANES / (threads?.count ?? 1));
+      const jobs = Array.from({ length: Math.ceil(trees / treesPerThread) }, (_, thread) => {
+        const stack = this.#threadMemory + thread * (STACK_BYTES + jobBytes(treesPerThread, leaves)) + STACK_BYTES;
+        const threadLeaves = words.subarray(thread * treesPerThread * treeWords, (thread + 1) * treesPerThread * treeWords);
+        return { job: stack, stack, read: this.#putJob(stack, TREE_ARITY, threadLeaves, leaves) };
       });
       if (threads === undefined) for (const { job } of jobs) this.#program.exports.work(job, 0);
       else await threads.work(jobs).finally(() => this.#stopWhenIdle(threads));

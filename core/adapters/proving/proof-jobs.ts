@@ -144,7 +144,7 @@ export class ProofJobs {
   }
 
   async #verifiedProof(engine: ProofEngine, { provingKey, publicSignals }: ProveJob, { witness, endTurn }: Turn, signal: AbortSignal) {
-    const limit = new AwakeLimit(PROOF_SECONDS_MAX);
+    const limit = new AwakeTimeout(PROOF_SECONDS_MAX);
     try {
       // Wait for running verifications, because proving with snarkjs replaces the global curve engine that they use.
       if (engine === this.#snarkjs) await this.#verifying.idle();
@@ -188,7 +188,7 @@ function wipe(witness: Uint8Array): void {
 }
 
 /** Aborts `signal` after a timeout. The timer pauses while the computer sleeps. */
-class AwakeLimit {
+class AwakeTimeout {
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;
   readonly #timer: NodeJS.Timeout;

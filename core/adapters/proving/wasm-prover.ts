@@ -95,9 +95,9 @@ class WasmProver implements ProofEngine {
     if (values.length !== layout.values * FIELD_BYTES) throw new Error('the witness belongs to another circuit');
     const cancel = (): void => {
       this.#exports.cancel(layout.prover);
-      hanging = setTimeout(() => void this.#threads.end(signal.reason), CANCEL_MS);
+      terminateTimer = setTimeout(() => void this.#threads.end(signal.reason), CANCEL_MS);
     };
-    let hanging: NodeJS.Timeout | undefined;
+    let terminateTimer: NodeJS.Timeout | undefined;
     this.#isProving = true;
     try {
       this.#view(layout.witness, values.length).set(values);
@@ -109,7 +109,7 @@ class WasmProver implements ProofEngine {
       if (this.#exports.failed(layout.prover) !== 0) throw new Error('the witness has a value outside the field');
       return this.#proofAt(this.#exports.proof(layout.prover));
     } finally {
-      clearTimeout(hanging);
+      clearTimeout(terminateTimer);
       signal.removeEventListener('abort', cancel);
       this.#isProving = false;
       this.#view(layout.random, layout.end - layout.random).fill(0);

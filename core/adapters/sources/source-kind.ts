@@ -56,7 +56,7 @@ export interface Explorer {
    * Lists or searches the items below `parent`. `note` warns the user if the list is incomplete.
    * @throws AppError `MACHINE_*` if the connection is lost
    */
-  browse(parent: string | null, asked: SearchRequest): Promise<Page<MachineItemView> & { readonly note: LocalizedText | null }>;
+  browse(parent: string | null, request: SearchRequest): Promise<Page<MachineItemView> & { readonly note: LocalizedText | null }>;
   watch(ids: readonly string[]): Promise<LiveValueView[]>;
   /** Shows how `rules` would decode the recent values of a topic, a series or a variable. */
   preview?(id: string, rules: readonly Rule[]): Promise<PreviewView>;
@@ -85,7 +85,7 @@ export interface SourceContext {
   /** Shows the user the error that prevents readings from arriving. Null clears the error. */
   report(blockingError: unknown): void;
   /** Shows the user notes about the source, such as the sampling rate that the machine has granted. They replace the earlier notes. */
-  inform?(facts: readonly LocalizedText[]): void;
+  inform?(notes: readonly LocalizedText[]): void;
   /** Stores these settings, without a restart. */
   remember?(choice: PinnedChoice): void;
 }

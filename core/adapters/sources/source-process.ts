@@ -59,9 +59,9 @@ const SETTLED_MS = 10_000;
 let order: SourceOrder;
 let started: Promise<JournalWriter> | undefined;
 /** Holds the journal's lock, which the garbage collector would otherwise release. */
-const held: unknown[] = [];
+const heldLocks: unknown[] = [];
 const blockingErrors: Record<'journal' | 'source', unknown> = { journal: null, source: null };
-let notified = 'null';
+let lastReportedErrorJson = 'null';
 
 function send(message: SourceMessage | Reply, then: () => void = () => undefined): void {
   // We ignore a failure to send. It means that the parent has exited, and the `disconnect` handler then ends this process.
@@ -72,8 +72,8 @@ function report(from: keyof typeof blockingErrors, error: unknown): void {
   blockingErrors[from] = error;
   const first = blockingErrors.journal ?? blockingErrors.source;
   const obstacle = first === null ? null : faultOf(first, order.settings.machine?.password);
-  if (JSON.stringify(obstacle) !== notified) send({ obstacle });
-  notified = JSON.stringify(obstacle);
+  if (JSON.stringify(obstacle) !== lastReportedErrorJson) send({ obstacle });
+  lastReportedErrorJson = JSON.stringify(obstacle);
 }
 
 /** Returns a function that sends the message at once, but not more often than every {@link NOTIFY_INTERVAL_MS}. */
@@ -99,7 +99,7 @@ async function start({ kind, location }: SourceOrder): Promise<JournalWriter> {
   await writing(location.folder, () => mkdir(location.folder, { recursive: true, mode: 0o700 }));
   // Wait for the lock, because the child of a killed parent may still be writing this journal.
   const isInUse = (error: unknown) => isAppError(error, 'HOME_IN_USE');
-  held.push(await retry(async () => lockHome(location.folder, 'writer.lock'), isInUse, { everyMs: 50, forMs: 10_000 }));
+  heldLocks.push(await retry(async () => lockHome(location.folder, 'writer.lock'), isInUse, { everyMs: 50, forMs: 10_000 }));
   const journal = new JournalWriter(location, order.retention);
   journal.series.configure(order.series ?? {});
   const arrived = throttled('arrived');

@@ -31,14 +31,14 @@ const flushBytes = 64 << 20;
 /** A sequence of blocks of bytes. The source may overwrite a block as soon as the reader requests the next block. */
 type ByteSource = AsyncIterable<Uint8Array>;
 
-interface Supervision {
+interface ProgressOptions {
   /** If this signal is aborted, the unfinished output is removed, and the operation rejects with `FILE_CANCELLED`. */
   readonly signal?: AbortSignal;
   /** Called after every block with the number of plaintext bytes processed so far. */
   readonly onProgress?: (plaintextBytesDone: number) => void;
 }
 
-interface EncryptToFileOptions extends Supervision {
+interface EncryptToFileOptions extends ProgressOptions {
   readonly source: ByteSource;
   readonly outputPath: string;
   /** A new 32-byte key. The caller must never use a key twice, not even to retry a failed encryption. */
@@ -51,7 +51,7 @@ interface EncryptToFileOptions extends Supervision {
   readonly plaintextSha256?: Uint8Array;
 }
 
-interface DecryptOptions extends Supervision {
+interface DecryptOptions extends ProgressOptions {
   readonly inputPath: string;
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
@@ -80,7 +80,7 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
   let sealed = 0;
   let read = 0;
 
-  return produce(options.outputPath, async (file) => {
+  return withAtomicOutput(options.outputPath, async (file) => {
     const writer = new BlockWriter(file, chunkBytes + aeadTagBytes, ciphertextHash);
     const seal = async (plaintext: Uint8Array): Promise<void> => {
       const room = await writer.room(plaintext.length + aeadTagBytes);
@@ -96,16 +96,16 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
         if (read > plaintextBytes) throw sourceChanged('longer', plaintextBytes, read);
         plaintextHash?.update(block);
         for (let offset = 0; offset < block.length; ) {
-          const wanted = Math.min(chunkBytes, plaintextBytes - sealed * chunkBytes) - carried;
-          const part = block.subarray(offset, offset + wanted);
+          const bytesNeeded = Math.min(chunkBytes, plaintextBytes - sealed * chunkBytes) - carried;
+          const part = block.subarray(offset, offset + bytesNeeded);
           offset += part.length;
-          if (carried === 0 && part.length === wanted) {
+          if (carried === 0 && part.length === bytesNeeded) {
             await seal(part);
             continue;
           }
           carry.set(part, carried);
           carried += part.length;
-          if (part.length < wanted) continue;
+          if (part.length < bytesNeeded) continue;
           await seal(carry.subarray(0, carried));
           carried = 0;
         }
@@ -186,7 +186,7 @@ export async function readDecrypted<T>(options: DecryptOptions, read: (blocks: B
 }
 
 /** Commits the output if `work` succeeds, and discards it otherwise. */
-async function produce<T>(outputPath: string, work: (file: AtomicFile) => Promise<T>): Promise<T> {
+async function withAtomicOutput<T>(outputPath: string, work: (file: AtomicFile) => Promise<T>): Promise<T> {
   await clearAbandoned(outputPath);
   const file = await AtomicFile.create(outputPath);
   try {
@@ -271,16 +271,16 @@ async function readFully(input: FileHandle, buffer: Uint8Array, position: number
 /** Yields at most `lengthMax` bytes, beginning at the offset `start`, in blocks of up to `size` bytes. It reads one block ahead. */
 async function* readBlocks(input: FileHandle, size: number, start: number, lengthMax: number): AsyncGenerator<Uint8Array> {
   const buffers = [new Uint8Array(size), new Uint8Array(size)] as const;
-  const readAt = (turn: number): Promise<number> => {
-    const length = Math.max(0, Math.min(size, lengthMax - turn * size));
-    return readFully(input, buffers[turn % 2 === 0 ? 0 : 1].subarray(0, length), start + turn * size);
+  const readAt = (blockIndex: number): Promise<number> => {
+    const length = Math.max(0, Math.min(size, lengthMax - blockIndex * size));
+    return readFully(input, buffers[blockIndex % 2 === 0 ? 0 : 1].subarray(0, length), start + blockIndex * size);
   };
   let pending = readAt(0);
   try {
-    for (let turn = 0; ; turn++) {
+    for (let blockIndex = 0; ; blockIndex++) {
       const length = await pending;
-      pending = length === size ? readAt(turn + 1) : Promise.resolve(0);
-      if (length > 0) yield buffers[turn % 2 === 0 ? 0 : 1].subarray(0, length);
+      pending = length === size ? readAt(blockIndex + 1) : Promise.resolve(0);
+      if (length > 0) yield buffers[blockIndex % 2 === 0 ? 0 : 1].subarray(0, length);
       if (length < size) return;
     }
   } catch (cause) {

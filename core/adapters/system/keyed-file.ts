@@ -55,8 +55,8 @@ class Chunks {
   }
 
   /** Encrypts a chunk into `output`, and returns the part of `output` that holds the result. */
-  seal(room: Uint8Array, index: number, isLast: boolean, plain: Uint8Array): Uint8Array {
-    const sealed = room.subarray(0, plain.length + aeadTagBytes);
+  seal(output: Uint8Array, index: number, isLast: boolean, plain: Uint8Array): Uint8Array {
+    const sealed = output.subarray(0, plain.length + aeadTagBytes);
     this.#key.sealInto(sealed, nonceOf(index, isLast), nothing, plain);
     return sealed;
   }
@@ -188,9 +188,9 @@ export class KeyedFile {
   /** Like {@link KeyedFile.pieces}, but each piece overwrites the one before. For a large file, this saves much of the kernel's work. */
   static async *transientPieces(location: KeyedPath): AsyncGenerator<Uint8Array> {
     const file = await KeyedFile.open(location);
-    const rooms = [new Uint8Array(PIECE_BYTES), new Uint8Array(PIECE_BYTES)];
+    const buffers = [new Uint8Array(PIECE_BYTES), new Uint8Array(PIECE_BYTES)];
     // The next piece is read while the caller works. Its failure counts only when the caller asks for it.
-    const readAhead = (index: number) => Promise.allSettled([file.read(index * PIECE_BYTES, PIECE_BYTES, rooms[index % 2])]);
+    const readAhead = (index: number) => Promise.allSettled([file.read(index * PIECE_BYTES, PIECE_BYTES, buffers[index % 2])]);
     let next = readAhead(0);
     try {
       for (let index = 0; index * PIECE_BYTES < file.size; index++) {
@@ -240,10 +240,10 @@ export class KeyedFile {
    * Reads `length` bytes from `position`, or fewer if the file ends first. The result may use the memory of `output`.
    * @throws AppError `STORED_DATA_DAMAGED`
    */
-  async read(position: number, length: number, room?: Uint8Array): Promise<Uint8Array> {
+  async read(position: number, length: number, output?: Uint8Array): Promise<Uint8Array> {
     const end = Math.min(position + length, this.#size);
     if (end <= position) return new Uint8Array();
-    const bytes = room?.subarray(0, end - position) ?? new Uint8Array(end - position);
+    const bytes = output?.subarray(0, end - position) ?? new Uint8Array(end - position);
     if (this.#chunks === null) {
       const { key } = this.#location;
       const stored = await this.#stored(position, bytes);

@@ -69,13 +69,13 @@ export function startOwnProcess(
 ): ChildProcess {
   const { type, defaultApp } = process as unknown as ElectronProcess;
   // Without `--`, Electron on Windows exits silently if an argument follows a URL.
-  const own = program === 'command-line' ? ['--', ...args] : [programArguments[program]];
+  const childArgs = program === 'command-line' ? ['--', ...args] : [programArguments[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
   // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox.
   // Turning it off is safe, because the sandbox applies only to web pages, and the child opens no web page.
   // For a source, `--no-zygote` also saves Chromium's two helper processes, because a plant runs many sources.
   const unsandboxed = program === 'source' ? ['--no-sandbox', '--no-zygote'] : ['--no-sandbox'];
-  if (executable) return spawn(executable, [...unsandboxed, headlessSwitch, ...own], { stdio, serialization });
+  if (executable) return spawn(executable, [...unsandboxed, headlessSwitch, ...childArgs], { stdio, serialization });
   if (type !== 'browser') {
     const file = findScript(program);
     return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio, serialization });
@@ -83,5 +83,5 @@ export function startOwnProcess(
   const app = defaultApp ? [fileURLToPath(new URL('../../..', import.meta.url))] : [];
   // If this process runs without Chromium's sandbox, the child needs the same switch.
   const switches = program === 'source' || process.argv.includes('--no-sandbox') ? unsandboxed : [];
-  return spawn(process.execPath, [...switches, ...app, headlessSwitch, ...own], { stdio, serialization });
+  return spawn(process.execPath, [...switches, ...app, headlessSwitch, ...childArgs], { stdio, serialization });
 }

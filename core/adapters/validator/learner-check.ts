@@ -113,8 +113,8 @@ function withMovedPort(present: ValidatorList, next: ValidatorList): ValidatorLi
 async function probe(
   validators: readonly ListedValidator[],
   genesisHash: Hex,
-  wanted: number,
-  blockingOf: (reports: readonly Report[]) => Report[],
+  requiredHeight: number,
+  selectBlocking: (reports: readonly Report[]) => Report[],
 ): Promise<Report[]> {
   const reports = validators.map(
     (validator): Report => ({ validator, hasConnected: false, hasBlock: false, isOutdated: false, fault: null }),
@@ -133,7 +133,7 @@ async function probe(
       reportOf(name).isOutdated = certifiedOrderVersion(certificate) < groupOrderVersion;
     },
     onEnvelope: (name, { messages }) => {
-      reportOf(name).hasBlock ||= messages.some((message) => (heightShownBy(message) ?? 0) >= wanted);
+      reportOf(name).hasBlock ||= messages.some((message) => (heightShownBy(message) ?? 0) >= requiredHeight);
     },
   });
   const ask = async () => {
@@ -145,13 +145,13 @@ async function probe(
       report.fault = fault;
       report.hasConnected ||= state === 'connected';
       // Block 0 needs no request, because the connection's greeting has already confirmed the genesis block.
-      report.hasBlock = wanted === 0 && report.hasConnected;
-      transport.send(name, pollFor(wanted, 0));
+      report.hasBlock = requiredHeight === 0 && report.hasConnected;
+      transport.send(name, pollFor(requiredHeight, 0));
     }
-    return blockingOf(reports).length === 0 || reports.every(({ hasBlock }) => hasBlock) || undefined;
+    return selectBlocking(reports).length === 0 || reports.every(({ hasBlock }) => hasBlock) || undefined;
   };
   await poll(ask, { everyMs: 50, mostMs: pollMs, forMs: WAIT_MS }).finally(() => transport.close());
-  return blockingOf(reports);
+  return selectBlocking(reports);
 }
 
 function addressOf({ validator: { key, transportKey, host, port } }: Report): PeerAddress {

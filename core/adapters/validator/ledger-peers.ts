@@ -169,10 +169,10 @@ function peersOf(ledger: OrderedLedger): { readonly version: string; readonly pe
   const { number, validators: present } = ledger.epoch;
   // Removed validators stay connected until the new epoch has a final block.
   // If a node missed the change of validators, it may know only the removed ones. It needs them in order to catch up.
-  const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
+  const previousEpoch = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
-  const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
-  return { version: `${number} ${leaving === undefined}`, peers: new Map([...left, ...present.flat()].map(entryOf)) };
+  const removedValidators = (previousEpoch?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
+  return { version: `${number} ${previousEpoch === undefined}`, peers: new Map([...removedValidators, ...present.flat()].map(entryOf)) };
 }
 
 function entryOf({ key, transportKey, host, port }: ListedValidator): [Hex, PeerAddress] {

@@ -30,7 +30,7 @@ function nextMembersOf({ transactions }: Block): Members | null {
 /** The number of blocks to cache. Caching helps because the same block arrives in several messages while the validators vote on it. */
 const recentBlocksMax = 8;
 
-interface Remembered {
+interface CachedBlock {
   readonly proposed: ProposedBlock;
   readonly block: Block;
   readonly executed: ExecutedBlock | undefined;
@@ -47,7 +47,7 @@ export class ProposedBlocks {
    * The most recently verified blocks, by hash. Each message carries its own copy of a block.
    * If such a copy has the same bytes as a cached block, the copy is not verified again.
    */
-  readonly #recent = new Map<Hex, Remembered>();
+  readonly #recent = new Map<Hex, CachedBlock>();
 
   constructor(keccak256: Keccak256) {
     this.#keccak256 = keccak256;
@@ -79,7 +79,7 @@ export class ProposedBlocks {
     this.#remember({ proposed, block: executed.block, executed });
   }
 
-  #remember(read: Remembered): void {
+  #remember(read: CachedBlock): void {
     this.#recent.set(read.proposed.hash, read);
     if (this.#recent.size <= recentBlocksMax) return;
     for (const [oldest] of this.#recent) {
@@ -97,14 +97,14 @@ export class ProposedBlocks {
       throw error;
     }
     const { header, transactions } = block;
-    const holds =
+    const isConsistent =
       header.height === height &&
       header.parentHash === parentHash &&
       header.view === view &&
       equalBytes(encodeAs(optionalMembers, nextMembers), encodeAs(optionalMembers, nextMembersOf(block))) &&
       blockHash(header, this.#keccak256) === hash &&
       header.transactionsRoot === toHex(orderedTrieRoot(transactions, this.#keccak256));
-    return holds ? block : null;
+    return isConsistent ? block : null;
   }
 }
 

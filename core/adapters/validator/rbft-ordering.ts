@@ -166,7 +166,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     members: membersOf(validators),
     ...voter,
     verify,
-    isAuthentic: isAuthenticOnce,
+    isAuthentic: isAuthenticCached,
     isWellFormed: (block) => blocks.read(block) !== null,
     random: (bound) => randomInt(bound),
     onRecovered: () => void log.confirmCut().catch(fail),
@@ -175,7 +175,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
     send: (to, envelope) => transport.send(to, envelope),
     onRefused,
     onEvidence: (evidence, epoch) => {
-      onEvent({ kind: 'misbehaviour', evidence, accused: accusedIn(ledger, epoch, evidence), epoch });
+      onEvent({ kind: 'misbehaviour', evidence, accused: accusedValidatorKey(ledger, epoch, evidence), epoch });
       reporter.report({ epoch, evidence });
     },
   });
@@ -185,7 +185,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   follow();
   const subscriptions = [ledger.onBlock(follow), ...spreadTransactions(ledger, runtime, (via) => via === ordering)];
   transport.announce();
-  const stopTicking = onEveryTick(guarded(ticker(runtime, consensusLedger, peerRound(runtime, peers, onEvent))));
+  const stopTicking = onEveryTick(guarded(createTickHandler(runtime, consensusLedger, createPeerPoller(runtime, peers, onEvent))));
   const stopWatching = watchBlockers(time, disk, runtime, consensusLedger, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
   const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, disk, runtime, time, isBehind });
@@ -275,18 +275,18 @@ function watchBlockers(
     onEvent({ kind, line: `${english(what)} ${english(remedy)}` });
   };
   let lastReason: Runtime['muteReason'] = null;
-  let isHeld = false;
+  let isPausedForClock = false;
   const check = async (): Promise<void> => {
     const reason = runtime.muteReason;
     if (reason !== lastReason && reason !== null && reason !== 'recovering') announce(reason);
     lastReason = reason;
     await time.save();
-    const wasHeld = isHeld;
-    isHeld = time.hasJumped();
-    if (!isHeld) consensusLedger.resume();
-    if (isHeld === wasHeld) return;
+    const wasPausedForClock = isPausedForClock;
+    isPausedForClock = time.hasJumped();
+    if (!isPausedForClock) consensusLedger.resume();
+    if (isPausedForClock === wasPausedForClock) return;
     runtime.notifyExecutable();
-    if (isHeld) announce('clock-jumped');
+    if (isPausedForClock) announce('clock-jumped');
     else onEvent({ kind: 'clock-accepted', line: 'The clock is corrected or confirmed. This validator votes again.' });
   };
   let ticks = 0;
@@ -342,7 +342,7 @@ export async function openVoteLog(
  */
 const verified = new WeakMap<Message, Trust>();
 
-const isAuthenticOnce: typeof isAuthentic = (trust, from, to, message) => {
+const isAuthenticCached: typeof isAuthentic = (trust, from, to, message) => {
   if (verified.get(message) === trust) return true;
   const holds = isAuthentic(trust, from, to, message);
   if (holds && message.kind === 'raft') verified.set(message, trust);
@@ -370,7 +370,7 @@ function exchangeSnapshots(
   const server = new SnapshotServer({ ...common, store });
   const client = new SnapshotClient({
     ...common,
-    liarsMax: () => liarsMaxOf(ledger.epoch),
+    liarsMax: () => maxByzantineValidators(ledger.epoch),
     location: copyLocation,
     pauseFetching: () => pauseFetching(ledger),
     onProgress: (line) => onEvent({ kind: 'catching-up', height: common.height(), line }),
@@ -412,26 +412,26 @@ function spreadTransactions(ledger: OrderedLedger, runtime: Runtime, isOwn: (via
 }
 
 /** Returns the key of the accused validator. The evidence identifies the validator only by its index in the validator list of `epoch`. */
-function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): Hex {
+function accusedValidatorKey(ledger: OrderedLedger, epoch: number, evidence: Evidence): Hex {
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
 
 /** Returns the largest number of Byzantine validators that the consensus tolerates. That many validators could lie about their ledgers. */
-function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
+function maxByzantineValidators({ validators: groups }: LedgerEpoch): number {
   return unsafeGroupsOf(groups.length) * Math.max(...groups.map(({ length }) => length));
 }
 
 /** Returns the function to call at each timer tick. */
-function ticker(runtime: Runtime, consensusLedger: OrderedConsensusLedger, onPoll: () => void): () => void {
+function createTickHandler(runtime: Runtime, consensusLedger: OrderedConsensusLedger, onPoll: () => void): () => void {
   let view = 0;
   let ticks = 0;
   return () => {
     runtime.tick();
-    const present = runtime.machine?.status.view ?? 0;
+    const currentView = runtime.machine?.status.view ?? 0;
     // A view change replaces the proposer of blocks when pending transactions wait too long.
     // After each one, drop the transactions that cannot be executed, because they would cause endless view changes.
-    if (present > view) consensusLedger.sift();
-    view = present;
+    if (currentView > view) consensusLedger.sift();
+    view = currentView;
     if (++ticks % (pollMs / tickMs) === 0) onPoll();
   };
 }
@@ -446,7 +446,7 @@ const syncLines: Readonly<Record<SyncState, string>> = {
 const syncDelaysMs: Readonly<Record<SyncState, number>> = { alone: 10_000, 'catching-up': 2_000, 'caught-up': 500 };
 
 /** Returns the function to call at each poll interval. It polls the peers, and logs a lasting change of the sync state. */
-function peerRound(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['onEvent']): () => void {
+function createPeerPoller(runtime: Runtime, peers: LedgerPeers, onEvent: RbftOptions['onEvent']): () => void {
   // `runtime.machine` exists only if this validator is on the current list of validators.
   // It is then expected to have all blocks, so a normal start logs nothing.
   let logged: SyncState | null = runtime.machine === null ? null : 'caught-up';

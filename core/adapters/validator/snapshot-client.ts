@@ -26,7 +26,7 @@ const unofferedBlocksMax = 1_024;
  * The total time that we wait for one peer: a few timeouts, plus some time for each block or state entry that it sends.
  * After that, we try the next peer.
  */
-const patience = { timeouts: 3, blockMs: 16, entryMs: 2 };
+const peerTimeBudget = { timeouts: 3, blockMs: 16, entryMs: 2 };
 /** Copying a block is at least this many times faster than executing it. */
 const speedupMin = 5;
 /** After this many attempts, the copy may never finish, so we stop pausing the normal block-by-block catch-up for it. */
@@ -68,9 +68,9 @@ interface SnapshotClientOptions {
   readonly timeoutMs?: number;
 }
 
-type ResponseTo<Asked extends SnapshotQuestion> = Extract<
+type ResponseTo<Question extends SnapshotQuestion> = Extract<
   SnapshotMessage,
-  { kind: Asked['kind'] extends 'past-wanted' ? 'past' : 'state' }
+  { kind: Question['kind'] extends 'past-wanted' ? 'past' : 'state' }
 >;
 
 type StatePart = Extract<SnapshotMessage, { kind: 'state' }>;
@@ -208,7 +208,7 @@ export class SnapshotClient {
       this.#offers.delete(node);
       if (!this.#isWanted(height)) continue;
       this.#attempts++;
-      this.#patienceMs = patience.timeouts * this.#timeoutMs;
+      this.#patienceMs = peerTimeBudget.timeouts * this.#timeoutMs;
       if ((await this.#addBlocks(copy, node, height)) && (await this.#addState(copy, node)) && this.#isFar(copy.height)) return true;
     }
     return false;
@@ -228,7 +228,7 @@ export class SnapshotClient {
         next = askAfter(copy.height + blocks.length);
         if (!(await copy.addBlocks(blocks, true))) return this.#refuse(node, 'past');
         if (!this.#isWanted(height)) return false;
-        this.#patienceMs += patience.blockMs * blocks.length;
+        this.#patienceMs += peerTimeBudget.blockMs * blocks.length;
         this.#report(`The copy of the ledger has ${copy.height} of ${height} blocks.`);
       }
       return true;
@@ -241,20 +241,20 @@ export class SnapshotClient {
   async #addState(copy: LedgerCopy, node: Hex): Promise<boolean> {
     const askAfter = (after: Uint8Array) => this.#ask(node, { kind: 'state-wanted', after });
     let part: StatePart | null;
-    let missing: number;
+    let missingBlocks: number;
     // When we ask for the first part, the peer freezes its state for our download. We then fetch the blocks up to that state. A peer with
     // an older release lets the frozen state expire while it serves those blocks. So if many blocks were missing, we ask for a fresh state.
     do {
       part = await this.#waitFor(askAfter(new Uint8Array(0)));
       // Refuse a state that is itself far behind, because we would then need a second snapshot.
       if (part === null || this.#isFar(this.#agreedHeight, part.height)) return false;
-      missing = part.height - copy.height;
-      if (missing < 0 || !(await this.#addBlocks(copy, node, part.height))) return false;
-    } while (missing > pastBlocksMax);
+      missingBlocks = part.height - copy.height;
+      if (missingBlocks < 0 || !(await this.#addBlocks(copy, node, part.height))) return false;
+    } while (missingBlocks > pastBlocksMax);
     const isWanted = (): boolean => this.#isWanted(copy.height);
     let entries = 0;
     // Reset the time budget, so that a peer that has sent its blocks quickly cannot use the saved time to stall here.
-    this.#patienceMs = patience.timeouts * this.#timeoutMs;
+    this.#patienceMs = peerTimeBudget.timeouts * this.#timeoutMs;
     copy.beginState();
     while (part?.height === copy.height && isWanted()) {
       const after: Uint8Array | undefined = part.entries.at(-1)?.key;
@@ -264,7 +264,7 @@ export class SnapshotClient {
       }
       const next = askAfter(after);
       if (!(await copy.addState(part.entries))) return this.#refuse(node, 'state');
-      this.#patienceMs += patience.entryMs * part.entries.length;
+      this.#patienceMs += peerTimeBudget.entryMs * part.entries.length;
       entries += part.entries.length;
       this.#report(`The copy of the ledger has all blocks, and ${entries} entries of the state.`);
       // Retry once. The peer keeps its frozen state after a broken connection, so a second request can save the download.
@@ -297,14 +297,14 @@ export class SnapshotClient {
   }
 
   /** Sends a request, and cancels the one before it. Resolves to null on timeout. */
-  async #ask<Asked extends SnapshotQuestion>(node: Hex, question: Asked): Promise<ResponseTo<Asked> | null> {
+  async #ask<Question extends SnapshotQuestion>(node: Hex, question: Question): Promise<ResponseTo<Question> | null> {
     this.#asked?.settle(null);
     if (this.#isOver) return null;
     return new Promise((resolve) => {
       const settle = (message: SnapshotMessage | null): void => {
         clearTimeout(timeout);
         this.#asked = null;
-        resolve(message as ResponseTo<Asked> | null);
+        resolve(message as ResponseTo<Question> | null);
       };
       const timeout = setResponseTimeout(() => settle(null), this.#timeoutMs);
       this.#asked = { node, question, settle };

@@ -14,14 +14,14 @@ import { headKey, type LedgerStore, type StoreView } from '../../ledger/ledger-s
 import { RateLimiter } from '../http/server/rate-limiter.ts';
 
 /** The pause after a reply is three times as long as the work on that reply, so snapshots use a quarter of the validator's time. */
-const restShare = 3;
+const pauseFactor = 3;
 /** The minimum pause. It keeps large replies, and an observer's requests, below the transport's rate limits. */
-const restMsMin = { 'past-wanted': 40, 'state-wanted': 5 };
+const pauseMsMin = { 'past-wanted': 40, 'state-wanted': 5 };
 /**
  * The maximum pause after a reply. If the machine stalls during a reply, the server measures the stall as working time.
  * Without this maximum, a very long pause would follow.
  */
-const restMsMax = 1_000;
+const pauseMsMax = 1_000;
 /**
  * The maximum number of clients with a queued request, and also of clients with a frozen state. Above it, the oldest clients are evicted.
  * This number is higher than the number of observers that the transport admits.
@@ -103,8 +103,8 @@ export class SnapshotServer {
         if (frozen !== undefined && beganMs < frozen.keptUntilMs) frozen.expiry.refresh();
         const response = question.kind === 'past-wanted' ? this.#past(question.fromHeight) : await this.#state(from, question.after);
         if (response !== null) this.#options.send(from, response);
-        const restMs = Math.max(restShare * (performance.now() - beganMs), restMsMin[question.kind]);
-        await delay(Math.min(restMs, restMsMax));
+        const pauseMs = Math.max(pauseFactor * (performance.now() - beganMs), pauseMsMin[question.kind]);
+        await delay(Math.min(pauseMs, pauseMsMax));
       }
     } catch (error) {
       this.#options.onFailure(error);

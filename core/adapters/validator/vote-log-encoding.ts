@@ -57,7 +57,7 @@ export function encodeBatch(marker: Uint8Array, number: number, records: readonl
  */
 export function readLog(file: Uint8Array, logId: Uint8Array, path: string): ReadLog {
   const header = readHeader(file, path);
-  if (!equalBytes(header.logId, logId)) throw otherLog(path);
+  if (!equalBytes(header.logId, logId)) throw wrongKeyError(path);
   const { marker } = header;
   const records: DurableRecord[] = [];
   let offset = headerBytes;
@@ -65,14 +65,14 @@ export function readLog(file: Uint8Array, logId: Uint8Array, path: string): Read
   while (offset < file.length) {
     const payload = batchAt(file, offset, marker, batches);
     if (payload === null) {
-      if (hasBatchAfter(file, offset, marker)) throw damaged(path, `batch ${batches} at byte ${offset} is corrupt`);
+      if (hasBatchAfter(file, offset, marker)) throw damagedLogError(path, `batch ${batches} at byte ${offset} is corrupt`);
       break;
     }
     try {
       readRecords(payload, records);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
-      throw damaged(path, `batch ${batches} at byte ${offset} contains an invalid record: ${error.message}`);
+      throw damagedLogError(path, `batch ${batches} at byte ${offset} contains an invalid record: ${error.message}`);
     }
     offset += batchHeadBytes + payload.length + checksumBytes;
     batches++;
@@ -88,10 +88,10 @@ function readHeader(file: Uint8Array, path: string): LogHeader {
     const header = { logId: decoder.fixed(logIdBytes), marker: decoder.fixed(logIdBytes) };
     if (!equalBytes(decoder.fixed(checksumBytes), checksum(file.subarray(0, headerBytes - checksumBytes))))
       throw new DecodeError('the checksum of its header does not match');
-    if (version !== formatVersion) throw newerVersion(path, version);
+    if (version !== formatVersion) throw unsupportedVersionError(path, version);
     return header;
   } catch (error) {
-    if (error instanceof DecodeError) throw damaged(path, error.message);
+    if (error instanceof DecodeError) throw damagedLogError(path, error.message);
     throw error;
   }
 }
@@ -149,12 +149,12 @@ export function missingLog(path: string): AppError {
   return new AppError('VOTE_LOG_MISSING', { what: say`The vote log ${path} is missing.`, ...lostVotes }, { data: { path } });
 }
 
-function otherLog(path: string): AppError {
+function wrongKeyError(path: string): AppError {
   const what = say`The vote log ${path} does not belong to this validator's key.`;
   return new AppError('VOTE_LOG_OTHER', { what, ...lostVotes }, { data: { path } });
 }
 
-function damaged(path: string, reason: string): AppError {
+function damagedLogError(path: string, reason: string): AppError {
   return new AppError(
     'VOTE_LOG_DAMAGED',
     {
@@ -166,7 +166,7 @@ function damaged(path: string, reason: string): AppError {
   );
 }
 
-function newerVersion(path: string, version: number): AppError {
+function unsupportedVersionError(path: string, version: number): AppError {
   return new AppError(
     'VOTE_LOG_VERSION',
     {

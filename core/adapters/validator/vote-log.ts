@@ -24,7 +24,7 @@ const partialName = voteLogName + partialSuffix;
  * The name of an empty marker file, which signals that the log may lack votes. The marker file is created when the log is truncated.
  * The marker file is deleted once the validator has recovered its votes from its peers.
  */
-const cutName = `${voteLogName}-cut`;
+const cutMarkerName = `${voteLogName}-cut`;
 /** The maximum number of bytes of records per fsync. A larger append is split. */
 const batchBytesMax = 33_554_432;
 /** The file size that triggers compaction. It is small because each start reads the whole file. */
@@ -57,7 +57,7 @@ export interface OpenedVoteLog {
 }
 
 async function markCut(files: LogFiles): Promise<void> {
-  const mark = await files.create(cutName);
+  const mark = await files.create(cutMarkerName);
   await mark.close();
   await files.sync();
 }
@@ -108,8 +108,8 @@ export class FileVoteLog implements VoteLog {
    * @throws AppError `VOTE_LOG_EXISTS`, `VOTE_LOG_UNUSABLE`
    */
   static async create(files: LogFiles, random = systemRandom, { isCut = false } = {}): Promise<Uint8Array> {
-    return using(files, async () => {
-      if ((await files.read(voteLogName)) !== null) throw existing(files.folder);
+    return withFileErrors(files, async () => {
+      if ((await files.read(voteLogName)) !== null) throw logExistsError(files.folder);
       if (isCut) await markCut(files);
       const logId = random.bytes(logIdBytes);
       await replaceLog(files, logId, random.bytes(logIdBytes), []);
@@ -124,7 +124,7 @@ export class FileVoteLog implements VoteLog {
   static async open(options: VoteLogOptions): Promise<OpenedVoteLog> {
     const { files, logId } = options;
     const path = `${files.folder}/${voteLogName}`;
-    return using(files, async () => {
+    return withFileErrors(files, async () => {
       const bytes = await files.read(voteLogName);
       if (bytes === null) throw missingLog(path);
       const { marker, records, batches, length } = readLog(bytes, logId, path);
@@ -139,7 +139,7 @@ export class FileVoteLog implements VoteLog {
       await files.sync();
       const needed = neededRecords(records, options.settledHeight());
       const log = new FileVoteLog(options, file, { marker, batches, bytes: length }, needed);
-      return { log, records: needed, isCut: (await files.read(cutName)) !== null };
+      return { log, records: needed, isCut: (await files.read(cutMarkerName)) !== null };
     });
   }
 
@@ -160,8 +160,8 @@ export class FileVoteLog implements VoteLog {
   /** Removes the marker file. Call this once the validator has recovered its votes. @throws AppError `VOTE_LOG_UNUSABLE` */
   async confirmCut(): Promise<void> {
     const { files } = this.#options;
-    await using(files, async () => {
-      await files.remove(cutName);
+    await withFileErrors(files, async () => {
+      await files.remove(cutMarkerName);
       await files.sync();
     });
   }
@@ -203,7 +203,7 @@ export class FileVoteLog implements VoteLog {
   }
 
   async #appendAll(encodings: readonly Uint8Array[]): Promise<void> {
-    for (const part of partsOf(encodings)) await this.#appendBatch(part);
+    for (const part of splitIntoBatches(encodings)) await this.#appendBatch(part);
   }
 
   async #appendBatch(encodings: readonly Uint8Array[]): Promise<void> {
@@ -248,7 +248,7 @@ export class FileVoteLog implements VoteLog {
       if (!isSystemError(error)) throw error;
       this.#hasFailed = true;
       this.#queue = [];
-      this.#options.onFailure(failure(this.#options.files.folder, error));
+      this.#options.onFailure(writeFailedError(this.#options.files.folder, error));
       return false;
     }
   }
@@ -267,7 +267,7 @@ async function replaceLog(
   let bytes = header.length;
   try {
     await file.append(header);
-    for (const part of partsOf(records.map(encodeRecord))) {
+    for (const part of splitIntoBatches(records.map(encodeRecord))) {
       const batch = encodeBatch(marker, batches++, part);
       bytes += batch.length;
       await file.append(batch);
@@ -282,7 +282,7 @@ async function replaceLog(
 }
 
 /** Splits encoded records into batches. */
-function partsOf(encodings: readonly Uint8Array[]): Uint8Array[][] {
+function splitIntoBatches(encodings: readonly Uint8Array[]): Uint8Array[][] {
   const parts: Uint8Array[][] = [];
   let bytes = batchBytesMax;
   for (const encoding of encodings) {
@@ -301,7 +301,7 @@ function isSystemError(error: unknown): error is NodeJS.ErrnoException {
 }
 
 /** Runs `step` and converts system errors to VOTE_LOG_UNUSABLE. */
-async function using<T>(files: LogFiles, step: () => Promise<T>): Promise<T> {
+async function withFileErrors<T>(files: LogFiles, step: () => Promise<T>): Promise<T> {
   try {
     return await step();
   } catch (cause) {
@@ -318,7 +318,7 @@ async function using<T>(files: LogFiles, step: () => Promise<T>): Promise<T> {
   }
 }
 
-function existing(folder: string): AppError {
+function logExistsError(folder: string): AppError {
   return new AppError(
     'VOTE_LOG_EXISTS',
     {
@@ -330,7 +330,7 @@ function existing(folder: string): AppError {
   );
 }
 
-function failure(folder: string, cause: NodeJS.ErrnoException): AppError {
+function writeFailedError(folder: string, cause: NodeJS.ErrnoException): AppError {
   return new AppError(
     'VOTE_LOG_FAILED',
     {

@@ -28,7 +28,7 @@ type Bin = Record<(typeof fields)[number], number>;
 const READING_WEIGHT = 2 ** -100;
 const HELD_WEIGHT = 2 ** -60;
 /** The coverage (how much of the time has readings) is computed only if this fraction of the readings has a known interval. */
-const STEADY_SHARE = 0.9;
+const STEADY_FRACTION = 0.9;
 /** The narrowest bin, in milliseconds. This is about the resolution of a double for present-day timestamps. */
 const WIDTH_MIN = 2 ** -12;
 
@@ -170,17 +170,17 @@ function meanOf({ sum, weight, least, greatest }: Bin): number {
 function statisticsOf([first, ...others]: readonly Bin[], range: Range, extent: Range): ViewerStatistics {
   if (first === undefined) return { count: 0, least: null, mean: null, greatest: null, coverage: null };
   const total = others.reduce(merge, { ...first });
-  const share = coveredShare(total, range, extent);
-  const coverage = share === null ? null : Math.min(100, Math.floor(1000 * share + 1e-6) / 10);
+  const fraction = coveredFraction(total, range, extent);
+  const coverage = fraction === null ? null : Math.min(100, Math.floor(1000 * fraction + 1e-6) / 10);
   return { count: total.count, least: total.least, mean: meanOf(total), greatest: total.greatest, coverage };
 }
 
 /** Returns the fraction of the range that has data, or null if too few readings have a known interval. */
-function coveredShare({ count, steady, covered, held, last }: Bin, range: Range, extent: Range): number | null {
+function coveredFraction({ count, steady, covered, held, last }: Bin, range: Range, extent: Range): number | null {
   // The last reading counts with its whole interval, also if the range ends right after it.
   const lengthUntil = (end: number) => (range.to < extent.to ? range.to : Math.max(extent.to, end)) - Math.max(range.from, extent.from);
   if (held > 0) return (held + covered) / lengthUntil(last);
-  if (steady < STEADY_SHARE * count) return null;
+  if (steady < STEADY_FRACTION * count) return null;
   const interval = covered / steady;
   return count / Math.max(1, Math.floor(lengthUntil(last + interval) / interval));
 }

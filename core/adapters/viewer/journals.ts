@@ -42,14 +42,14 @@ export interface JournalReading extends Omit<RowRule, 'fromMs'> {
 }
 
 export async function journalSubject(journal: Journal): Promise<Subject> {
-  const known = await journal.series();
+  const storedSeries = await journal.series();
   const layout = await journal.layout();
   const reading = { journal, layout, every: null, zone: null, nameOf: ({ id }: Series) => id };
   const split = (hour: number, hours: number, candidates: readonly JournalSpan[]): Chunk[] => {
     const range = { from: Math.ceil(hour * HOUR_MS), to: Math.ceil((hour + hours) * HOUR_MS) };
     const spans = candidates.filter((span) => overlaps(span, range));
-    const shareOf = ({ from, to }: Range) => (Math.min(to, range.to) - Math.max(from, range.from)) / (to - from);
-    const total = (field: 'bytes' | 'readings') => spans.reduce((sum, span) => sum + shareOf(span) * span[field], 0);
+    const fractionInRange = ({ from, to }: Range) => (Math.min(to, range.to) - Math.max(from, range.from)) / (to - from);
+    const total = (field: 'bytes' | 'readings') => spans.reduce((sum, span) => sum + fractionInRange(span) * span[field], 0);
     const fits = total('readings') <= SHORT_CHUNK.readings && total('bytes') <= (hours > 1 ? CHUNK_BYTES : SHORT_CHUNK.bytes);
     if (fits || hours === HOURS_MIN) return journalChunks(reading, hour, range, spans);
     return [...split(hour, hours / 2, spans), ...split(hour + hours / 2, hours / 2, spans)];
@@ -57,8 +57,8 @@ export async function journalSubject(journal: Journal): Promise<Subject> {
   return {
     axis: 'time',
     zone: null,
-    series: known.map(({ name, unit, kind }) => ({ id: name, title: name, unit: unit ?? '', kind, promised: null })),
-    chunks: known.length === 0 ? [] : split(0, HOURS_MAX, layout.spans),
+    series: storedSeries.map(({ name, unit, kind }) => ({ id: name, title: name, unit: unit ?? '', kind, promised: null })),
+    chunks: storedSeries.length === 0 ? [] : split(0, HOURS_MAX, layout.spans),
     summaries: layout.summaries,
   };
 }
@@ -80,10 +80,10 @@ export function journalChunks(reading: JournalReading, number: number, range: Ra
     const columns = series.map((one) => ({ ...one, ...ruleOf?.(one) }));
     const asTable = () => {
       const table = tableOfReadings(columns, readings, { fromMs: from, every, zone, skipsUnfit });
-      return madeBlock(series, table && convertedTable(table, columns));
+      return blockFromTable(series, table && convertedTable(table, columns));
     };
-    const isAsRead = every === null && columns.every(({ converted }) => converted === undefined);
-    const block = isAsRead ? readingsBlock(readings, asTable) : await asTable();
+    const isRaw = every === null && columns.every(({ converted }) => converted === undefined);
+    const block = isRaw ? readingsBlock(readings, asTable) : await asTable();
     if (block !== null) yield block;
   }
   const stamp = hash('sha256', [from, to, layout.epochs, ...new Set(spans.map(({ cursor }) => cursor))].join());
@@ -91,7 +91,7 @@ export function journalChunks(reading: JournalReading, number: number, range: Ra
 }
 
 /** Wraps a table that was built from readings as a block for the viewer. */
-async function madeBlock(series: readonly Series[], table: MadeTable | null): Promise<Block | null> {
+async function blockFromTable(series: readonly Series[], table: MadeTable | null): Promise<Block | null> {
   if (table === null) return null;
   const positionOf = (one: Series) => {
     const position = series.indexOf(one) + 1;
@@ -105,7 +105,7 @@ function readingsBlock(readings: readonly SeriesReadings[], asTable: () => Promi
   const samples = () => readings.map((series) => samplesOf(series, null));
   return {
     times: () => millisecondsOf(allTimes(samples()), NS_DECIMALS),
-    readings: async () => readings.map(numbersIn),
+    readings: async () => readings.map(toNumericReadings),
     piece: async (firstRow, endRow) => ((await asTable()) as Block).piece(firstRow, endRow),
     async texts(firstRow, endRow) {
       const all = samples();
@@ -121,7 +121,7 @@ function readingsBlock(readings: readonly SeriesReadings[], asTable: () => Promi
 }
 
 /** Converts a series to numbers for a chart. `held` lists the time ranges in which a value stayed valid without a new reading. */
-function numbersIn(series: SeriesReadings): Readings {
+function toNumericReadings(series: SeriesReadings): Readings {
   const held = [...uncontradicted(series)].map(({ fromNs, toNs, value }) => {
     const [from = 0, to = 0] = millisecondsOf(BigInt64Array.of(fromNs, toNs), NS_DECIMALS);
     return { from, to, value: numberOf(value) };

@@ -17,7 +17,7 @@ import { isMixed, type TreeNode } from './tree.ts';
 
 const SUMMARY_BINS = 1024;
 /** A query may compute this many summaries even after its time limit, so that repeating the query always makes progress. */
-const MADE_MIN = 2;
+const NEW_SUMMARIES_MIN = 2;
 
 export interface QueryOptions {
   readonly signal?: AbortSignal;
@@ -39,7 +39,7 @@ export class Unfinished extends Error {
 }
 
 /** Returns the key under which the summaries of a series are cached. */
-const topicOf = ({ id, title, unit, promisedInterval }: Series) => JSON.stringify([id, title, unit, promisedInterval]);
+const cacheKeyOf = ({ id, title, unit, promisedInterval }: Series) => JSON.stringify([id, title, unit, promisedInterval]);
 
 export class Query {
   readonly #summaries: Summaries;
@@ -67,11 +67,12 @@ export class Query {
    */
   async collect(node: TreeNode, targets: ReadonlyMap<Series, Bins>, width: number, range: Range): Promise<void> {
     if (!overlaps(node, range)) return;
-    const own = binWidth(node, SUMMARY_BINS);
-    const from = range.from <= node.from ? range.from : Math.ceil(range.from / own) * own;
-    const to = range.to >= node.to ? range.to : Math.floor(range.to / own) * own;
-    const isCutChunk = !('children' in node) && (from > range.from || to < range.to);
-    if (own > width || isCutChunk || isMixed(node) || !overlaps(node, { from, to })) return this.#collectBelow(node, targets, width, range);
+    const summaryWidth = binWidth(node, SUMMARY_BINS);
+    const from = range.from <= node.from ? range.from : Math.ceil(range.from / summaryWidth) * summaryWidth;
+    const to = range.to >= node.to ? range.to : Math.floor(range.to / summaryWidth) * summaryWidth;
+    const isPartialChunk = !('children' in node) && (from > range.from || to < range.to);
+    if (summaryWidth > width || isPartialChunk || isMixed(node) || !overlaps(node, { from, to }))
+      return this.#collectBelow(node, targets, width, range);
     for (const [series, summary] of await this.#summarise(node, [...targets.keys()]))
       targets.get(series)?.addSummary(summary, { from, to });
     await this.#collectBelow(node, targets, width, { from: range.from, to: from });
@@ -85,8 +86,8 @@ export class Query {
       'rows',
       node.isJournal ? series.map(({ id }) => id) : node.hasUntimedRows === true && isUnlimited(range),
     ]);
-    const known = isCached ? this.#summaries.get(node, topic)?.[0] : undefined;
-    if (known !== undefined) return known;
+    const cached = isCached ? this.#summaries.get(node, topic)?.[0] : undefined;
+    if (cached !== undefined) return cached;
     const failures = this.#failures.length;
     let count = 0;
     if ('children' in node) for (const child of node.children) count += await this.countRows(child, series, range);
@@ -100,20 +101,20 @@ export class Query {
     const rows: string[][] = [];
     let skipped = offset;
     /** Takes what the page needs of the next `length` rows. */
-    const take = async (length: number, read: (first: number, wanted: number) => Promise<string[][]>) => {
+    const take = async (length: number, read: (first: number, rowCount: number) => Promise<string[][]>) => {
       if (skipped < length) rows.push(...(await read(skipped, Math.min(length - skipped, count - rows.length))));
       skipped = Math.max(0, skipped - length);
       return rows.length === count;
     };
     if ('children' in node) {
       for (const child of node.children)
-        if (await take(await this.countRows(child, series, range), (first, wanted) => this.rows(child, series, range, first, wanted)))
+        if (await take(await this.countRows(child, series, range), (first, rowCount) => this.rows(child, series, range, first, rowCount)))
           break;
       return rows;
     }
     const takeBlock = (block: Block) => {
       const [start, end] = rowsWithin(block.times(), range);
-      return take(end - start, (first, wanted) => block.texts(start + first, start + first + wanted));
+      return take(end - start, (first, rowCount) => block.texts(start + first, start + first + rowCount));
     };
     for await (const isFull of this.#read(node, series, range, takeBlock)) if (isFull) break;
     return rows;
@@ -146,12 +147,12 @@ export class Query {
     const summaries = new Map<Series, Float64Array>();
     const missing = new Map<Series, Bins>();
     for (const one of series) {
-      const known = this.#summaries.get(node, topicOf(one));
-      if (known === undefined) missing.set(one, new Bins(width));
-      else summaries.set(one, known);
+      const cached = this.#summaries.get(node, cacheKeyOf(one));
+      if (cached === undefined) missing.set(one, new Bins(width));
+      else summaries.set(one, cached);
     }
     if (missing.size === 0) return summaries;
-    if (this.#made >= MADE_MIN && performance.now() > this.#deadlineMs) throw new Unfinished(node.from);
+    if (this.#made >= NEW_SUMMARIES_MIN && performance.now() > this.#deadlineMs) throw new Unfinished(node.from);
     const failures = this.#failures.length;
     for (const part of 'children' in node ? node.children : [node]) {
       // If the summary of this node will be stored, read its table chunks directly.
@@ -163,7 +164,7 @@ export class Query {
     for (const [one, bins] of missing) {
       const summary = bins.summary();
       summaries.set(one, summary);
-      if (isComplete) await this.#keep(node, topicOf(one), summary, bins.count);
+      if (isComplete) await this.#keep(node, cacheKeyOf(one), summary, bins.count);
     }
     // A summary of data that is still changing does not count as progress, because it may be outdated at the next call.
     if (isComplete && !node.isTransient) this.#made++;

@@ -49,8 +49,8 @@ export class Summaries {
 
   get(node: TreeNode, topic: string): Float64Array | undefined {
     const path = this.#pathOf(node, topic);
-    const known = memory.get(path);
-    const summary = known?.stamp === node.stamp ? known.summary : this.#read(node, topic);
+    const cached = memory.get(path);
+    const summary = cached?.stamp === node.stamp ? cached.summary : this.#read(node, topic);
     if (summary !== undefined) this.#remember(path, node, summary);
     return summary;
   }
@@ -64,9 +64,9 @@ export class Summaries {
       // This fails if the data's folder has just been deleted.
       if (!existsSync(folder)) mkdirSync(folder, { mode: 0o700 });
       const file = this.#fileOf(node);
-      const sealed = sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary));
+      const encrypted = sealBytes(this.#keyOf(node, topic), zstdCompressSync(summary));
       this.#lastRead = undefined;
-      writeEntries(file, readEntries(file).set(this.#nameOf(node, topic), sealed));
+      writeEntries(file, readEntries(file).set(this.#nameOf(node, topic), encrypted));
       // Earlier releases wrote one file for each summary, instead of one for each tree node. Remove such a file if it exists.
       rmSync(path, { force: true });
     };
@@ -76,8 +76,8 @@ export class Summaries {
   #read(node: TreeNode, topic: string): Float64Array | undefined {
     const file = this.#fileOf(node);
     if (this.#lastRead?.file !== file) this.#lastRead = { file, entries: readEntries(file) };
-    const sealed = this.#lastRead.entries.get(this.#nameOf(node, topic));
-    const plain = sealed && openBytes(this.#keyOf(node, topic), sealed);
+    const encrypted = this.#lastRead.entries.get(this.#nameOf(node, topic));
+    const plain = encrypted && openBytes(this.#keyOf(node, topic), encrypted);
     return plain && new Float64Array(new Uint8Array(zstdDecompressSync(plain)).buffer);
   }
 
@@ -112,10 +112,10 @@ export class Summaries {
 }
 
 function forget(path: string): void {
-  const known = memory.get(path);
-  if (known === undefined) return;
+  const cached = memory.get(path);
+  if (cached === undefined) return;
   memory.delete(path);
-  memoryBytes -= ENTRY_BYTES + known.summary.byteLength;
+  memoryBytes -= ENTRY_BYTES + cached.summary.byteLength;
 }
 
 /** Erases from memory the summaries whose paths begin with `folder`. */

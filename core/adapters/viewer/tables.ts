@@ -21,10 +21,10 @@ import { damaged } from '../system/keyed-file.ts';
 import { type Block, type Chunk, type Range, readingsOf, type Series, type Subject } from './subject.ts';
 import { summariesIn } from './summaries.ts';
 
-type Readable = Omit<TableBlocks, 'close'>;
+type ReadableTable = Omit<TableBlocks, 'close'>;
 
 /** Describes a dataset's table for the viewer. The table must stay open while the result is used. */
-export async function tableSubject(table: Readable, folder: KeyedFolder): Promise<Subject> {
+export async function tableSubject(table: ReadableTable, folder: KeyedFolder): Promise<Subject> {
   const timeColumn = table.columns.findIndex(({ kind }) => kind === 'time');
   const ranges = timeColumn < 0 ? null : await timeRanges(table, timeColumn);
   const time = ranges === null ? null : timeColumn;
@@ -53,7 +53,7 @@ export async function tableSubject(table: Readable, folder: KeyedFolder): Promis
  * Returns the time range of each block. Returns null if the times cannot serve as the chart's axis, because they are unsorted or too large
  * for a date. Both can happen: version 1 of the table format does not sort its rows, and a table can store times beyond the calendar.
  */
-async function timeRanges(table: Readable, time: number) {
+async function timeRanges(table: ReadableTable, time: number) {
   const ranges: (Range & { readonly hasUntimedRows: boolean })[] = [];
   let previous = -Infinity;
   let last = Infinity;
@@ -100,22 +100,25 @@ export function holdsSeries(column: Column | undefined, { kind, title, unit }: S
  * A series for which `positionOf` returns null has empty cells.
  */
 export async function tableBlock(
-  table: Readable,
+  table: ReadableTable,
   number: number,
   time: number | null,
   series: readonly Series[],
   positionOf: (series: Series) => number | null,
 ): Promise<Block> {
-  const stored = async (position: number) => ({ column: table.columns[position] as Column, cells: await table.block(position, number) });
-  const axis = time === null ? null : await stored(time);
+  const readColumn = async (position: number) => ({
+    column: table.columns[position] as Column,
+    cells: await table.block(position, number),
+  });
+  const axis = time === null ? null : await readColumn(time);
   const times =
     axis === null
       ? Float64Array.from({ length: blockRows(table.rows, number) }, (_, row) => number * BLOCK_ROWS + row + 1)
       : timesOf(axis.column, axis.cells);
-  const read = async (one: Series): ReturnType<typeof stored> => {
+  const read = async (one: Series): ReturnType<typeof readColumn> => {
     const { kind, title, unit } = one;
     const position = positionOf(one);
-    if (position !== null) return stored(position);
+    if (position !== null) return readColumn(position);
     return { column: { kind, title, unit, decimals: 0, rounded: false }, cells: emptyCells(kind, times.length) };
   };
   /**

@@ -18,7 +18,7 @@ import { type TreeNode, treeOf } from './tree.ts';
 
 export const viewerMethods = ['describe', 'read', 'rows', 'export'] as const;
 export type ViewerMethod = (typeof viewerMethods)[number];
-type Asked<Method extends ViewerMethod> = Omit<RequestOf<`viewer.${Method}`>, 'subject'>;
+type ViewerRequest<Method extends ViewerMethod> = Omit<RequestOf<`viewer.${Method}`>, 'subject'>;
 
 /** If a chart's summaries take longer than this, `read` returns its progress, so that the window can show it. */
 export const PATIENCE_MS = 1000;
@@ -51,11 +51,11 @@ export class Viewer {
    * Returns the chart data of the chosen series, or only the progress if `options.patienceMs` runs out.
    * @throws AppError `SERIES_UNKNOWN`, `TABLE_COLUMN_NOT_NUMBERS`
    */
-  async read(asked: Asked<'read'>, options: QueryOptions = {}): Promise<ResponseOf<'viewer.read'>> {
+  async read(request: ViewerRequest<'read'>, options: QueryOptions = {}): Promise<ResponseOf<'viewer.read'>> {
     const root = this.#root;
-    const range = rangeOf(asked);
-    const step = binWidth({ from: asked.from ?? root.from, to: asked.to ?? root.to }, asked.buckets);
-    const chosen = this.#chosen(asked.series);
+    const range = rangeOf(request);
+    const step = binWidth({ from: request.from ?? root.from, to: request.to ?? root.to }, request.buckets);
+    const chosen = this.#chosen(request.series);
     if (chosen.some(({ kind }) => kind !== 'number')) throw notNumbers();
     const targets = new Map(chosen.map((one) => [one, new Bins(step)]));
     const query = new Query(this.#subject.summaries, options);
@@ -70,23 +70,23 @@ export class Viewer {
     return { step, series, progress: null, warnings: query.warnings };
   }
 
-  async rows(asked: Asked<'rows'>, options: QueryOptions = {}): Promise<ResponseOf<'viewer.rows'>> {
-    const series = this.#chosen(asked.series);
+  async rows(request: ViewerRequest<'rows'>, options: QueryOptions = {}): Promise<ResponseOf<'viewer.rows'>> {
+    const series = this.#chosen(request.series);
     const query = new Query(this.#subject.summaries, options);
-    const totalRows = await query.countRows(this.#root, series, rangeOf(asked));
-    const rows = await query.rows(this.#root, series, rangeOf(asked), asked.offset, asked.count);
+    const totalRows = await query.countRows(this.#root, series, rangeOf(request));
+    const rows = await query.rows(this.#root, series, rangeOf(request), request.offset, request.count);
     const shortened = (cell: string) => (cell.length <= CELL_LENGTH_MAX ? cell : `${cell.slice(0, CELL_LENGTH_MAX - 1)}…`);
     return { totalRows, rows: rows.map((row) => row.map(shortened)), warnings: query.warnings };
   }
 
   /** @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE` */
-  async export(asked: Asked<'export'>, options: TransferOptions = {}): Promise<ResponseOf<'viewer.export'>> {
-    const { path, format, replaces = true } = asked;
+  async export(request: ViewerRequest<'export'>, options: TransferOptions = {}): Promise<ResponseOf<'viewer.export'>> {
+    const { path, format, replaces = true } = request;
     const file = { path, format, replaces };
-    const series = this.#chosen(asked.series);
+    const series = this.#chosen(request.series);
     const query = new Query(this.#subject.summaries, options);
-    const pieces = () => query.pieces(this.#subject.chunks, series, rangeOf(asked));
-    requirePossible(file, await query.countRows(this.#root, series, rangeOf(asked)));
+    const pieces = () => query.pieces(this.#subject.chunks, series, rangeOf(request));
+    requirePossible(file, await query.countRows(this.#root, series, rangeOf(request)));
     const probe = pieces();
     const { done: isEmpty } = await probe.next();
     await probe.return(undefined);

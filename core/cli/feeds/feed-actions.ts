@@ -11,7 +11,7 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type FeedChoice, type FeedPeriodView, type FeedPlanView, type FeedView, readersOfHours } from '../../operations/feeds.ts';
-import { refusalEffect } from '../../operations/listings.ts';
+import { describeRefusalEffect } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { contentOf, type Template, takeOf } from '../../sharing/listings/template.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
@@ -188,7 +188,7 @@ export async function approve(name: string, buyer: string, options: HomeOptions 
   const feed = await withMember(options, (call) => call('feed.approve', asked));
   addResult('feed approve', { name: feed.name, buyer: asked.buyer, approved: asked.approved });
   print(`${asked.buyer} is ${asked.approved ? 'approved' : 'refused'} for the feed "${feed.name}".`);
-  if (!asked.approved) printMessage(english(refusalEffect(feed.admits)));
+  if (!asked.approved) printMessage(english(describeRefusalEffect(feed.admits)));
   warnIfIdle(feed, options);
 }
 

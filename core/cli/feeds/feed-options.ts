@@ -12,7 +12,7 @@ import { type Licence, licences } from '../../base/licences.ts';
 import { say } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { intervalUnits } from '../../dataset/table/intervals.ts';
-import { type ColumnChoice, type FeedChoice, settingsUnder, templateChoice } from '../../operations/feeds.ts';
+import { type ColumnChoice, type FeedChoice, settingsForTemplate, templateChoice } from '../../operations/feeds.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { readTemplate } from '../../sharing/listings/template.ts';
 import { parseInterval } from '../datasets/cut-action.ts';
@@ -71,7 +71,7 @@ export async function parseFeedChoice(name: string, options: AddOptions): Promis
   const template = await templateFile(options.template);
   const discreet = { ...options, unlisted: !options.listed, chart: options.chartLater === true };
   const own = await ownChoice(name, discreet, template.cadence.periodSeconds);
-  return { ...own, ...templateChoice(template), ...settingsUnder(template, own) };
+  return { ...own, ...templateChoice(template), ...settingsForTemplate(template, own) };
 }
 
 async function ownChoice(name: string, options: AddOptions, periodSeconds: number): Promise<Omit<FeedChoice, 'columns'>> {

@@ -6,7 +6,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { nearestNames } from '../../base/nearest-names.ts';
 import { english } from '../../base/sentence.ts';
-import { sureSpelling } from '../../dataset/units/spelling.ts';
+import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { ColumnChoice, FeedChoice } from '../../operations/feeds.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceSeriesView } from '../../operations/sources.ts';
@@ -93,7 +93,7 @@ async function askForUnit(column: TemplateColumn, series: SourceSeriesView): Pro
 
 function requireUnits(unsure: readonly { readonly column: TemplateColumn; readonly series: SourceSeriesView }[]): void {
   if (unsure.length === 0) return;
-  const pairs = unsure.map(({ column: { title, unit } }) => `${title}=${sureSpelling(unit, title)}`);
+  const pairs = unsure.map(({ column: { title, unit } }) => `${title}=${unambiguousSpelling(unit, title)}`);
   throw answerNeeded(
     `The source does not show the unit of ${unsure.map(({ series }) => `"${series.name}"`).join(', ')}.`,
     `If the machine sends these units, add: ${flags('--unit', pairs)}  If it sends others, name those, and they are converted.`,

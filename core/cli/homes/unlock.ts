@@ -81,12 +81,12 @@ export function withDocuments<Result>(
       const { HomeStore } = await import('../../adapters/home/home-store.ts');
       const { datasetIdsIn, readHome } = await import('../../services/member/home/person-home.ts');
       const { otherDatasetIds } = await import('../../services/member/home/period-names.ts');
-      const { settleFolders } = await import('../../adapters/datasets/home-folders.ts');
+      const { cleanUpFolders } = await import('../../adapters/datasets/home-folders.ts');
       const { sealFolders } = await import('../../adapters/datasets/folder-sealing.ts');
       const store = await HomeStore.open(options.home, lock);
       try {
         const { documents } = await readHome(store);
-        await settleFolders(options.home, await datasetIdsIn(documents));
+        await cleanUpFolders(options.home, await datasetIdsIn(documents));
         await sealFolders(
           options.home,
           store.folderKey,

@@ -5,12 +5,12 @@
 import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { sessionTokenLengthMax } from '../../base/limits.ts';
-import type { AskedAccess } from '../../operations/destination.ts';
+import type { RequestedBucketAccess } from '../../operations/destination.ts';
 import { secretFrom } from '../homes/unlock.ts';
 import { argumentInvalid } from './arguments.ts';
 import type { BucketOptions } from './bucket-options.ts';
 
-export async function readBucketAccess(endpoint: string, options: BucketOptions): Promise<AskedAccess> {
+export async function readBucketAccess(endpoint: string, options: BucketOptions): Promise<RequestedBucketAccess> {
   const { region, virtualHosted, credentialsFd, withSessionToken, awsProfile } = options;
   const service = { endpoint, region, virtualHosted };
   if (awsProfile !== undefined) {

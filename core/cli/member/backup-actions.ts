@@ -102,7 +102,7 @@ export async function restoreIdentity(options: HomeOptions & { readonly backgrou
     options,
     (running) => running.restore(inBackground, onProgress),
     async (lock) =>
-      (await import('../../services/member/program/reopening-program.ts')).restored({ home, lock }, { inBackground, onProgress }),
+      (await import('../../services/member/program/reopening-program.ts')).restoreAndClose({ home, lock }, { inBackground, onProgress }),
   );
   addResult('identity restore', { restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);

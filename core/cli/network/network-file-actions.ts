@@ -4,7 +4,7 @@
  * Other commands that change that file also use `waitForServices`, which reports the services that lack the new version.
  */
 import { changeNodes, listNodes } from '../../services/operator/changes/chain-node-change.ts';
-import { servicesBehind } from '../../services/operator/changes/proxies.ts';
+import { waitForServiceUpdates } from '../../services/operator/changes/proxies.ts';
 import type { Network } from '../../sharing/network/network-file.ts';
 import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import { wholeNumber } from '../input/arguments.ts';
@@ -38,7 +38,7 @@ function printNodes({ chain, agreement = 1 }: Network): void {
 
 export async function waitForServices(network: Network): Promise<void> {
   printMessage('Waiting until the services have the new network file.');
-  const behind = await servicesBehind(network);
+  const behind = await waitForServiceUpdates(network);
   addResult('network chain-nodes', { behind });
   for (const url of behind)
     printMessage(`${url} has not confirmed the new file. It will fetch the file once it is running and can reach the other services.`);

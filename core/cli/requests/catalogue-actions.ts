@@ -15,7 +15,7 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Extent } from '../../dataset/table/extent.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ListingView, listingTexts, type TermsOfUseView } from '../../operations/catalogue.ts';
-import { type ListingBuyerView, type PricedView, refusalEffect } from '../../operations/listings.ts';
+import { describeRefusalEffect, type ListingBuyerView, type PricedView } from '../../operations/listings.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { whileOnline } from '../../sharing/chain/while-online.ts';
 import { listingNameIn } from '../../sharing/listings/link.ts';
@@ -244,7 +244,7 @@ export async function approve(typed: string, address: string, options: HomeOptio
   });
   addResult('listing approve', { listingId, buyer, approved });
   print(approved ? 'The buyer may buy this listing.' : 'The buyer gets no more offers for this listing.');
-  if (!approved && admits !== undefined) printMessage(english(refusalEffect(admits)));
+  if (!approved && admits !== undefined) printMessage(english(describeRefusalEffect(admits)));
   printMessage(`This takes effect while this runs: ${command('run', options.home)}`);
 }
 

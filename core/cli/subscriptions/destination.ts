@@ -3,7 +3,13 @@
  * They also say whether the table's files are merged, and how long the home keeps its own copy.
  */
 import { resolve } from 'node:path';
-import { type AskedAccess, isBucketAddress, KEEP_DAYS_MAX, parseBucketAddress, requireLocalPath } from '../../operations/destination.ts';
+import {
+  isBucketAddress,
+  KEEP_DAYS_MAX,
+  parseBucketAddress,
+  type RequestedBucketAccess,
+  requireLocalPath,
+} from '../../operations/destination.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { readBucketAccess } from '../input/bucket-credentials.ts';
 import type { BucketOptions } from '../input/bucket-options.ts';
@@ -19,7 +25,7 @@ export interface DestinationOptions extends BucketOptions {
 
 export async function parseDestination(
   options: DestinationOptions,
-): Promise<{ path?: string; compact?: boolean; keepDays?: number | null; bucket?: AskedAccess }> {
+): Promise<{ path?: string; compact?: boolean; keepDays?: number | null; bucket?: RequestedBucketAccess }> {
   const { into, compact, keepDays, endpoint, region, virtualHosted, credentialsFd, withSessionToken, awsProfile } = options;
   const chosen = {
     ...(into !== undefined && { path: parseDestinationPath(into) }),

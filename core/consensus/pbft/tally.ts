@@ -51,7 +51,7 @@ export class Tally {
     if (signatures.length < this.#committee.majority(group)) return null;
     const { phase, height, view, blockHash } = vote;
     const groupVote = { phase, height, view, blockHash, group, signatures };
-    return remember(this.#groupVotes[group], groupVote) ? groupVote : null;
+    return addWithinLimits(this.#groupVotes[group], groupVote) ? groupVote : null;
   }
 
   /** Adds a verified group vote. Returns whether it is new. */
@@ -59,7 +59,7 @@ export class Tally {
     if (!this.#counts(vote) || this.#groupVote(vote.group, vote) !== undefined) return false;
     const { phase, height, view, blockHash } = vote;
     for (const { member, signature } of vote.signatures) this.#rememberMemberVote({ phase, height, view, blockHash, member, signature });
-    return remember(this.#groupVotes[vote.group], vote);
+    return addWithinLimits(this.#groupVotes[vote.group], vote);
   }
 
   /** Returns the certificate for a ballot (one block in one slot), or null until a quorum of groups has voted for it. */
@@ -114,7 +114,7 @@ export class Tally {
     if (!this.#counts(vote)) return false;
     const votes = this.#memberVotes[vote.member];
     const conflicting = votes?.get(slotKey(vote))?.find(({ blockHash }) => blockHash !== vote.blockHash);
-    if (!remember(votes, vote)) return false;
+    if (!addWithinLimits(votes, vote)) return false;
     this.#onVote(vote, conflicting);
     return true;
   }
@@ -125,7 +125,7 @@ export class Tally {
  * If the map is full, a vote for a new slot is added only if that slot is higher than the lowest slot in the map.
  * The votes of the lowest slot are then evicted.
  */
-function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
+function addWithinLimits<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;
   const key = slotKey(vote);
   const known = votes.get(key);

@@ -262,9 +262,9 @@ export class Raft<Entry> {
 
   /** Whether this member is the leader, and a majority of the group has replied to it in this term. The leader counts itself too. */
   get hasMajority(): boolean {
-    let heard = 1;
-    for (const { match, heardAt } of this.#followers.values()) if (heardAt > 0 && match >= 0) heard++;
-    return this.isLeader && heard >= this.#majority;
+    let respondingCount = 1;
+    for (const { match, heardAt } of this.#followers.values()) if (heardAt > 0 && match >= 0) respondingCount++;
+    return this.isLeader && respondingCount >= this.#majority;
   }
 
   /** The entries that are still in the log. `base` is the index just before the first entry. Tests use this getter to compare logs. */
@@ -290,8 +290,9 @@ export class Raft<Entry> {
   tick(): void {
     this.#now++;
     if (this.#role === 'leader') {
-      const heard = [...this.#followers.values()].filter(({ heardAt }) => this.#now - heardAt <= ticks(2 * electionMs)).length + 1;
-      if (heard < this.#majority) {
+      const respondingCount =
+        [...this.#followers.values()].filter(({ heardAt }) => this.#now - heardAt <= ticks(2 * electionMs)).length + 1;
+      if (respondingCount < this.#majority) {
         this.#logTransition('lost contact with the majority of its group');
         this.#becomeFollower(this.#term, null); // check-quorum
         return;

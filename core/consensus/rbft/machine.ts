@@ -356,9 +356,11 @@ export class RbftMachine {
       case 'pre-prepare':
         return entry.prePrepare.groupVote !== null && this.#isNear(entry.prePrepare.block.height) && entry.prePrepare.proposal.view >= view;
       case 'certificate': {
-        const { phase, height, view: certified } = entry.certificate;
+        const { phase, height, view: certificateView } = entry.certificate;
         if (height <= final.height) return false;
-        return phase === 'commit' || (certified >= view && !(lock !== null && lock.height === height && lock.view >= certified));
+        return (
+          phase === 'commit' || (certificateView >= view && !(lock !== null && lock.height === height && lock.view >= certificateView))
+        );
       }
       case 'new-view':
         return entry.newView.view > view || (entry.newView.view === view && newView === null);

@@ -118,21 +118,23 @@ export interface Trust {
 export function entryBytes(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':
-      return entry.prePrepare.block.bytes.length + partBytes;
+      return entry.prePrepare.block.bytes.length + signedPartBytes;
     case 'certificate':
       return certificateBytes(entry.certificate);
     case 'new-view': {
       const { viewChanges, finalCertificate, lockCertificate } = entry.newView;
-      return viewChanges.length * partBytes + certificateBytes(finalCertificate) + certificateBytes(lockCertificate);
+      return viewChanges.length * signedPartBytes + certificateBytes(finalCertificate) + certificateBytes(lockCertificate);
     }
   }
 }
 
 /** An upper bound for the size of one signature and its signed fields. */
-const partBytes = 256;
+const signedPartBytes = 256;
 
 function certificateBytes(certificate: Certificate | null): number {
-  return certificate === null ? 0 : certificate.groups.reduce((bytes, { signatures }) => bytes + signatures.length * partBytes, partBytes);
+  return certificate === null
+    ? 0
+    : certificate.groups.reduce((bytes, { signatures }) => bytes + signatures.length * signedPartBytes, signedPartBytes);
 }
 
 /**
@@ -158,7 +160,7 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
     case 'view-change':
       return isProvenViewChange(committee, verify, epochStart, message.proven);
     case 'pre-prepare':
-      return isPrePrepare(trust, message.prePrepare);
+      return isValidPrePrepare(trust, message.prePrepare);
     case 'certificate':
       return isCertificate(committee, verify, message.certificate);
     case 'new-view':
@@ -192,7 +194,7 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
     case 'state':
       return true; // snapshots are verified in core/ledger/ledger-copy.ts
     case 'votes-known':
-      return isKnownVotes(trust, to, message);
+      return isValidKnownVotes(trust, to, message);
   }
 }
 
@@ -200,7 +202,7 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
  * Checks that the recovering member (`to`) really made the reported signatures.
  * Otherwise a forged reply could keep that member from signing.
  */
-function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
+function isValidKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
   const { view, finalCertificate, lockCertificate, votes, viewChange, proposals } = known;
   return (
     view <= counterMax &&
@@ -214,7 +216,7 @@ function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract
   );
 }
 
-function isPrePrepare({ committee, verify, isWellFormed }: Trust, { proposal, block, groupVote }: PrePrepare): boolean {
+function isValidPrePrepare({ committee, verify, isWellFormed }: Trust, { proposal, block, groupVote }: PrePrepare): boolean {
   if (!isWellFormed(block) || proposal.blockHash !== block.hash || proposal.height !== block.height || block.view > proposal.view)
     return false;
   if (!isProposal(committee, verify, proposal)) return false;

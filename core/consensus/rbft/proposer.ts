@@ -60,10 +60,10 @@ export class Proposer {
     if (newView !== null) this.#options.onNewView(newView);
     if (!this.#parts.raft.hasMajority || !this.#parts.replica.mayPropose) return;
     const slot = { height: this.#parts.replica.final.height + 1, view: this.#parts.replica.view };
-    const known = this.#parts.replica.lockedHash ?? this.#parts.book.proposalAt(slot.height, slot.view)?.blockHash;
-    if (known !== undefined) {
-      const block = this.#parts.replica.body(known);
-      if (block === undefined) this.#options.wantBody(known);
+    const requiredHash = this.#parts.replica.lockedHash ?? this.#parts.book.proposalAt(slot.height, slot.view)?.blockHash;
+    if (requiredHash !== undefined) {
+      const block = this.#parts.replica.body(requiredHash);
+      if (block === undefined) this.#options.wantBody(requiredHash);
       else this.#propose(block);
       return;
     }

@@ -74,10 +74,10 @@ export function verdictOfFlag({ role, isBesideValue }: QualityField, flag: boole
   return role === 'status' ? (flag ? 'good' : 'unclear') : null;
 }
 
-export function verdictOfText(mark: QualityField, text: string): Verdict {
-  const { role, isBesideValue } = mark;
+export function verdictOfText(field: QualityField, text: string): Verdict {
+  const { role, isBesideValue } = field;
   const { word } = keyOf(text.slice(0, 100));
-  if (/^(?:true|yes|false|no)$/.test(word)) return verdictOfFlag(mark, word === 'true' || word === 'yes');
+  if (/^(?:true|yes|false|no)$/.test(word)) return verdictOfFlag(field, word === 'true' || word === 'yes');
   const isQuality = role === 'quality' || role === 'valid';
   const isAboutValues = isQuality || isBesideValue || role === 'status' || role === 'error';
   if (GOOD.test(word)) return isQuality || isBesideValue ? 'good' : null;

@@ -37,7 +37,7 @@ interface Job {
 export async function checkedPlan(source: RowSource, options: ImportOptions, readRows: (plan: Plan) => Promise<Pass>): Promise<Checked> {
   const job = { source, options, read: async (plan: Plan) => ({ plan, pass: await readRows(plan) }) };
   let checked = await job.read(await planWithLaterTimes(source, options));
-  for (const check of [withDecimalMarks, withDateOrder, withSeries, withFlags, withLevels]) checked = await check(checked, job);
+  for (const check of [withDecimalMarks, withDateOrder, withSeries, withFlags, withTrustedRanges]) checked = await check(checked, job);
   return checked;
 }
 
@@ -60,13 +60,13 @@ async function withDateOrder(checked: Checked, { options, read }: Job): Promise<
   const { plan, pass } = checked;
   if (plan.time === null || pass.notes.redated === 0) return checked;
   const other = await read({ ...plan, time: { ...plan.time, order: otherOrderOf(plan.time), otherOrder: null } });
-  if (options.dateOrder !== undefined) return other.pass.notes.redated === 0 ? withOpenOrder(checked) : checked;
+  if (options.dateOrder !== undefined) return other.pass.notes.redated === 0 ? withUndecidedOrder(checked) : checked;
   const better = other.pass.notes.misdated <= pass.notes.misdated ? other : checked;
-  return better.pass.notes.redated === 0 ? better : withOpenOrder(better);
+  return better.pass.notes.redated === 0 ? better : withUndecidedOrder(better);
 }
 
 /** Marks the order of day and month as undecided, so that the user is asked. */
-function withOpenOrder({ plan, pass }: Checked): Checked {
+function withUndecidedOrder({ plan, pass }: Checked): Checked {
   const example = pass.notes.firstMisdated?.text ?? '';
   return { plan: { ...plan, time: plan.time && { ...plan.time, otherOrder: otherOrderOf(plan.time), example } }, pass };
 }
@@ -75,7 +75,7 @@ function withOpenOrder({ plan, pass }: Checked): Checked {
 async function withSeries({ plan, pass }: Checked, { source, options, read }: Job): Promise<Checked> {
   const isDetected = !source.isUnfolded && options.split === undefined && options.sensor === undefined;
   const surveyed = withRoles(source, plan, options, {
-    rows: [...pass.labels.firsts, ...lateNumbers(plan, pass)],
+    rows: [...pass.labels.firsts, ...rowsWithLateNumbers(plan, pass)],
     windows: isDetected ? await pass.labels.windows((visit) => eachFileRow(source, plan, visit), pass.times) : [],
     codes: codesByColumn(pass.notes.codes),
   });
@@ -87,7 +87,7 @@ async function withSeries({ plan, pass }: Checked, { source, options, read }: Jo
  * Some columns have their first number only after the sample. To let the detection see that they are numeric, this returns a copy of the
  * first row with a number in each such column. Returns no row if there is no such column.
  */
-function lateNumbers({ layout: { sample, names } }: Plan, { columns }: Pass): (readonly string[])[] {
+function rowsWithLateNumbers({ layout: { sample, names } }: Plan, { columns }: Pass): (readonly string[])[] {
   const late = columns.map(({ numbers: { greatest } }, column) =>
     greatest === null || sample.some((cells) => classOf(cells[column] ?? '') === 'number') ? null : plainDecimal(greatest),
   );
@@ -104,7 +104,7 @@ async function withFlags(checked: Checked, { source, options, read }: Job): Prom
 /**
  * Adds each series' range of trusted readings to the plan. That range decides whether a 0 with a fault code is a placeholder or a reading.
  */
-async function withLevels(checked: Checked, { source, read }: Job): Promise<Checked> {
+async function withTrustedRanges(checked: Checked, { source, read }: Job): Promise<Checked> {
   const { plan, pass } = checked;
   const doubted = [...pass.notes.doubted.values()];
   if (doubted.length === 0) return checked;

@@ -146,19 +146,19 @@ export function withExpectedUnits(
 
 /** Merges two sets of options. If they conflict, the second set wins. */
 export function withOptions(
-  known: ImportOptions,
+  base: ImportOptions,
   { readings = [], missing = [], kinds, units, names, outliers, codes, ...others }: ImportOptions,
 ): ImportOptions {
   const notOverridden = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
   return {
-    ...known,
+    ...base,
     ...others,
-    ...(kinds === undefined ? {} : { kinds: { ...known.kinds, ...kinds } }),
-    ...(units === undefined ? {} : { units: { ...known.units, ...units } }),
-    ...(names === undefined ? {} : { names: { ...known.names, ...names } }),
-    ...(outliers === undefined ? {} : { outliers: { ...known.outliers, ...outliers } }),
-    ...(codes === undefined ? {} : { codes: { ...known.codes, ...codes } }),
-    readings: [...notOverridden(known.readings), ...readings],
-    missing: [...notOverridden(known.missing), ...missing],
+    ...(kinds === undefined ? {} : { kinds: { ...base.kinds, ...kinds } }),
+    ...(units === undefined ? {} : { units: { ...base.units, ...units } }),
+    ...(names === undefined ? {} : { names: { ...base.names, ...names } }),
+    ...(outliers === undefined ? {} : { outliers: { ...base.outliers, ...outliers } }),
+    ...(codes === undefined ? {} : { codes: { ...base.codes, ...codes } }),
+    readings: [...notOverridden(base.readings), ...readings],
+    missing: [...notOverridden(base.missing), ...missing],
   };
 }

@@ -28,7 +28,8 @@ export async function readFiles(
   withScratch: WithScratch,
 ): Promise<Reading> {
   const files = withNameDates(given, importOptions) as typeof given;
-  if (files.length === 1) return withSides(await readFile(files[0].source, importOptions, withScratch), importOptions, withScratch);
+  if (files.length === 1)
+    return withSideBySideTables(await readFile(files[0].source, importOptions, withScratch), importOptions, withScratch);
   const parts: NamedSource[] = [];
   // Plan each file inside this loop, so that the work can be cancelled between two files.
   const plans: Plan[] = [];
@@ -42,7 +43,7 @@ export async function readFiles(
   }
   // Drop the start time, because joined rows already have absolute times.
   const { start: _, ...others } = importOptions;
-  const arranged = await eachWithSides(parts, importOptions);
+  const arranged = await arrangeSideBySideFiles(parts, importOptions);
   const joined = joinedRows(arranged, importOptions, arranged === parts ? plans : undefined);
   // Leave out the options `kinds` and `units` at first. They may name sensors that exist only after overlapping files have been separated.
   const { kinds, units, ...general } = others;
@@ -82,7 +83,7 @@ export function withoutIdle(files: readonly NamedSource[]): readonly NamedSource
  * Reads the file again if it has tables side by side.
  * If these are joined, the result's `rows` and `columns` still describe the original file.
  */
-async function withSides(reading: Reading, importOptions: ImportOptions, withScratch: WithScratch): Promise<Reading> {
+async function withSideBySideTables(reading: Reading, importOptions: ImportOptions, withScratch: WithScratch): Promise<Reading> {
   const { source, plan, columns: recipes } = reading.recipe;
   const sides = sidesOf(plan);
   if (sides === null || (importOptions.sideBySide === undefined && !(await timesDiffer(source, sides)))) return reading;
@@ -99,7 +100,7 @@ async function withSides(reading: Reading, importOptions: ImportOptions, withScr
  * Handles side-by-side tables in several files.
  * If the tables' times differ in one file, all files are rearranged, because they would otherwise have different columns.
  */
-async function eachWithSides(parts: readonly NamedSource[], importOptions: ImportOptions): Promise<readonly NamedSource[]> {
+async function arrangeSideBySideFiles(parts: readonly NamedSource[], importOptions: ImportOptions): Promise<readonly NamedSource[]> {
   const arranged: NamedSource[] = [];
   let isNeeded = importOptions.sideBySide !== undefined;
   for (const { name, source } of parts) {

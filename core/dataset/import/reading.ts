@@ -8,7 +8,7 @@ import { type LocalizedText, say } from '../../base/sentence.ts';
 import { checkedPlan } from './checked-plan.ts';
 import { markOf } from './columns/decimal-marks.ts';
 import { durationQuestions, parserOf } from './columns/durations.ts';
-import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries } from './columns/kinds.ts';
+import { buildColumnRecipe, describeMissing, fileContextOf, missingIn, oddTexts, settleSeries } from './columns/kinds.ts';
 import { LabelSurvey } from './columns/label-survey.ts';
 import { constantIds } from './columns/labels.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './columns/numbers.ts';
@@ -68,18 +68,18 @@ export async function readTable(
     plan = { ...plan, singleHours: new Map([...single].map((hour) => [hour, repeatedHour])) };
     pass = await readRows(source, plan, importOptions);
   }
-  const described = async (used: Plan, made: Pass): Promise<Reading> => {
-    if (made.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, used, made, scratch));
-    return readingOf(source, used, made, importOptions);
+  const toReading = async (currentPlan: Plan, currentPass: Pass): Promise<Reading> => {
+    if (currentPass.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, currentPlan, currentPass, scratch));
+    return readingOf(source, currentPlan, currentPass, importOptions);
   };
-  let reading = await described(plan, pass);
+  let reading = await toReading(plan, pass);
   const { burst } = importOptions;
   const bursts = await burstsOf(reading.recipe);
   if (burst !== undefined) {
     const seconds = bursts[burst - 1];
     if (seconds === undefined) throw noBurst(burst, bursts.length);
     plan = { ...plan, burst: seconds };
-    reading = await described(plan, await readRows(source, plan, importOptions));
+    reading = await toReading(plan, await readRows(source, plan, importOptions));
   }
   const { limits, realTimes, decisions, questions } = outliersOf(withoutCodes(reading), importOptions);
   if (limits.size > 0 || realTimes !== null) {
@@ -87,7 +87,7 @@ export async function readTable(
     const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
     const limitsByKey = new Map<string | number, number | undefined>(keyed.map(([key, { id }]) => [key, limits.get(id)]));
     if (realTimes !== null) plan = { ...plan, realTimes };
-    reading = await described(plan, await readRows(source, plan, importOptions, limitsByKey));
+    reading = await toReading(plan, await readRows(source, plan, importOptions, limitsByKey));
   }
   if (burst !== undefined)
     decisions.push(say`Only burst ${burst} of ${bursts.length} is read. Import the file again for each other burst.`);
@@ -226,8 +226,8 @@ async function compareUnsorted(source: RowSource, plan: Plan, { times, series }:
 }
 
 function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: ImportOptions): Reading {
-  const known = knownOf(plan, pass, importOptions);
-  const { words, readings } = known;
+  const fileContext = fileContextOf(plan, pass, importOptions);
+  const { words, readings } = fileContext;
   const { layout } = plan;
   const { settledBy } = pass.notes;
   const time =
@@ -248,24 +248,24 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     ...codeQuestions(plan, pass.notes.codes),
   ];
   const recipes = withUnitColumns(
-    pass.columns.map((column, position) => settle(plan, pass, column, position, known, decisions)),
+    pass.columns.map((column, position) => buildColumnRecipe(plan, pass, column, position, fileContext, decisions)),
     pass.columns,
   );
   const filled = recipes.filter(({ position }) => !isEmptyAndUnnamed(plan, pass, position));
   if (filled.length < layout.width)
     decisions.push(say`Number of empty, unnamed columns that are left out: ${layout.width - filled.length}.`);
-  const numbered = filled.filter(({ position }) => !countsRows(plan, pass, position));
-  if (numbered.length < filled.length) decisions.push(say`An unnamed column holds only row numbers and is left out.`);
+  const dataColumns = filled.filter(({ position }) => !countsRows(plan, pass, position));
+  if (dataColumns.length < filled.length) decisions.push(say`An unnamed column holds only row numbers and is left out.`);
   for (const column of constantIds(plan, pass.columns))
     decisions.push(say`The column "${nameOf(layout, column)}" is the same for all machines and is left out.`);
-  const sensors = settleSeries(plan, pass, recipes, known, decisions);
+  const sensors = settleSeries(plan, pass, recipes, fileContext, decisions);
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
-  const recorded = settleUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : numbered, importOptions, decisions, questions);
+  const recorded = settleUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : dataColumns, importOptions, decisions, questions);
   const series = sensors.map((sensor, index) => ({ ...sensor, recipe: recorded[index] as ColumnRecipe }));
   // If the table has one row per sensor and time, the dataset stores the sensors instead of the file's own columns.
   // So discard the messages about the units of those columns.
-  const kept = series.length > 0 ? settleUnits(numbered, {}, [], []) : recorded;
+  const kept = series.length > 0 ? settleUnits(dataColumns, {}, [], []) : recorded;
   decisions.push(...recorded.flatMap(conversionNotes));
   describeMissing(recorded, importOptions, decisions, questions);
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
@@ -297,7 +297,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     decisions,
     questions,
     losses: losses.filter((loss) => loss !== null),
-    troubles: troublesOf(pass, kept),
+    troubles: problemLines(pass, kept),
     recipe: {
       source,
       plan,
@@ -329,7 +329,7 @@ function zoneOf({ zone }: Plan, offset: number | null): string | null {
   return offset ? isoOffset(offset) : null;
 }
 
-function troublesOf({ notes }: Pass, columns: readonly ColumnRecipe[]): readonly number[] {
+function problemLines({ notes }: Pass, columns: readonly ColumnRecipe[]): readonly number[] {
   const lines = [...notes.misdatedLines, ...columns.flatMap(({ odd }) => odd.slice(0, 3).map(({ line }) => line))];
   return [...new Set(lines)].toSorted((left, right) => left - right).slice(0, TROUBLES_MAX);
 }

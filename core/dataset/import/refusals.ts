@@ -2,7 +2,7 @@
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
 
-const nothing = 'Nothing was imported.';
+const nothingImported = 'Nothing was imported.';
 
 /** Converts a file system error to AppError `DATASET_SOURCE_UNREADABLE`. Returns other errors unchanged. */
 export function unreadable(file: string, error: unknown): unknown {
@@ -12,19 +12,19 @@ export function unreadable(file: string, error: unknown): unknown {
     'DATASET_SOURCE_UNREADABLE',
     {
       what: say`The file ${file} cannot be read (${code}).`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Check that the file exists and that you have permission to read it.',
     },
     { data: { code }, cause: error },
   );
 }
 
-export function rowTooLong(line: number, most: number): AppError {
+export function rowTooLong(line: number, limit: number): AppError {
   return new AppError(
     'DATASET_CSV_MALFORMED',
     {
-      what: say`Line ${line} of the file is longer than ${most} characters.`,
-      consequence: nothing,
+      what: say`Line ${line} of the file is longer than ${limit} characters.`,
+      consequence: nothingImported,
       remedy: 'Check that the file is a table. Perhaps a quote is not closed.',
     },
     { data: { line } },
@@ -36,7 +36,7 @@ export function unclosedQuote(line: number): AppError {
     'DATASET_CSV_MALFORMED',
     {
       what: say`A quote is opened in the row that begins in line ${line} and never closed.`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Close the quote or remove it.',
     },
     { data: { line } },
@@ -48,7 +48,7 @@ export function otherWidth(line: number, cells: number, width: number): AppError
     'DATASET_CSV_MALFORMED',
     {
       what: say`Line ${line} of the file has ${cells} cells, but the table has ${width} columns.`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Correct the line, and put quotes around cells that contain the delimiter. Or choose another delimiter or range.',
     },
     { data: { line } },
@@ -60,7 +60,7 @@ export function secondTable(line: number): AppError {
     'DATASET_CSV_MALFORMED',
     {
       what: say`The file holds more than one table: line ${line} is the header of another table.`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Choose the range to read. On the command line, use --range.',
     },
     { data: { line } },
@@ -72,7 +72,7 @@ export function brokenJson(line: number, cause?: unknown): AppError {
     'DATASET_JSON_MALFORMED',
     {
       what: say`The record that ends near line ${line} of the file is not valid JSON.`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Check that the file is complete, or save the data again.',
     },
     { data: { line }, cause },
@@ -82,7 +82,7 @@ export function brokenJson(line: number, cause?: unknown): AppError {
 export function noRecords(): AppError {
   return new AppError('DATASET_JSON_MALFORMED', {
     what: 'The JSON file holds no list of rows.',
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Save the data as a list of objects, one for each row, or as CSV.',
   });
 }
@@ -90,7 +90,7 @@ export function noRecords(): AppError {
 export function noFile(path: string): AppError {
   return new AppError('DATASET_SOURCE_UNREADABLE', {
     what: say`${path} is a pipe or a device, not a file.`,
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Choose a file, or several files with the same columns.',
   });
 }
@@ -109,12 +109,12 @@ export function inFile(name: string, { code, sentences, data, cause }: AppError)
   return new AppError(code, { ...sentences, what: say`${name}: ${sentences.what}` }, { data: { ...data, file: name }, cause });
 }
 
-export function otherColumn(file: string, column: string, model: string): AppError {
+export function otherColumn(file: string, column: string, referenceFile: string): AppError {
   return new AppError(
     'DATASET_COLUMNS_DIFFER',
     {
-      what: say`${file} has no column "${column}", but ${model} has one.`,
-      consequence: nothing,
+      what: say`${file} has no column "${column}", but ${referenceFile} has one.`,
+      consequence: nothingImported,
       remedy: 'Import files together only if they have the same columns.',
     },
     { data: { file, column } },
@@ -126,12 +126,12 @@ interface GivenUnit {
   readonly unit: string | null | undefined;
 }
 
-export function otherUnit(column: string, file: GivenUnit, model: GivenUnit): AppError {
+export function otherUnit(column: string, file: GivenUnit, referenceFile: GivenUnit): AppError {
   return new AppError(
     'DATASET_COLUMNS_DIFFER',
     {
-      what: say`The column "${column}" has the unit "${file.unit ?? ''}" in ${file.name}, but "${model.unit ?? ''}" in ${model.name}.`,
-      consequence: nothing,
+      what: say`The column "${column}" has the unit "${file.unit ?? ''}" in ${file.name}, but "${referenceFile.unit ?? ''}" in ${referenceFile.name}.`,
+      consequence: nothingImported,
       remedy: 'Import files together only if they have the same columns.',
     },
     { data: { file: file.name, column } },
@@ -151,7 +151,7 @@ export function noColumn(name: string): AppError {
     'DATASET_NO_COLUMN',
     {
       what: say`The file has no column "${name}".`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Inspect the file, and use the column names shown there.',
     },
     { data: { name } },
@@ -160,23 +160,27 @@ export function noColumn(name: string): AppError {
 
 export function badName(column: string): AppError {
   const what = say`The new name of the column "${column}" is empty, too long, or has invisible characters.`;
-  return new AppError('ARGUMENT_INVALID', { what, consequence: nothing, remedy: 'Choose another name.' });
+  return new AppError('ARGUMENT_INVALID', { what, consequence: nothingImported, remedy: 'Choose another name.' });
 }
 
 export function takenName(name: string): AppError {
   const what = say`Two columns would have the name "${name}".`;
-  return new AppError('ARGUMENT_INVALID', { what, consequence: nothing, remedy: 'Choose another name.' });
+  return new AppError('ARGUMENT_INVALID', { what, consequence: nothingImported, remedy: 'Choose another name.' });
 }
 
 export function sharedName(name: string, first: number, second: number): AppError {
   const what = say`The columns ${first} and ${second} both have the name "${name}".`;
-  return new AppError('ARGUMENT_INVALID', { what, consequence: nothing, remedy: 'Give the number of the column instead of its name.' });
+  return new AppError('ARGUMENT_INVALID', {
+    what,
+    consequence: nothingImported,
+    remedy: 'Give the number of the column instead of its name.',
+  });
 }
 
 export function cancelled(): AppError {
   return new AppError('FILE_CANCELLED', {
     what: 'The work on the file was cancelled.',
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Start it again whenever you like.',
   });
 }
@@ -184,23 +188,23 @@ export function cancelled(): AppError {
 export function noRows(): AppError {
   return new AppError('DATASET_EMPTY', {
     what: 'The file holds no rows of data.',
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Choose a file with at least one row besides the names of the columns.',
   });
 }
 
-export function tooManyColumns(columns: number, most: number): AppError {
+export function tooManyColumns(columns: number, limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`The file has ${columns} columns, more than ${most}.`,
-    consequence: nothing,
+    what: say`The file has ${columns} columns, more than ${limit}.`,
+    consequence: nothingImported,
     remedy: 'Choose which columns to record. On the command line, use --columns.',
   });
 }
 
-export function tooWide(most: number): AppError {
+export function tooWide(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`The table has more than ${most} columns.`,
-    consequence: nothing,
+    what: say`The table has more than ${limit} columns.`,
+    consequence: nothingImported,
     remedy: 'Export fewer columns, or export one row for each sensor and time.',
   });
 }
@@ -208,23 +212,23 @@ export function tooWide(most: number): AppError {
 export function tooManyKeys(keys: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: say`The records have at least ${keys} different keys, and the table would be too large and mostly empty.`,
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Export fewer columns, or export one row for each sensor and time.',
   });
 }
 
-export function tooManyRows(rows: number, most: number): AppError {
+export function tooManyRows(rows: number, limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`The file has ${rows} rows, more than ${most}.`,
-    consequence: nothing,
+    what: say`The file has ${rows} rows, more than ${limit}.`,
+    consequence: nothingImported,
     remedy: 'Divide the file, and import each part on its own.',
   });
 }
 
-export function tooManyTables(most: number): AppError {
+export function tooManyTables(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`The file holds more than ${most} tables.`,
-    consequence: nothing,
+    what: say`The file holds more than ${limit} tables.`,
+    consequence: nothingImported,
     remedy: 'Divide the file, and import each part on its own.',
   });
 }
@@ -232,7 +236,7 @@ export function tooManyTables(most: number): AppError {
 export function textsTooLong(): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: 'A column has too much text for a dataset. Many of its rows have 4,000 characters or more.',
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Choose which columns to record. On the command line, use --columns.',
   });
 }
@@ -243,7 +247,7 @@ export function damagedFile(format: Sentence, cause: unknown): AppError {
     'DATASET_FILE_DAMAGED',
     {
       what: say`The ${format} file is damaged or uses a feature that is not supported: ${reason}.`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Open the file with the program that wrote it and save it again.',
     },
     { cause },
@@ -251,13 +255,13 @@ export function damagedFile(format: Sentence, cause: unknown): AppError {
 }
 
 export function notATable(what: LocalizedText, remedy: LocalizedText): AppError {
-  return new AppError('DATASET_NOT_TEXT', { what, consequence: nothing, remedy });
+  return new AppError('DATASET_NOT_TEXT', { what, consequence: nothingImported, remedy });
 }
 
 export function noPoint(line: number): AppError {
   return new AppError('DATASET_CSV_MALFORMED', {
     what: say`Line ${line} of the file is not a valid InfluxDB data line with values and a time.`,
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Check that the file is complete, or save the data again.',
   });
 }
@@ -267,7 +271,7 @@ export function otherEncoding(encoding: string, cause: unknown): AppError {
     'DATASET_NOT_TEXT',
     {
       what: say`The file begins as ${encoding}, but later it has characters of another encoding.`,
-      consequence: nothing,
+      consequence: nothingImported,
       remedy: 'Choose the encoding. On the command line, use --encoding windows-1252.',
     },
     { cause },
@@ -275,57 +279,57 @@ export function otherEncoding(encoding: string, cause: unknown): AppError {
 }
 
 /** Returns the error for a user's option that cannot be applied to the file, such as an unknown sheet name. */
-function unfit(what: LocalizedText, remedy: LocalizedText = say`Change this choice, or leave it out.`): AppError {
-  return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothing, remedy });
+function optionNotApplicable(what: LocalizedText, remedy: LocalizedText = say`Change this choice, or leave it out.`): AppError {
+  return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothingImported, remedy });
 }
 
 export function noSheet(name: string, sheets: readonly string[]): AppError {
-  return unfit(say`The workbook has no sheet "${name}". Its sheets are: ${sheets.slice(0, 50).join(', ')}.`);
+  return optionNotApplicable(say`The workbook has no sheet "${name}". Its sheets are: ${sheets.slice(0, 50).join(', ')}.`);
 }
 
 export function noTable(number: number, tables: number): AppError {
-  return unfit(say`The file has no table ${number}. Number of tables in the file: ${tables}.`);
+  return optionNotApplicable(say`The file has no table ${number}. Number of tables in the file: ${tables}.`);
 }
 
 export function notJoinable(): AppError {
-  return unfit(say`The tables cannot be joined. Each table needs times, and none may have a column of sensors.`);
+  return optionNotApplicable(say`The tables cannot be joined. Each table needs times, and none may have a column of sensors.`);
 }
 
-export function otherZone(file: string, model: string): AppError {
+export function otherZone(file: string, referenceFile: string): AppError {
   return new AppError('DATASET_COLUMNS_DIFFER', {
-    what: say`${file} names another time zone than ${model}.`,
-    consequence: nothing,
+    what: say`${file} names another time zone than ${referenceFile}.`,
+    consequence: nothingImported,
     remedy: 'Import the files one by one, or choose one time zone for all of them.',
   });
 }
 
 export function noLine(line: number): AppError {
-  return unfit(
+  return optionNotApplicable(
     say`Line ${line} is empty, or is not among the first 1,000 lines that are read.`,
     say`Choose another line, or a range that begins at this line.`,
   );
 }
 
 export function noTimes(columns: readonly string[]): AppError {
-  return unfit(
+  return optionNotApplicable(
     say`These columns do not form a time: ${columns.join(', ')}.`,
     say`Choose columns with a date. If the column holds elapsed seconds, enter the start time.`,
   );
 }
 
-export function nothingCounts(): AppError {
-  return unfit(
+export function noElapsedTimeColumn(): AppError {
+  return optionNotApplicable(
     say`A start time is set, but no column holds elapsed time.`,
     say`Choose the column with the elapsed seconds as the time, or remove the start time.`,
   );
 }
 
-export function notLong(): AppError {
-  return unfit(say`A table with a row for each sensor needs three different columns: time, sensor and value.`);
+export function notLongFormat(): AppError {
+  return optionNotApplicable(say`A table with a row for each sensor needs three different columns: time, sensor and value.`);
 }
 
 export function notForFormat(): AppError {
-  return unfit(
+  return optionNotApplicable(
     say`A choice does not apply to the format of this file. Only workbooks have sheets, and only text files have a delimiter. Ranges and line numbers work in workbooks and text files.`,
   );
 }
@@ -333,7 +337,7 @@ export function notForFormat(): AppError {
 export function intervalInvalid(line: number): AppError {
   return new AppError('DATASET_FILE_DAMAGED', {
     what: say`Line ${line} of the NEM12 file has an invalid interval length.`,
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Correct the line. The usual lengths are 5, 15 and 30 minutes.',
   });
 }
@@ -341,23 +345,23 @@ export function intervalInvalid(line: number): AppError {
 export function noDataFiles(container: string): AppError {
   return new AppError('DATASET_SOURCE_UNREADABLE', {
     what: say`${container} holds no file with a known extension for tables, such as .csv or .xlsx.`,
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Choose the files themselves. Unpack an archive first.',
   });
 }
 
-export function tooManyFiles(most: number): AppError {
+export function tooManyFiles(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`There are more than ${most} files.`,
-    consequence: nothing,
+    what: say`There are more than ${limit} files.`,
+    consequence: nothingImported,
     remedy: 'Import fewer files at a time.',
   });
 }
 
-export function tooManyEntries(most: number): AppError {
+export function tooManyEntries(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`The archive or workbook holds more than ${most} files.`,
-    consequence: nothing,
+    what: say`The archive or workbook holds more than ${limit} files.`,
+    consequence: nothingImported,
     remedy: 'Unpack an archive, and import fewer files at a time. Save a workbook as CSV.',
   });
 }
@@ -365,15 +369,15 @@ export function tooManyEntries(most: number): AppError {
 export function tooManyGaps(files: number, columns: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: say`The ${files} files have ${columns} different columns. That is too many for one table.`,
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Import fewer files at a time.',
   });
 }
 
-export function tooManyCorrections(most: number): AppError {
+export function tooManyCorrections(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`More than ${most} rows lie in times that several files cover.`,
-    consequence: nothing,
+    what: say`More than ${limit} rows lie in times that several files cover.`,
+    consequence: nothingImported,
     remedy: 'Import fewer files at a time.',
   });
 }
@@ -381,7 +385,7 @@ export function tooManyCorrections(most: number): AppError {
 export function tooMuchPacked(): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: 'The content of the archive is too large or too highly compressed.',
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Unpack it and import the table in it.',
   });
 }
@@ -389,13 +393,13 @@ export function tooMuchPacked(): AppError {
 export function noDateInName(): AppError {
   return new AppError('DATASET_COLUMNS_DIFFER', {
     what: 'The rows have only a time of day, and the name of the file has no valid date.',
-    consequence: nothing,
+    consequence: nothingImported,
     remedy: 'Put a date such as 2026-03-16 into the name, or leave the file out.',
   });
 }
 
 export function noBurst(number: number, bursts: number): AppError {
-  return unfit(
+  return optionNotApplicable(
     say`The file has no burst (run of fast samples) with the number ${number}. Number of bursts that you can import separately: ${bursts}.`,
   );
 }

@@ -6,7 +6,7 @@
  */
 
 export type Topic = readonly [
-  kind: keyof typeof releasedKeys | 'durations' | 'quality-code' | 'split' | 'overlap' | 'bursts' | 'no-time',
+  kind: keyof typeof legacyKeys | 'durations' | 'quality-code' | 'split' | 'overlap' | 'bursts' | 'no-time',
   ...subjects: string[],
 ];
 
@@ -28,9 +28,9 @@ export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   if (kind === 'quality-code' && accepted.includes(keyOf([kind, subjects[0] ?? '', 'placeholders']))) return true;
   // No row of the file has a date, so the preset is taken to be meant for tables without times.
   if (kind === 'no-time' && subjects[1] === 'timeless') return true;
-  const writers: Partial<Record<Topic[0], KeyWriter>> = releasedKeys;
-  const releasedKey = writers[kind]?.(...subjects);
-  return accepted.some((key) => key === keyOf(topic) || key === releasedKey);
+  const writers: Partial<Record<Topic[0], KeyWriter>> = legacyKeys;
+  const legacyKey = writers[kind]?.(...subjects);
+  return accepted.some((key) => key === keyOf(topic) || key === legacyKey);
 }
 
 export function codesAcceptedAsBad(accepted: readonly string[]): string[] {
@@ -43,7 +43,7 @@ type KeyWriter = (...subjects: string[]) => string;
  * Version 0.1.0 stored the English text of an accepted question in presets, instead of its topic. These functions rebuild those texts, so
  * that such presets keep working. The texts are stored data, and must not change when a message is reworded.
  */
-const releasedKeys = {
+const legacyKeys = {
   encoding: () => 'The file does not name its encoding. Which of these texts is right?',
   sheet: () => 'Which sheet holds the data?',
   table: () => 'Which table holds the data?',

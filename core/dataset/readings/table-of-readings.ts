@@ -75,14 +75,18 @@ interface Grouped {
  * A series without readings becomes an empty text column. Units are not converted; call {@link convertedTable} for that.
  * @throws AppError `READINGS_TOO_MANY`, `READINGS_TOO_LARGE`, `READINGS_NOT_NUMBERS`
  */
-export function tableOfReadings(wanted: readonly SeriesColumn[], readings: readonly SeriesReadings[], rule: RowRule): MadeTable | null {
+export function tableOfReadings(
+  targetColumns: readonly SeriesColumn[],
+  readings: readonly SeriesReadings[],
+  rule: RowRule,
+): MadeTable | null {
   const samples = allSamples(readings, rule);
   const groups = samples.map(({ timesNs }) => grouped(timesNs, rule));
   const times = allTimes(groups);
   const rows = times.length;
   if (rows === 0) return null;
-  requireRoom(rows, wanted.length);
-  const series = wanted.map((column, position) => {
+  checkCellLimit(rows, targetColumns.length);
+  const series = targetColumns.map((column, position) => {
     const all = samples[position] as Samples;
     const kept = rule.skipsUnfit && column.kind === 'number' ? fittingSamples(column, all) : all;
     const { values, weights } = kept;
@@ -115,11 +119,11 @@ export function tableOfReadings(wanted: readonly SeriesColumn[], readings: reado
  * Values are rounded in the same way as when a buyer exports a table, and more coarsely if they would not fit otherwise.
  * @throws AppError `READINGS_TOO_LARGE`
  */
-export function convertedTable(table: MadeTable, wanted: readonly SeriesColumn[]): MadeTable {
+export function convertedTable(table: MadeTable, targetColumns: readonly SeriesColumn[]): MadeTable {
   const columns = [...table.columns];
   const cells = [...table.cells];
   for (const [position, own] of table.columns.entries()) {
-    const column = wanted[position - 1];
+    const column = targetColumns[position - 1];
     const ownCells = cells[position];
     if (column?.converted === undefined || !(ownCells instanceof BigInt64Array)) continue;
     const { all, preferred } = conversionChanges(column.converted, column.unit, own.decimals);
@@ -149,7 +153,7 @@ export function readableTable({ columns, rows, cells }: MadeTable): Table {
   return { columns, rows, integers: read<BigInt64Array>, texts: read<readonly string[]> };
 }
 
-function requireRoom(rows: number, series: number): void {
+function checkCellLimit(rows: number, series: number): void {
   if (rows * (series + 1) <= CELLS_MAX) return;
   throw new AppError('READINGS_TOO_MANY', {
     what: say`The readings make ${rows} rows, and one table can have at most ${CELLS_MAX} cells.`,
@@ -164,7 +168,7 @@ function allSamples(readings: readonly SeriesReadings[], { every, fromMs }: RowR
   const stepNs = BigInt(every.ms) * NS_PER_MS;
   // A held value, which is valid for a whole time range, can fill any number of rows. So check their number before creating them.
   for (const { held = [] } of readings)
-    requireRoom(Number(held.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0n) / stepNs), readings.length);
+    checkCellLimit(Number(held.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0n) / stepNs), readings.length);
   return readings.map((series) => samplesOf(series, { originNs, stepNs }));
 }
 
@@ -173,13 +177,13 @@ function fittingSamples(column: SeriesColumn, samples: Samples): Samples {
   const { timesNs, values, weights } = samples;
   const sizes = Float64Array.from(values, (value) => (typeof value === 'string' ? Infinity : Math.abs(numberOfReading(value))));
   const distinct = Float64Array.from(new Set(sizes)).sort();
-  const sizeMax = distinct.findLast((size) => size < Infinity && makesColumn(column, size)) ?? -1;
+  const sizeMax = distinct.findLast((size) => size < Infinity && fitsInColumn(column, size)) ?? -1;
   if (sizeMax === distinct.at(-1)) return samples;
   const isKept = (_: unknown, index: number) => (sizes[index] as number) <= sizeMax;
   return { timesNs: timesNs.filter(isKept), values: values.filter(isKept), ...(weights && { weights: weights.filter(isKept) }) };
 }
 
-function makesColumn(column: SeriesColumn, value: number): boolean {
+function fitsInColumn(column: SeriesColumn, value: number): boolean {
   const readings = { name: column.title, timesNs: BigInt64Array.of(0n), values: [value] };
   try {
     convertedTable(tableOfReadings([column], [readings], { fromMs: 0, every: null, zone: null }) as MadeTable, [column]);

@@ -249,8 +249,8 @@ export function runningTotals(cells: Cells['cells'], segments: readonly bigint[]
 }
 
 /** Returns the hash of the running totals. The market contract stores this hash between the proofs of two consecutive segments. */
-export function stateHash(summary: bigint, salt: bigint, { hash: shown, values, empty, sum }: Totals, hash: FieldHash): bigint {
-  return hash.hash([TAG_STATE, summary, salt, shown, values, empty, sum]);
+export function stateHash(summary: bigint, salt: bigint, { hash: segmentsHash, values, empty, sum }: Totals, hash: FieldHash): bigint {
+  return hash.hash([TAG_STATE, summary, salt, segmentsHash, values, empty, sum]);
 }
 
 /** Returns the Merkle path from a column to the root. */

@@ -6,7 +6,7 @@
 import { utf8 } from '../../base/bytes.ts';
 import { isoOffset } from '../import/time/times.ts';
 import type { Zone } from '../import/time/zones.ts';
-import { type BlockTable, blocksOf, type Cells, exportedNames, onClock, plainText, uniqueNames, zoneOf } from './exported.ts';
+import { type BlockTable, blocksOf, type Cells, exportedNames, plainText, toLocalTime, uniqueNames, zoneOf } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
@@ -39,7 +39,7 @@ function textsOf(column: Column, cells: Cells, decimalComma: boolean, zone: Zone
   const texts = Array.from(cells, (integer) => {
     if (column.kind !== 'time' || integer === EMPTY) return cellText(column, integer);
     if (!decimalComma) return timeWithOffset(column, integer, zone);
-    return cellText(column, onClock(integer, column.decimals, zone).local)
+    return cellText(column, toLocalTime(integer, column.decimals, zone).local)
       .replace('T', ' ')
       .replace('Z', '');
   });
@@ -48,7 +48,7 @@ function textsOf(column: Column, cells: Cells, decimalComma: boolean, zone: Zone
 
 /** Formats a time in ISO 8601, as the zone's local time with its UTC offset. */
 export function timeWithOffset(column: Column, integer: bigint, zone: Zone | null): string {
-  const { local, offset } = onClock(integer, column.decimals, zone);
+  const { local, offset } = toLocalTime(integer, column.decimals, zone);
   return cellText(column, local).replace('Z', isoOffset(offset));
 }
 

@@ -176,12 +176,12 @@ interface Cutter {
   finish(): Column;
 }
 
-function cutterOf(before: Column, column: Column, take: Take | undefined): Cutter {
+function cutterOf(original: Column, column: Column, take: Take | undefined): Cutter {
   const output = new Output(column);
-  if (take === undefined && column.decimals === before.decimals)
+  if (take === undefined && column.decimals === original.decimals)
     return { output, add: (cells) => output.pushAll(cells), finish: () => column };
   if (column.kind === 'time') return intervalCutter(column, output);
-  return reducingCutter(column.kind === 'text' ? lastText(column) : new NumberReducer(before, column, take ?? 'last'), output);
+  return reducingCutter(column.kind === 'text' ? lastText(column) : new NumberReducer(original, column, take ?? 'last'), output);
 }
 
 function intervalCutter(column: Column, output: Output): Cutter {
@@ -269,25 +269,25 @@ class NumberReducer implements Reducer {
   #least: bigint | undefined;
   #greatest: bigint | undefined;
 
-  constructor(before: Column, column: Column, take: Take) {
+  constructor(original: Column, column: Column, take: Take) {
     this.#column = column;
     this.#take = take;
-    this.#factor = powerOfTen(Math.max(0, column.decimals - before.decimals));
-    this.#divisor = powerOfTen(Math.max(0, before.decimals - column.decimals));
-    this.#isRounded = before.rounded;
+    this.#factor = powerOfTen(Math.max(0, column.decimals - original.decimals));
+    this.#divisor = powerOfTen(Math.max(0, original.decimals - column.decimals));
+    this.#isRounded = original.rounded;
   }
 
   add(cells: Cells, begin: number, end: number): void {
     const take = this.#take;
-    let held = this.#held;
+    let accumulator = this.#held;
     for (let row = begin; row < end; row++) {
       const value = cells[row] as bigint;
       if (value === EMPTY) continue;
-      if (this.#count++ === 0 || take === 'last') held = value;
-      else if (take === 'mean') held += value;
-      else if (take === 'min' ? value < held : value > held) held = value;
+      if (this.#count++ === 0 || take === 'last') accumulator = value;
+      else if (take === 'mean') accumulator += value;
+      else if (take === 'min' ? value < accumulator : value > accumulator) accumulator = value;
     }
-    this.#held = held;
+    this.#held = accumulator;
   }
 
   next(): bigint {

@@ -6,7 +6,7 @@
 import { english, type Sentence, say } from '../../base/sentence.ts';
 import { COLUMNS_MAX } from './constants.ts';
 import { endsOf } from './converted.ts';
-import { type AskedColumn, completePlan, type ExportPlan, type PlannedColumn, planColumn } from './export-plan.ts';
+import { completePlan, type ExportPlan, type PlannedColumn, planColumn, type RequestedColumn } from './export-plan.ts';
 import { blocksOf, type Cells, type ExportFormat, nameForPeople, zoneName } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { greater, powerOfTen } from './integers.ts';
@@ -16,7 +16,7 @@ import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 export interface Purchase extends Pick<Table, 'columns' | 'rows'> {
   readonly seller: string;
   /** The columns that the buyer requested, in the request's order. Each entry says which column of this purchase supplies it. */
-  readonly asked: readonly AskedColumn[];
+  readonly asked: readonly RequestedColumn[];
   open(): Promise<Table & { close(): Promise<void> }>;
 }
 
@@ -54,14 +54,14 @@ export async function planJoined(purchases: readonly Purchase[], format: ExportF
   const all = await joinedColumns(purchases, signal);
   const joined = all.length > COLUMNS_MAX ? all.filter(({ role }) => role !== 'extra') : all;
   const planned = [
-    ownColumn('text', 'seller', []),
-    ownColumn('number', 'purchase', tableNotes(all, joined)),
+    generatedColumn('text', 'seller', []),
+    generatedColumn('number', 'purchase', tableNotes(all, joined)),
     ...joined.map((each) => plannedOf(each, purchases)),
   ];
   // If names collide, the requested columns keep theirs, and the owners' titles are numbered.
   // Case is ignored, because databases ignore it too.
-  const isTimeAsked = purchases.some(({ asked, columns }) => asked.some(({ position }) => columns[position]?.kind === 'time'));
-  const first = joined.flatMap(({ role }, index) => (role === 'asked' || (role === 'time' && isTimeAsked) ? index + 2 : []));
+  const isTimeRequested = purchases.some(({ asked, columns }) => asked.some(({ position }) => columns[position]?.kind === 'time'));
+  const first = joined.flatMap(({ role }, index) => (role === 'asked' || (role === 'time' && isTimeRequested) ? index + 2 : []));
   const rows = purchases.reduce((sum, purchase) => sum + purchase.rows, 0);
   const blocks = () => joinedBlocks(purchases, joined);
   return completePlan({ planned, rows, blocks }, { format, forPeople: true, first, keyOf: (name) => name.toLowerCase() }, signal);
@@ -87,7 +87,7 @@ async function joinedColumns(purchases: readonly Purchase[], signal?: AbortSigna
     add(own, index, source);
     others.set(key, [...alike, own]);
   };
-  const mappedColumn = (joined: Joined, index: number, source: Source) => {
+  const addOrKeepSeparate = (joined: Joined, index: number, source: Source) => {
     if (add(joined, index, source)) return;
     const name = nameForPeople(joined.head);
     const note = say`The values of "${name}" are in a column of their own. Together with the other purchases, they would need more than 18 digits.`;
@@ -102,10 +102,10 @@ async function joinedColumns(purchases: readonly Purchase[], signal?: AbortSigna
         if (!joined) continue;
         const source = await sourceOf(table, each.position, { ...each, title: joined.head.title });
         if (source.column === source.recorded) keep(index, source, 'unconverted');
-        else mappedColumn(joined, index, source);
+        else addOrKeepSeparate(joined, index, source);
       }
       for (const [position, { kind }] of table.columns.entries()) {
-        if (kind === 'time') mappedColumn(time, index, await sourceOf(table, position));
+        if (kind === 'time') addOrKeepSeparate(time, index, await sourceOf(table, position));
         else if (purchase.asked.every((each) => each.position !== position)) keep(index, await sourceOf(table, position), 'extra');
       }
     } finally {
@@ -119,8 +119,8 @@ function emptyColumn(head: Joined['head'], role: Joined['role']): Joined {
   return { head, role, sources: new Map(), span: null };
 }
 
-async function sourceOf(table: Table, position: number, asked?: AskedColumn): Promise<Source> {
-  const planned = await planColumn(table, position, asked);
+async function sourceOf(table: Table, position: number, requested?: RequestedColumn): Promise<Source> {
+  const planned = await planColumn(table, position, requested);
   const ends = planned.column.kind === 'text' ? [] : await endsOf(table.integers(position));
   const magnitude = ends.map((end) => planned.change?.convert(end) ?? end).reduce((most, end) => greater(most, greater(end, -end)), 0n);
   return { ...planned, position, decimals: planned.column.decimals, magnitude };
@@ -140,7 +140,7 @@ function add(joined: Joined, index: number, source: Source): boolean {
   return true;
 }
 
-function ownColumn(kind: Column['kind'], title: string, notes: readonly Sentence[]): PlannedColumn {
+function generatedColumn(kind: Column['kind'], title: string, notes: readonly Sentence[]): PlannedColumn {
   const column = { kind, title, unit: '', decimals: 0, rounded: false };
   return { recorded: column, column, change: null, notes };
 }

@@ -5,7 +5,7 @@
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Zone } from '../import/time/zones.ts';
 import { startsLikeFormula } from './csv.ts';
-import { type BlockTable, type Cells, type ExportFormat, onClock, plainText, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
+import { type BlockTable, type Cells, type ExportFormat, plainText, toLocalTime, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
 import { type Column, EMPTY } from './table.ts';
 
@@ -89,7 +89,7 @@ function localTimeLimits(decimals: number, name: string, format: ExportFormat, z
 }
 
 function isRepeated(integer: bigint, decimals: number, zone: Zone): boolean {
-  const clock = Number(floorDivide(onClock(integer, decimals, zone).local, powerOfTen(decimals)));
+  const clock = Number(floorDivide(toLocalTime(integer, decimals, zone).local, powerOfTen(decimals)));
   return Math.abs(clock) <= ZONE_SECONDS_MAX && zone.offsetsOf(clock).length > 1;
 }
 

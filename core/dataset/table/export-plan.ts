@@ -26,7 +26,7 @@ import type { Column, Table } from './table.ts';
 import type { Fraction } from './units.ts';
 
 /** The title and the unit that a buyer requested for the column at `position`. */
-export interface AskedColumn {
+export interface RequestedColumn {
   readonly position: number;
   readonly title: string;
   readonly unit: string;
@@ -51,12 +51,12 @@ export interface ExportStyle {
   readonly format: ExportFormat;
   /** Whether the names have units as people write them, instead of the units' codes. */
   readonly forPeople: boolean;
-  readonly asked: readonly AskedColumn[];
+  readonly asked: readonly RequestedColumn[];
 }
 
 export async function planExport(source: Table, { format, forPeople, asked }: ExportStyle, signal?: AbortSignal): Promise<ExportPlan> {
-  const askedAt = (position: number) => asked.find((each) => each.position === position);
-  const planned = await Promise.all(source.columns.map((_, position) => planColumn(source, position, askedAt(position))));
+  const requestedAt = (position: number) => asked.find((each) => each.position === position);
+  const planned = await Promise.all(source.columns.map((_, position) => planColumn(source, position, requestedAt(position))));
   async function* blocks() {
     for await (const block of blocksOf(source))
       yield block.map((cells, position) => {
@@ -84,18 +84,20 @@ export async function completePlan(
   signal?: AbortSignal,
 ): Promise<ExportPlan> {
   const table = { columns: planned.map(({ column }) => column), rows, blocks };
-  const wanted = exportedNames(table.columns, format === 'xlsx' || format === 'csv-comma', forPeople ? nameForPeople : nameWithCode).map(
-    (name) => (forPeople ? visibleLine(name) : name),
-  );
-  const order = [...new Set([...first, ...wanted.keys()])];
+  const preferredNames = exportedNames(
+    table.columns,
+    format === 'xlsx' || format === 'csv-comma',
+    forPeople ? nameForPeople : nameWithCode,
+  ).map((name) => (forPeople ? visibleLine(name) : name));
+  const order = [...new Set([...first, ...preferredNames.keys()])];
   const unique = uniqueNames(
-    order.map((position) => wanted[position] as string),
+    order.map((position) => preferredNames[position] as string),
     ' ',
     keyOf,
   );
-  const names = wanted.map((_, position) => unique[order.indexOf(position)] as string);
+  const names = preferredNames.map((_, position) => unique[order.indexOf(position)] as string);
   const limits = await limitsOf(table, names, format, signal);
-  const notesAt = (at: number) => [...nameNotes(names[at] as string, wanted[at] as string, format), ...(limits[at]?.notes ?? [])];
+  const notesAt = (at: number) => [...nameNotes(names[at] as string, preferredNames[at] as string, format), ...(limits[at]?.notes ?? [])];
   return {
     ...table,
     names,
@@ -105,22 +107,22 @@ export async function completePlan(
 }
 
 /** Plans one column. If it cannot get the requested name and unit, `column` is the same object as `recorded`. */
-export async function planColumn(table: Table, position: number, asked: AskedColumn | undefined): Promise<PlannedColumn> {
-  const planned = await asAsked(table, position, asked);
+export async function planColumn(table: Table, position: number, requested: RequestedColumn | undefined): Promise<PlannedColumn> {
+  const planned = await convertAsRequested(table, position, requested);
   return { ...planned, notes: [...planned.notes, ...recordNotes(planned.recorded)] };
 }
 
-async function asAsked(table: Table, position: number, asked: AskedColumn | undefined): Promise<PlannedColumn> {
+async function convertAsRequested(table: Table, position: number, requested: RequestedColumn | undefined): Promise<PlannedColumn> {
   const recorded = table.columns[position] as Column;
   const kept = { recorded, column: recorded, change: null };
-  if (asked === undefined) return { ...kept, notes: [] };
+  if (requested === undefined) return { ...kept, notes: [] };
   const own = nameForPeople(recorded);
-  if (asked.doubt !== null) return { ...kept, notes: [say`"${own}" is not converted and keeps its name. ${asked.doubt}`] };
-  const column = { ...recorded, title: asked.title, unit: asked.unit };
+  if (requested.doubt !== null) return { ...kept, notes: [say`"${own}" is not converted and keeps its name. ${requested.doubt}`] };
+  const column = { ...recorded, title: requested.title, unit: requested.unit };
   const name = nameForPeople(column);
   const renamed = name === own ? [] : [say`"${name}" is the owner's column "${own}".`];
-  if (isSameUnit(asked.unit, recorded.unit)) return { ...kept, column, notes: renamed };
-  const change = await unitChange(recorded, asked.unit, table.integers(position));
+  if (isSameUnit(requested.unit, recorded.unit)) return { ...kept, column, notes: renamed };
+  const change = await unitChange(recorded, requested.unit, table.integers(position));
   if (change === null)
     return { ...kept, notes: [say`"${own}" is not converted and keeps its name. Its values do not fit into the requested unit.`] };
   const converted = { ...column, decimals: change.decimals };
@@ -150,9 +152,9 @@ function recordNotes(column: Column): Sentence[] {
   return [say`The owner's title "${title}" says ${written}, but the column is recorded in ${unitForPeople(unit)}.`];
 }
 
-function nameNotes(name: string, wanted: string, format: ExportFormat): Sentence[] {
+function nameNotes(name: string, preferredName: string, format: ExportFormat): Sentence[] {
   return [
-    name !== wanted && say`"${name}" has a number at its end, because another column is called "${wanted}".`,
+    name !== preferredName && say`"${name}" has a number at its end, because another column is called "${preferredName}".`,
     format.startsWith('csv') && startsLikeFormula(name) && say`A space is put before the name "${name}", which looks like a formula.`,
   ].filter((note) => note !== false);
 }

@@ -97,7 +97,7 @@ export function zoneName(columns: readonly Column[]): string {
 }
 
 /** Converts a UTC time to the zone's local time. Also returns the zone's offset in minutes east of UTC. */
-export function onClock(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
+export function toLocalTime(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
   const second = 10n ** BigInt(decimals);
   const seconds = Number(floorDivide(integer, second));
   const offset = zone === null || Math.abs(seconds) > ZONE_SECONDS_MAX ? 0 : Math.round(zone.offsetAt(seconds) / 60);

@@ -102,7 +102,7 @@ export async function textFacts(
   const facts = countFacts(values, rows);
   const sorted = numbers.subarray(0, values).sort();
   let different = 0;
-  let most = 0n;
+  let mostFrequentHash = 0n;
   let mostCount = 0;
   for (let first = 0, next = 0; first < values; first = next) {
     const number = sorted[first] as bigint;
@@ -110,12 +110,12 @@ export async function textFacts(
     different++;
     // If two texts are equally frequent, the one with the smaller hash is chosen, because the loop visits the hashes in ascending order.
     if (next - first > mostCount) {
-      most = number;
+      mostFrequentHash = number;
       mostCount = next - first;
     }
   }
   facts[3] = BigInt(different);
-  facts[4] = most;
+  facts[4] = mostFrequentHash;
   facts[5] = (MILLION * BigInt(mostCount)) / BigInt(rows);
   return { facts, content: fieldInteger(hash.digest()) };
 }
@@ -133,14 +133,14 @@ export function textNumber(text: string): bigint {
 
 /** Returns a caching version of {@link textNumber}, because most texts of a column repeat. */
 export function textNumbers(): (text: string) => bigint {
-  const known = new Map<string, bigint>();
+  const cache = new Map<string, bigint>();
   return (text) => {
-    const found = known.get(text);
+    const found = cache.get(text);
     if (found !== undefined) return found;
     const number = textNumber(text);
     if (text.length > REMEMBERED_LENGTH_MAX) return number;
-    if (known.size === REMEMBERED_TEXTS_MAX) known.clear();
-    known.set(text, number);
+    if (cache.size === REMEMBERED_TEXTS_MAX) cache.clear();
+    cache.set(text, number);
     return number;
   };
 }

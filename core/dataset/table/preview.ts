@@ -23,12 +23,12 @@ import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 /** A run has at least this many rows, and shows its figures only if it has this many values. */
 export const RUN_VALUES_MIN = 20;
 /** The sample has at most one row for this many rows of the table. */
-const SAMPLE_SHARE = 20;
+const ROWS_PER_SAMPLE_ROW = 20;
 /** A run's statistics are rounded to a grid whose step is a power of ten. The range of a column spans at most this many steps. */
 const GRID_STEPS = 50n;
 const TEXT_BYTES_MAX = 100;
 
-type Shown = Preview['shown'][number];
+type ColumnPreview = Preview['shown'][number];
 
 /** The rows that a preview looks at. */
 interface Layout {
@@ -50,11 +50,11 @@ export async function previewOf(table: Table, seed: Uint8Array, level: PreviewLe
     columns: [],
     shown: [],
   };
-  let room = PREVIEW_BYTES_MAX - bytesOf(preview);
+  let bytesLeft = PREVIEW_BYTES_MAX - bytesOf(preview);
   const append = <Item>(list: Item[], item: Item): boolean => {
     const bytes = bytesOf(item) + (list.length === 0 ? 0 : ','.length);
-    if (bytes > room) return false;
-    room -= bytes;
+    if (bytes > bytesLeft) return false;
+    bytesLeft -= bytes;
     list.push(item);
     return true;
   };
@@ -62,7 +62,7 @@ export async function previewOf(table: Table, seed: Uint8Array, level: PreviewLe
     if (!append(preview.columns, { title: cutText(title), kind, unit: cutText(unit), decimals })) break;
   for (const position of preview.columns.keys()) {
     signal?.throwIfAborted();
-    if (!append(preview.shown, await shownOf(table, position, layout))) break;
+    if (!append(preview.shown, await previewColumn(table, position, layout))) break;
   }
   return canonicalize(preview) as string;
 }
@@ -77,7 +77,7 @@ function bytesOf(value: unknown): number {
 
 function layoutOf(rows: number, level: PreviewLevel): Layout {
   const runs = Math.min(RUNS_MAX, Math.floor(rows / RUN_VALUES_MIN));
-  const sampled = level === 'rows' ? Math.min(SAMPLE_MAX, Math.floor(rows / SAMPLE_SHARE)) : 0;
+  const sampled = level === 'rows' ? Math.min(SAMPLE_MAX, Math.floor(rows / ROWS_PER_SAMPLE_ROW)) : 0;
   return {
     starts: Array.from({ length: runs }, (_, run) => Math.floor((run * rows) / runs)),
     sample: Array.from({ length: sampled }, (_, row) => Math.floor((rows - sampled) / 2) + row),
@@ -101,7 +101,7 @@ async function timeOf(table: Table, { starts }: Layout): Promise<Preview['time']
   return { decimals: column.decimals, first: integerText(first), last: integerText(last), starts: times };
 }
 
-async function shownOf(table: Table, position: number, { starts, sample: rows }: Layout): Promise<Shown> {
+async function previewColumn(table: Table, position: number, { starts, sample: rows }: Layout): Promise<ColumnPreview> {
   const { kind } = table.columns[position] as Column;
   if (kind === 'text') return { runs: [], sample: (await sampleOf(table.texts(position), rows)).map((text) => cutText(text) || null) };
   const sample = (await sampleOf(table.integers(position), rows)).map(integerText);
@@ -156,7 +156,7 @@ function addTo(totals: Totals, cells: BigInt64Array): void {
   }
 }
 
-function onGrid(runs: readonly Totals[]): Shown['runs'] {
+function onGrid(runs: readonly Totals[]): ColumnPreview['runs'] {
   const range = runs.map(({ greatest }) => greatest).reduce(greater, EMPTY) - runs.map(({ least }) => least).reduce(lesser, INTEGER_END);
   let grid = 1n;
   while (grid * GRID_STEPS < range) grid *= 10n;

@@ -33,29 +33,30 @@ export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Z
   // Move the year before the time in the output of the Unix command `date`, which prints the year last.
   const text = tidied(typed).replace(/^(\D+\d{1,2}) (\d\d:.*) (\d{4})$/, '$1 $3 $2');
   if (text === '') return refusal('empty');
-  const [, date = text, hour, minute = '', second = '00', fraction = '', half, zoneText = ''] = withClock.exec(text) ?? [];
-  const offered = (spellings: readonly string[]) => spellings.filter((spelling) => readTime(spelling, edge, zone).ok);
+  const [, date = text, hour, minute = '', second = '00', fraction = '', amOrPm, zoneText = ''] = withClock.exec(text) ?? [];
+  const keepValid = (spellings: readonly string[]) => spellings.filter((spelling) => readTime(spelling, edge, zone).ok);
   const day = readDay(date);
-  if (!day.ok) return refusal(day.problem, offered(day.suggestions.map((each) => each + text.slice(date.length))));
+  if (!day.ok) return refusal(day.problem, keepValid(day.suggestions.map((each) => each + text.slice(date.length))));
   const midnight = Date.parse(day.value) / 1000;
   if (hour === undefined) {
     const clock = edge === 'start' ? midnight : midnight + DAY_SECONDS;
     return timeAt((clock - zone.offsetOf(clock)) * 1000 - (edge === 'start' ? 0 : 1), day.value);
   }
 
-  const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
+  const hours = amOrPm === undefined ? Number(hour) : (Number(hour) % 12) + (amOrPm.toLowerCase() === 'p' ? 12 : 0);
   const time = `${String(hours).padStart(2, '0')}:${minute}:${second}${fraction && `.${fraction}`}`;
   const localMs = Date.parse(`${day.value}T${time}Z`);
-  if (Number.isNaN(localMs) || (half !== undefined && Number(hour) > 12)) return refusal('nonexistent');
-  const named = zoneText === '' ? ({ ok: true, value: zone } as const) : readZone(zoneText);
-  const inZones = (names: readonly string[]) => offered(names.map((name) => `${day.value}T${time}${/^[+-]/.test(name) ? '' : ' '}${name}`));
-  if (!named.ok) return refusal(named.problem, inZones(named.suggestions));
+  if (Number.isNaN(localMs) || (amOrPm !== undefined && Number(hour) > 12)) return refusal('nonexistent');
+  const parsedZone = zoneText === '' ? ({ ok: true, value: zone } as const) : readZone(zoneText);
+  const inZones = (names: readonly string[]) =>
+    keepValid(names.map((name) => `${day.value}T${time}${/^[+-]/.test(name) ? '' : ' '}${name}`));
+  if (!parsedZone.ok) return refusal(parsedZone.problem, inZones(parsedZone.suggestions));
   const clock = Math.floor(localMs / 1000);
-  const [offset, ...others] = named.value.offsetsOf(clock);
+  const [offset, ...others] = parsedZone.value.offsetsOf(clock);
   if (offset !== undefined && others.length === 0)
     return timeAt(localMs - offset * 1000, `${day.value}T${time}${zoneText && offsetText(offset)}`);
-  const around = [clock - DAY_SECONDS, clock + DAY_SECONDS].map((at) => offsetText(named.value.offsetAt(at)));
-  return refusal(offset === undefined ? 'nonexistent' : 'ambiguous', inZones(around));
+  const offsetsBeforeAndAfter = [clock - DAY_SECONDS, clock + DAY_SECONDS].map((at) => offsetText(parsedZone.value.offsetAt(at)));
+  return refusal(offset === undefined ? 'nonexistent' : 'ambiguous', inZones(offsetsBeforeAndAfter));
 }
 
 /**
@@ -85,25 +86,26 @@ function timeAt(atMs: number, written: string): Typed<TypedTime> {
 function readDay(text: string): Typed<string> {
   const [, first = '', rest = ''] = /^([a-z]+),? (.*)$/i.exec(text) ?? [];
   const weekday = indexOfName(weekdays, first);
-  const meant = [...new Set(daysMeant(weekday < 0 ? text : rest))];
-  const [day, ...others] = meant.filter(exists);
-  if (meant.length === 0) return refusal('invalid');
-  if (day === undefined) return refusal('nonexistent', meant.flatMap(lastOfMonth));
+  const candidates = [...new Set(possibleDays(weekday < 0 ? text : rest))];
+  const [day, ...others] = candidates.filter(exists);
+  if (candidates.length === 0) return refusal('invalid');
+  if (day === undefined) return refusal('nonexistent', candidates.flatMap(lastOfMonth));
   if (others.length > 0) return refusal('ambiguous', [day, ...others]);
   return weekday < 0 || weekday === new Date(day).getUTCDay() ? { ok: true, value: day } : refusal('nonexistent', [day]);
 }
 
 /** Returns every day that the text could mean, also days that do not exist. For a month or a year, returns its first and last day. */
-function daysMeant(text: string): string[] {
+function possibleDays(text: string): string[] {
   const iso = (year: string, month: string | number, day: string) => `${year}-${String(month).padStart(2, '0')}-${day.padStart(2, '0')}`;
   const [a = '', b = '', c = ''] = text.split(/[-/., ]+/);
-  const named = (month: string, day: string) => (indexOfName(months, month) < 0 ? [] : [iso(c, indexOfName(months, month) + 1, day)]);
+  const withMonthName = (month: string, day: string) =>
+    indexOfName(months, month) < 0 ? [] : [iso(c, indexOfName(months, month) + 1, day)];
   if (/^\d{4}([-/.])\d\d?\1\d\d?$/.test(text)) return [iso(a, b, c)];
   // With dots, the day comes first if such a day exists. The import reads files in the same way.
   if (/^\d\d?\.\d\d?\.\d{4}$/.test(text) && exists(iso(c, b, a))) return [iso(c, b, a)];
   if (/^\d\d?([-/.])\d\d?\1\d{4}$/.test(text)) return [iso(c, b, a), iso(c, a, b)];
-  if (/^\d\d?\.?[- ][a-z]+[.,]?[- ]\d{4}$/i.test(text)) return named(b, a);
-  if (/^[a-z]+\.? \d\d?,? \d{4}$/i.test(text)) return named(a, b);
+  if (/^\d\d?\.?[- ][a-z]+[.,]?[- ]\d{4}$/i.test(text)) return withMonthName(b, a);
+  if (/^[a-z]+\.? \d\d?,? \d{4}$/i.test(text)) return withMonthName(a, b);
   if (/^\d{4}(?:-\d\d)?$/.test(text)) return [iso(a, b || 1, '1'), ...lastOfMonth(iso(a, b || 12, '31'))];
   return [];
 }

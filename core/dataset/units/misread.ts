@@ -7,7 +7,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { zoneNote } from '../import/time/doubtful-zone.ts';
 import type { Column } from '../table/table.ts';
 import { unitForPeople } from './for-people.ts';
-import { isConverted, isSameUnit, readUnit, sureSpelling } from './spelling.ts';
+import { isConverted, isSameUnit, readUnit, unambiguousSpelling } from './spelling.ts';
 import { unitInName, withoutFraction } from './titles.ts';
 
 /** The value of `recorded` in a finding about the time column. `inFile` is then the name of the zone. */
@@ -43,7 +43,7 @@ export function describeMisreadUnit({ title, recorded, inFile }: MisreadUnit): S
   const ofZone = recorded === ZONE ? zoneNote(inFile) : null;
   if (ofZone !== null) return ofZone;
   const { meanings } = readUnit(withoutFraction(inFile).unit, title);
-  const taken = misreadNames.get(recorded) ?? sureSpelling(recorded);
+  const taken = misreadNames.get(recorded) ?? unambiguousSpelling(recorded);
   if (meanings.length > 1) return say`"${title}" is recorded in ${taken}, but the file's "${inFile}" can also mean something else.`;
   if (['K', '[degR]'].includes(meanings[0] ?? '') && ['Cel', '[degF]'].includes(recorded))
     return say`"${title}" is recorded as temperatures in ${unitForPeople(recorded)}, but its name suggests differences.`;

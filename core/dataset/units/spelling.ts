@@ -6,7 +6,7 @@
 import { unitInSi } from '../table/units.ts';
 import { differenceIn } from './differences.ts';
 import { unitForPeople } from './for-people.ts';
-import { type Doubt, doubtfulFactors, doubtfulUnits, nameOfCode, names, symbols } from './vocabulary.ts';
+import { type Ambiguity, doubtfulFactors, doubtfulUnits, nameOfCode, names, symbols } from './vocabulary.ts';
 
 export interface UnitReading {
   /**
@@ -67,10 +67,18 @@ export function isSameUnit(left: string, right: string): boolean {
 }
 
 /** Returns a spelling for people that {@link readUnit} reads as `code`, such as `gram` for `g`. */
-export function sureSpelling(code: string, title = ''): string {
-  const usual = unitForPeople(code);
-  const localize = code.replaceAll(/[^./]+/g, (part) => (readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part)));
-  const spellings = [usual, nameOfCode(code) ?? usual, localize, localize.replace(/\/m$/, '/metre'), usual + NO_DIFFERENCE];
+export function unambiguousSpelling(code: string, title = ''): string {
+  const displayed = unitForPeople(code);
+  const withFactorNames = code.replaceAll(/[^./]+/g, (part) =>
+    readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part),
+  );
+  const spellings = [
+    displayed,
+    nameOfCode(code) ?? displayed,
+    withFactorNames,
+    withFactorNames.replace(/\/m$/, '/metre'),
+    displayed + NO_DIFFERENCE,
+  ];
   return spellings.find((spelling) => isSameUnit(readUnit(spelling, title).recorded, code)) ?? code;
 }
 
@@ -122,7 +130,7 @@ function normalized(spelling: string): string {
     .replace(/(?:[°º˚]|(?<![a-z[])deg(?:rees?)?[._]?) ?(?:k|kelvin)(?![a-z])/i, 'K');
 }
 
-function resolveByTitle({ usual, hints = [] }: Doubt, title: string): readonly string[] {
+function resolveByTitle({ usual, hints = [] }: Ambiguity, title: string): readonly string[] {
   const [, ...meanings] = hints.find(([pattern]) => pattern.test(title)) ?? [null, ...usual];
   return meanings;
 }
@@ -160,18 +168,18 @@ function productMeanings(text: string, title: string): readonly string[] {
   // If one symbol has the wrong letter case, the writer does not care about case. The case of the other symbols then proves nothing.
   const ignoresCase = !/[a-z]/.test(plain) && factors.some(({ text: part }) => hasWrongCase(part));
   const meanings = factors.map((factor) => factorMeanings(factor, title, ignoresCase));
-  const asDivisors = combined(factors, meanings);
+  const asDivisors = combineFactors(factors, meanings);
   // People read `J/kg.K` as J/(kg.K), but UCUM reads it from left to right, as (J/kg).K. Such a spelling therefore gets both meanings.
   if (!factors.some(({ sign, divides }) => divides && sign === '.')) return asDivisors;
   const literal = factors
     .map((factor, index) => ({ ...factor, divides: factor.sign === '/', factorIndex: index }))
     .toSorted((left, right) => Number(left.divides) - Number(right.divides));
   const reordered = literal.map(({ factorIndex }) => meanings[factorIndex] as readonly string[]);
-  return [...asDivisors, ...combined(literal, reordered)];
+  return [...asDivisors, ...combineFactors(literal, reordered)];
 }
 
 /** Joins the factors into one code for each combination of their possible meanings. */
-function combined(factors: readonly Factor[], meanings: readonly (readonly string[])[]): readonly string[] {
+function combineFactors(factors: readonly Factor[], meanings: readonly (readonly string[])[]): readonly string[] {
   let codes = [''];
   for (const [index, { divides }] of factors.entries()) {
     const sign = divides ? '/' : index === 0 ? '' : '.';
@@ -202,8 +210,8 @@ function factorMeanings({ text, divides }: Factor, title: string, ignoresCase: b
   const meanings = nameMeanings(name, title, divides || exponent.startsWith('-'), ignoresCase);
   if (exponent === '') return meanings;
   // Only lengths and times have positive exponents. `H2` and `A1` are names.
-  const canRise = (code: string) => exponent.startsWith('-') || (exponent !== '1' && ['m', 's'].includes(unitInSi(code).si));
-  return meanings.filter((code) => !/[./\d]/.test(code) && canRise(code)).map((code) => code + exponent);
+  const allowsExponent = (code: string) => exponent.startsWith('-') || (exponent !== '1' && ['m', 's'].includes(unitInSi(code).si));
+  return meanings.filter((code) => !/[./\d]/.test(code) && allowsExponent(code)).map((code) => code + exponent);
 }
 
 function nameMeanings(name: string, title: string, isDivisor: boolean, ignoresCase: boolean): readonly string[] {

@@ -3,7 +3,7 @@
  * header row, or in a legend that describes the column. This module only extracts the unit's text; spelling.ts interprets it.
  */
 import { splitAtSlash } from './quantities.ts';
-import { isUnit, readUnit, sureSpelling } from './spelling.ts';
+import { isUnit, readUnit, unambiguousSpelling } from './spelling.ts';
 
 /** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
 const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1']);
@@ -27,7 +27,7 @@ export function withoutFraction(spelling: string): { readonly fraction: string; 
 const endings =
   /[_ ]([kmg]?wh|[km]w|kva|kvar|[hkm]pa|mbar|barg|psig|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3|db ?\([ac]\)|(?:m?bar|psi|kpa) ?\([ag]\))$/i;
 /** A single letter or a common word is read as a unit only if the name also says what is measured, as in `temp_c`. */
-const letters: readonly (readonly [measured: RegExp, ending: RegExp, unit: string])[] = [
+const ambiguousEndings: readonly (readonly [measured: RegExp, ending: RegExp, unit: string])[] = [
   [/temp\w*$/i, /([_ ]c|\(c\))$/i, '°C'],
   [/temp\w*$/i, /([_ ]f|\(f\))$/i, '°F'],
   [/rain|precip|snow|depth|length|height|width|level/i, /[[(]in[\])]$/i, 'inch'],
@@ -43,7 +43,7 @@ const letters: readonly (readonly [measured: RegExp, ending: RegExp, unit: strin
 const factor =
   /(?:(?<![\p{L}\d])x|[×*/÷]|\bin) ?(?:10+[²³⁶]?(?:\^-?\d)?|0[.,]0*1|1e-?\d)(?![\d\p{L}]| ?(?:min|s|h|m|km)\b)|\b(?:thousands?|millions?|tausend|mio)\b/iu;
 
-interface Found {
+interface FoundUnit {
   readonly unit: string;
   /** The name without the unit. */
   readonly rest: string;
@@ -51,19 +51,19 @@ interface Found {
 
 /** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)`, `P/kW` or `power_kw`. */
 export function unitInName(name: string): string | null {
-  const found = find(name);
+  const found = findUnit(name);
   // Append a factor such as `x1000` to the unit. The result is an unknown unit, which is never converted.
   return found && [found.unit, factor.exec(found.rest)?.[0].trim() ?? []].flat().join(' ');
 }
 
 /** Returns a title without the unit that {@link unitInName} finds in it. */
 export function titleWithoutUnit(title: string): string {
-  return find(title)?.rest.replaceAll(/ {2,}/g, ' ').trim() || title;
+  return findUnit(title)?.rest.replaceAll(/ {2,}/g, ' ').trim() || title;
 }
 
 /** Splits a column's name into its unit and the rest, using the first notation that matches. Returns null if the name has no unit. */
-function find(name: string): Found | null {
-  const cut = (match: RegExpExecArray, unit = match[1] as string): Found => ({
+function findUnit(name: string): FoundUnit | null {
+  const cut = (match: RegExpExecArray, unit = match[1] as string): FoundUnit => ({
     unit: unit.trim(),
     rest: name.slice(0, match.index) + name.slice(match.index + match[0].length),
   });
@@ -76,14 +76,14 @@ function find(name: string): Found | null {
   // The brackets may hold a description that ends in the unit, as in `Usage (Real energy in kilowatt-hours)`.
   const described = /\((?:[^()]{1,40} )?in ([^()]{1,20})\)$/u.exec(name);
   const [meaning, other] = described !== null && isUnit(described[1] as string) ? readUnit(described[1] as string).meanings : [];
-  if (described !== null && meaning !== undefined) return cut(described, other === undefined ? sureSpelling(meaning) : described[1]);
+  if (described !== null && meaning !== undefined) return cut(described, other === undefined ? unambiguousSpelling(meaning) : described[1]);
   const afterComma = /(?<=^[^,]+), ?([^\s,]{1,12})(?= \(|$)/u.exec(name);
   if (afterComma !== null && isUnit(afterComma[1] as string)) return cut(afterComma);
   // The unit may be the last word, as in `Pressure in bar`, `T / K`, `Temp °C` or `Wind m/s`.
   const last = /(?: in | \/ | (?=[°%]|\S+\/(?:s|h|min|m[23²³]|[lL])$))(\S{1,12})$/u.exec(name);
   if (last !== null && isUnit(last[1] as string)) return cut(last);
   if (ending !== null) return cut(ending);
-  for (const [measured, pattern, unit] of letters) {
+  for (const [measured, pattern, unit] of ambiguousEndings) {
     const match = pattern.exec(name);
     if (match !== null && measured.test(name.slice(0, match.index))) return cut(match, unit);
   }
@@ -103,8 +103,12 @@ function isUnitInBrackets(name: string, { 0: whole, 1: inner = '', index }: RegE
   // A single letter can name a phase, a pump or a direction: `Energy Wh (A)`, `Flow (l/s) (C)`, `Latitude (N)`.
   if (/^[A-Z]$/.test(unit) && before.length > 1 && isUnit(before)) return false;
   if (/^[NSW]$/.test(unit) && /\b(lat|lon)|itude/i.test(name)) return false;
-  const own = unit === 'A' ? /current|amp|strom/i : /temp|dew|capac|kapaz/i;
-  if (/^[ACF]$/.test(unit) && !own.test(name) && /energy|power|volt|phase \(|temp|current|press|flow|level|speed|noise/i.test(name))
+  const matchingQuantity = unit === 'A' ? /current|amp|strom/i : /temp|dew|capac|kapaz/i;
+  if (
+    /^[ACF]$/.test(unit) &&
+    !matchingQuantity.test(name) &&
+    /energy|power|volt|phase \(|temp|current|press|flow|level|speed|noise/i.test(name)
+  )
     return false;
   return (
     whole.startsWith('[') ||

@@ -7,7 +7,7 @@
 const splitAtSpaces = (text: string) => text.split(' ');
 
 /** Symbols with the prefixes that occur in measurements. `-` stands for the symbol without a prefix. */
-const prefixed: Readonly<Record<string, string>> = {
+const prefixesBySymbol: Readonly<Record<string, string>> = {
   m: '- n u m c d h k',
   g: '- p n u m k M',
   s: '- n u m',
@@ -52,7 +52,7 @@ const codesOfSymbols: Readonly<Record<string, string>> = { Wh: 'W.h', Ah: 'A.h',
 
 /** Maps each symbol to its code. The letter case of a symbol matters. */
 export const symbols: ReadonlyMap<string, string> = new Map([
-  ...Object.entries(prefixed).flatMap(([symbol, prefixes]) =>
+  ...Object.entries(prefixesBySymbol).flatMap(([symbol, prefixes]) =>
     splitAtSpaces(prefixes)
       .map((prefix) => prefix.replace('-', ''))
       .map((prefix) => [prefix + symbol, prefix + (codesOfSymbols[symbol] ?? symbol)] as const),
@@ -67,7 +67,7 @@ export const symbols: ReadonlyMap<string, string> = new Map([
  * Maps each code to its names, separated by spaces. Letter case does not matter in a name, and `_` stands for a space.
  * If a symbol has several meanings, the import asks the user to choose, and shows each code by its first name.
  */
-const named: Readonly<Record<string, string>> = {
+const namesByCode: Readonly<Record<string, string>> = {
   K: 'kelvin kelvins',
   deg: 'degree_of_angle degt',
   '%': 'percent percents pct prozent %rh %_rh rh% %r.h. %rf %_rf',
@@ -178,16 +178,16 @@ const spaced = (name: string) => name.replaceAll('_', ' ');
 
 /** Maps each name, in lower case, to its code. */
 export const names: ReadonlyMap<string, string> = new Map(
-  Object.entries(named).flatMap(([code, spellings]) => splitAtSpaces(spellings).map((name) => [spaced(name), code] as const)),
+  Object.entries(namesByCode).flatMap(([code, spellings]) => splitAtSpaces(spellings).map((name) => [spaced(name), code] as const)),
 );
 
 /** Returns the first name of a code, or undefined if the code has no name. */
 export function nameOfCode(code: string): string | undefined {
-  return Object.hasOwn(named, code) ? spaced(splitAtSpaces(named[code] as string)[0] as string) : undefined;
+  return Object.hasOwn(namesByCode, code) ? spaced(splitAtSpaces(namesByCode[code] as string)[0] as string) : undefined;
 }
 
 /** The possible meanings of an ambiguous spelling. */
-export interface Doubt {
+export interface Ambiguity {
   /** The meanings if no hint applies. */
   readonly usual: readonly string[];
   /** The first pattern that matches the column's title gives the meanings. A pattern without meanings makes the spelling unknown. */
@@ -201,16 +201,16 @@ const speed = /speed|wind|gust|veloc|geschw/i;
 const duration = /time|dur|interval|period|elapsed|zeit|dauer/i;
 const length = /length|dist|depth|height|level|rain|precip|snow|width|displac|länge|höhe|tiefe/i;
 const temperature = /temp|dew.?p|taupunkt/i;
-const angle: Doubt = { usual: ['deg'], hints: [[temperature, 'Cel', '[degF]']] };
-const gallons: Doubt = { usual: ['[gal_us]', '[gal_br]'], hints: [[acceleration, 'cm/s2']] };
-const tons: Doubt = { usual: ['t', '[ston_av]', '[lton_av]'] };
-const sure = (code: string): Doubt => ({ usual: [code] });
+const angle: Ambiguity = { usual: ['deg'], hints: [[temperature, 'Cel', '[degF]']] };
+const gallons: Ambiguity = { usual: ['[gal_us]', '[gal_br]'], hints: [[acceleration, 'cm/s2']] };
+const tons: Ambiguity = { usual: ['t', '[ston_av]', '[lton_av]'] };
+const unambiguous = (code: string): Ambiguity => ({ usual: [code] });
 
 /**
  * Ambiguous spellings of a whole unit. These entries take precedence over all other rules.
  * A key in lower case also stands for the other letter cases.
  */
-export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>([
+export const doubtfulUnits: ReadonlyMap<string, Ambiguity> = new Map<string, Ambiguity>([
   [
     'g',
     {
@@ -312,8 +312,8 @@ export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>(
       ],
     },
   ],
-  ['Nm', sure('N.m')],
-  ['nM', sure('nmol/L')],
+  ['Nm', unambiguous('N.m')],
+  ['nM', unambiguous('nmol/L')],
   ['NM', { usual: ['N.m', '[nmi_i]', 'nm'], hints: [[/torque|moment/i, 'N.m']] }],
   [
     'kn',
@@ -325,37 +325,37 @@ export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>(
       ],
     },
   ],
-  ['kN', sure('kN')],
+  ['kN', unambiguous('kN')],
   ['kt', { usual: ['[kn_i]', 'Gg'], hints: [[speed, '[kn_i]']] }],
   ['lb', { usual: ['[lb_av]'], hints: [[/force|thrust|tension/i, '[lbf_av]']] }],
   ['lbs', { usual: ['[lb_av]'], hints: [[/force|thrust|tension/i, '[lbf_av]']] }],
-  ['in', sure('[in_i]')],
+  ['in', unambiguous('[in_i]')],
   ['°', angle],
   ['deg', angle],
   ['degree', angle],
   ['degrees', angle],
   ['grad', { usual: [] }],
-  ['ML/d', sure('ML/d')],
-  ['ML/day', sure('ML/d')],
-  ['mL/d', sure('mL/d')],
-  ['Ml/d', sure('ML/d')],
+  ['ML/d', unambiguous('ML/d')],
+  ['ML/day', unambiguous('ML/d')],
+  ['mL/d', unambiguous('mL/d')],
+  ['Ml/d', unambiguous('ML/d')],
   ['ml/d', { usual: ['mL/d', 'ML/d'] }],
   ['l/m', { usual: ['L/min', 'L/m'] }],
   ['kw/h', { usual: ['kW.h', 'kW/h'] }],
   ['gpm', { usual: ['[gal_us]/min', '[gal_br]/min'] }],
   ['hp', { usual: ['[HP]', 'hp{metric}'] }],
   ['ppt', { usual: ['[ppth]', '[pptr]'] }],
-  ['kbps', sure('kbit/s')],
-  ['Kbps', sure('kbit/s')],
-  ['kBps', sure('kBy/s')],
-  ['KBps', sure('kBy/s')],
-  ['Mbps', sure('Mbit/s')],
+  ['kbps', unambiguous('kbit/s')],
+  ['Kbps', unambiguous('kbit/s')],
+  ['kBps', unambiguous('kBy/s')],
+  ['KBps', unambiguous('kBy/s')],
+  ['Mbps', unambiguous('Mbit/s')],
   ['mbps', { usual: ['Mbit/s', 'MBy/s'] }],
-  ['Gbps', sure('Gbit/s')],
+  ['Gbps', unambiguous('Gbit/s')],
 ]);
 
 /** Ambiguous spellings of one factor of a unit, such as the `gal` of `gal/h`. Letter case matters. */
-export const doubtfulFactors: ReadonlyMap<string, Doubt> = new Map<string, Doubt>([
+export const doubtfulFactors: ReadonlyMap<string, Ambiguity> = new Map<string, Ambiguity>([
   ['ML', { usual: ['ML', 'mL'] }],
   ['Ml', { usual: ['ML', 'mL'] }],
   ['Mg', { usual: ['mg', 'Mg'] }],
@@ -366,30 +366,30 @@ export const doubtfulFactors: ReadonlyMap<string, Doubt> = new Map<string, Doubt
   ['MA', { usual: ['mA', 'MA'] }],
   ['MV', { usual: ['mV', 'MV'] }],
   ['Mbar', { usual: ['mbar', 'Mbar'] }],
-  ['MBAR', sure('mbar')],
+  ['MBAR', unambiguous('mbar')],
   ['MT', { usual: ['t', 'mT'] }],
   ['mt', { usual: ['t', 'mT'] }],
   ['T', { usual: ['t', 'T'], hints: [[/magn|field/i, 'T']] }],
   // `Nl` is a normal litre of gas, and a dose in `rad` is no angle.
-  ['Nl', sure('NL')],
-  ['NL', sure('NL')],
+  ['Nl', unambiguous('NL')],
+  ['NL', unambiguous('NL')],
   ['nl', { usual: ['nL', 'NL'] }],
   ['rad', { usual: ['rad'], hints: [[/dos[ei]/i]] }],
   ['mrad', { usual: ['mrad'], hints: [[/dos[ei]/i]] }],
   ['Cal', { usual: ['kcal', 'cal'] }],
-  ['mM', sure('mmol/L')],
-  ['uM', sure('umol/L')],
+  ['mM', unambiguous('mmol/L')],
+  ['uM', unambiguous('umol/L')],
   ['UM', { usual: ['um', 'umol/L'] }],
   ['Kb', { usual: ['kbit', 'kBy'] }],
   ['kb', { usual: ['kbit', 'kBy'] }],
-  ['Mb', sure('Mbit')],
+  ['Mb', unambiguous('Mbit')],
   ['mb', { usual: ['mbar', 'MBy', 'Mbit'], hints: [[pressure, 'mbar']] }],
-  ['Gb', sure('Gbit')],
+  ['Gb', unambiguous('Gbit')],
   ['gb', { usual: ['GBy', 'Gbit'] }],
-  ['C', sure('Cel')],
+  ['C', unambiguous('Cel')],
   ['F', { usual: ['[degF]', 'F'] }],
-  ['in', sure('[in_i]')],
-  ['°', sure('deg')],
+  ['in', unambiguous('[in_i]')],
+  ['°', unambiguous('deg')],
   ...splitAtSpaces('gal Gal GAL gallon gallons Gallons').map((spelling) => [spelling, gallons] as const),
   ...splitAtSpaces('ton tons Ton Tons TON TONS').map((spelling) => [spelling, tons] as const),
 ]);

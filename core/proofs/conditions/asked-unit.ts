@@ -4,7 +4,7 @@
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import { isConverted, isSameUnit, readUnit, sureSpelling } from '../../dataset/units/spelling.ts';
+import { isConverted, isSameUnit, readUnit, unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import { unitInName } from '../../dataset/units/titles.ts';
 import type { RequirementSlot } from './requirement.ts';
 
@@ -22,7 +22,7 @@ export function askedUnit(name: string, typed: string): AskedUnit {
   const inName = unitInName(name);
   const spelling = typed.trim() || inName || '';
   const { recorded: unit, meanings } = readUnit(spelling, name);
-  if (meanings.length > 1) return { unit, choices: meanings.map((code) => sureSpelling(code, name)), note: null };
+  if (meanings.length > 1) return { unit, choices: meanings.map((code) => unambiguousSpelling(code, name)), note: null };
   return { unit, choices: [], note: noteOn(name, spelling, unit, inName) };
 }
 

@@ -94,8 +94,8 @@ function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, tex
   const denominator = scale * factor[1] * offset[1];
   // Round upper bounds up and lower bounds down, so a reading that equals the bound still meets it.
   const bound = (most ? ceilDivide : floorDivide)(numerator, denominator);
-  const moved = (bound * denominator - numerator) * PARTS;
-  return moved * moved > numerator * numerator ? null : bound;
+  const scaledRoundingError = (bound * denominator - numerator) * PARTS;
+  return scaledRoundingError * scaledRoundingError > numerator * numerator ? null : bound;
 }
 
 /** Returns the time that a proof uses for a bound, in Unix milliseconds, or NaN. A date alone means the start of that day. */

@@ -43,7 +43,7 @@ interface Range {
 type Ranges = (factIndex: number) => Range;
 /** The values that are invented for one column. */
 type Invented = Pick<ColumnCommitment, 'facts'> & Pick<Summary, 'sum' | 'spread'>;
-interface Asked {
+interface RequestedColumn {
   readonly slot: RequirementSlot;
   readonly encoded: EncodedSlot;
   readonly ranges: Ranges;
@@ -56,12 +56,12 @@ interface Asked {
  */
 export function exampleFor(requirement: Requirement, random: Random, hash: FieldHash): Commitment | null {
   const encoded = encodeSlots(requirement);
-  const asked = requirement.slots.map((slot, index): Asked => {
+  const requestedColumns = requirement.slots.map((slot, index): RequestedColumn => {
     const own = encoded[index] as EncodedSlot;
     return { slot, encoded: own, ranges: rangesOf(own) };
   });
-  for (const rows of rowsOf(asked)) {
-    const columns = asked.map((slot) => inventColumn(slot, rows, random, hash));
+  for (const rows of rowCountsToTry(requestedColumns)) {
+    const columns = requestedColumns.map((slot) => inventColumn(slot, rows, random, hash));
     if (columns.every((column) => column !== null))
       return { ...rootOver(columns, 0n, 0n, hash), original: 0n, datasetId: 0n, rows: Number(rows), columns };
   }
@@ -69,21 +69,21 @@ export function exampleFor(requirement: Requirement, random: Random, hash: Field
 }
 
 /** Returns the row counts to try, in ascending order. */
-function rowsOf(asked: readonly Asked[]): readonly bigint[] {
-  const named = asked.flatMap(({ ranges }) => {
+function rowCountsToTry(requestedColumns: readonly RequestedColumn[]): readonly bigint[] {
+  const countsFromBounds = requestedColumns.flatMap(({ ranges }) => {
     const values = ranges(0);
     const empty = ranges(1);
     return [(values.least ?? 0n) + (empty.least ?? 0n), (values.most ?? 0n) + (empty.most ?? 0n)];
   });
-  return [...new Set([...rowsTried, ...named])].filter((rows) => rows > 0n && rows <= ROWS_MAX).sort((a, b) => Number(a - b));
+  return [...new Set([...rowsTried, ...countsFromBounds])].filter((rows) => rows > 0n && rows <= ROWS_MAX).sort((a, b) => Number(a - b));
 }
 
-function inventColumn({ slot, encoded, ranges }: Asked, rows: bigint, random: Random, hash: FieldHash): ColumnCommitment | null {
-  const facts = counts(ranges, rows);
+function inventColumn({ slot, encoded, ranges }: RequestedColumn, rows: bigint, random: Random, hash: FieldHash): ColumnCommitment | null {
+  const facts = inventCounts(ranges, rows);
   if (facts === null) return null;
   const invent = { number: inventNumbers, time: inventTimes, text: inventTexts }[slot.kind];
   for (const conversion of conversionsOf(slot)) {
-    const column = invent(inSteps(ranges, conversion), [...facts]);
+    const column = invent(toStoredIntegers(ranges, conversion), [...facts]);
     if (column === null || !column.facts.every((fact) => fact > -INTEGER_END && fact < INTEGER_END)) continue;
     return commitColumn(slot, { ...conversion, kind: BigInt(encoded.kind), heading: 0n }, column, random, hash);
   }
@@ -102,7 +102,7 @@ function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
 }
 
 /** Converts bounds from SI units to the integers that the column stores. Bounds on counts and texts are unchanged. */
-function inSteps(ranges: Ranges, { numerator, denominator, shift }: Conversion): Ranges {
+function toStoredIntegers(ranges: Ranges, { numerator, denominator, shift }: Conversion): Ranges {
   return (factIndex) => {
     const { least, most } = ranges(factIndex);
     if (factIndex < FIRST_MEASURE) return { least, most };
@@ -125,8 +125,8 @@ function commitColumn(
   const values = (facts[0] as bigint) - (kind === 'time' ? 1n : 0n);
   const summary: Summary | null =
     kind === 'text' ? null : { cells: secret(), values, empty: facts[1] as bigint, least: facts[6] as bigint, spread, sum, salt: secret() };
-  const sealed = { description, facts, content: summary === null ? secret() : summaryHash(summary, hash), salt: secret() };
-  return { ...sealed, summary, segments: [], leaf: leafHash(sealed, hash) };
+  const leafFields = { description, facts, content: summary === null ? secret() : summaryHash(summary, hash), salt: secret() };
+  return { ...leafFields, summary, segments: [], leaf: leafHash(leafFields, hash) };
 }
 
 function rangesOf({ claims }: EncodedSlot): Ranges {
@@ -153,14 +153,14 @@ const clamp = (value: bigint, least: bigint, most: bigint): bigint => greater(le
  * Chooses how many cells have a value (fact 0), how many are empty (fact 1), and the empty cells per million (fact 2).
  * Uses as few empty cells as possible. Returns null if the bounds cannot be met with this many rows.
  */
-function counts(ranges: Ranges, rows: bigint): bigint[] | null {
-  const { least: share } = ranges(2);
+function inventCounts(ranges: Ranges, rows: bigint): bigint[] | null {
+  const { least: leastEmptyPerMillion } = ranges(2);
   const { most: valuesMost } = ranges(0);
   const empty = greatest(
     0n,
     ranges(1).least,
     valuesMost === null ? null : rows - valuesMost,
-    share === null || share <= 0n ? null : ((share - 1n) * rows) / MILLION + 1n,
+    leastEmptyPerMillion === null || leastEmptyPerMillion <= 0n ? null : ((leastEmptyPerMillion - 1n) * rows) / MILLION + 1n,
   );
   const facts = new Array<bigint>(FACTS).fill(0n);
   facts[0] = rows - empty;

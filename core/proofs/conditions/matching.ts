@@ -42,13 +42,13 @@ export function matchOf(requirement: Requirement, columns: readonly KnownColumn[
 export function matcherOf(
   requirement: Requirement,
   headings: readonly Column[],
-  named = columnsAsked(requirement, headings),
+  titleMatches = columnsAsked(requirement, headings),
 ): (columns: readonly KnownColumn[]) => Match {
   const encoded = encodeSlots(requirement);
   const tests = requirement.slots.flatMap((slot, index) =>
     headings.flatMap((heading, position) => {
-      const isNamed = named[index] === position;
-      if (heading.kind !== slot.kind || (!isNamed && (named[index] !== null || named.includes(position)))) return [];
+      const isNamed = titleMatches[index] === position;
+      if (heading.kind !== slot.kind || (!isNamed && (titleMatches[index] !== null || titleMatches.includes(position)))) return [];
       const test = columnTest(slot, encoded[index] as EncodedSlot, heading, isNamed);
       return test === null ? [] : [{ index, position, test }];
     }),
@@ -59,25 +59,25 @@ export function matcherOf(
     const key = found.join();
     const known = matches.get(key);
     if (known !== undefined) return known;
-    const table = named.map(() => headings.map((): Match['verdict'] => 'no-column'));
+    const table = titleMatches.map(() => headings.map((): Match['verdict'] => 'no-column'));
     for (const [testIndex, { index, position }] of tests.entries()) table[index]?.splice(position, 1, found[testIndex] as Match['verdict']);
-    const match = bestAssignment(table, named);
+    const match = bestAssignment(table, titleMatches);
     matches.set(key, match);
     return match;
   };
 }
 
 /** Returns a function that gives the verdict on one column for one slot. Returns null if no column with this heading fits. */
-function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, isNamed: boolean) {
+function columnTest(slot: RequirementSlot, encodedSlot: EncodedSlot, heading: Column, isNamed: boolean) {
   const lacksUnit = isNamed && slot.kind === 'number' && heading.unit === '' && titleAllows(heading.title, slot.unit);
   const withUnit = lacksUnit ? { ...heading, unit: slot.unit } : heading;
-  const meets = claimTest(asked, withUnit);
+  const meets = claimTest(encodedSlot, withUnit);
   if (meets === null) return null;
   // A column with another title needs a fitting unit or a similar name, because values within the bounds do not show what the column
   // measures.
   const hasFittingUnit = slot.kind === 'number' && slot.unit !== '' && heading.unit !== '';
   if (!isNamed && !hasFittingUnit && !areSimilarNames(slot.asks, heading.title)) return null;
-  const claims = asked.claims.slice(0, slot.claims.length);
+  const claims = encodedSlot.claims.slice(0, slot.claims.length);
   // Low values can make a unit doubtful: a few kelvins are probably a temperature difference. To avoid that check for every table, try both
   // extremes as the column's maximum once. Infinity shows whether there is always a doubt, and -Infinity whether there can be one.
   const [isDoubtful, mayBeDoubtful] = [Infinity, -Infinity].map((greatest) => unitDoubt(slot, withUnit, greatest) !== null);
@@ -93,14 +93,14 @@ function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, 
  * Assigns a different column to each slot, so that the worst verdict is as good as possible.
  * `table` has the verdict for each slot and each column.
  */
-function bestAssignment(table: readonly (readonly Match['verdict'][])[], named: readonly (number | null)[]): Match {
-  const chosen: (number | null)[] = named.map(() => null);
+function bestAssignment(table: readonly (readonly Match['verdict'][])[], titleMatches: readonly (number | null)[]): Match {
+  const chosen: (number | null)[] = titleMatches.map(() => null);
   for (const [rank, verdict] of verdicts.slice(0, -1).entries()) {
     const options = table.map((row) => row.flatMap((each, position) => (verdicts.indexOf(each) <= rank ? [position] : [])));
     for (const slot of chosen.keys()) if (chosen[slot] === null) assign(slot, options, chosen, new Set());
     if (!chosen.includes(null)) return { verdict, columns: chosen };
   }
-  return { verdict: 'no-column', columns: chosen.map((position, slot) => position ?? named[slot] ?? null) };
+  return { verdict: 'no-column', columns: chosen.map((position, slot) => position ?? titleMatches[slot] ?? null) };
 }
 
 /** Assigns a column to a slot. If no column is free, tries to move another slot to a different column (an augmenting path). */

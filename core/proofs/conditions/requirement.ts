@@ -57,9 +57,9 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
  * To ask for a specific text, a requirement therefore needs two claims with that text: one with `atLeast` and one with `atMost`.
  */
 function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): boolean {
-  const asked = claims.filter(({ fact }) => fact === 'mostFrequent');
-  const texts = new Set(asked.map((claim) => ('atMost' in claim ? claim.atMost : claim.atLeast)));
-  const sides = new Set(asked.map((claim) => 'atMost' in claim));
+  const textClaims = claims.filter(({ fact }) => fact === 'mostFrequent');
+  const texts = new Set(textClaims.map((claim) => ('atMost' in claim ? claim.atMost : claim.atLeast)));
+  const sides = new Set(textClaims.map((claim) => 'atMost' in claim));
   return texts.size === 0 || (texts.size === 1 && sides.size === 2);
 }
 

@@ -57,7 +57,7 @@ export function requirementStatement(
       way: merklePath(levels, position ?? 0),
     };
   });
-  const each = (of: (column: ColumnCommitment) => WitnessInput): WitnessInput => used.map(({ column }) => of(column));
+  const perColumn = (of: (column: ColumnCommitment) => WitnessInput): WitnessInput => used.map(({ column }) => of(column));
   const summaries = used.map(({ column }) => (column.summary === null ? 0n : column.content));
   const mappingHash = hash.hash(used.flatMap(({ position, column }) => [position, descriptionHash(column.description, hash)]));
   const h = requirementHash(slots, hash);
@@ -75,16 +75,16 @@ export function requirementStatement(
     most: slots.map(({ claims }) => claims.map(({ most }) => (most ? 1n : 0n))),
     bound: slots.map(({ claims }) => claims.map(({ bound }) => toField(bound))),
     position: used.map(({ position }) => position),
-    numerator: each(({ description }) => description.numerator),
-    denominator: each(({ description }) => description.denominator),
-    shift: each(({ description }) => toField(description.shift)),
-    heading: each(({ description }) => description.heading),
-    facts: each(({ facts }) => facts.map(toField)),
-    cells: each(({ summary }) => summary?.cells ?? 0n),
-    sum: each(({ summary }) => summary?.sum ?? 0n),
-    summarySalt: each(({ summary }) => summary?.salt ?? 0n),
-    content: each(({ content }) => content),
-    salt: each(({ salt }) => salt),
+    numerator: perColumn(({ description }) => description.numerator),
+    denominator: perColumn(({ description }) => description.denominator),
+    shift: perColumn(({ description }) => toField(description.shift)),
+    heading: perColumn(({ description }) => description.heading),
+    facts: perColumn(({ facts }) => facts.map(toField)),
+    cells: perColumn(({ summary }) => summary?.cells ?? 0n),
+    sum: perColumn(({ summary }) => summary?.sum ?? 0n),
+    summarySalt: perColumn(({ summary }) => summary?.salt ?? 0n),
+    content: perColumn(({ content }) => content),
+    salt: perColumn(({ salt }) => salt),
     children: used.map(({ way }) => way),
     columnsRoot: dataset.columnsRoot,
     rows: BigInt(dataset.rows),
@@ -115,8 +115,8 @@ export function readingsProofs(column: ColumnCommitment, cells: Uint32Array, has
   if (summary === null) throw new TypeError('a text column has no readings to prove');
   const hashed = summaryHash(summary, hash);
   const totals = runningTotals(cells, segments, hash);
-  const states = totals.map((shown, index) =>
-    index === 0 || index === segments.length ? 0n : stateHash(hashed, summary.salt, shown, hash),
+  const states = totals.map((totalsSoFar, index) =>
+    index === 0 || index === segments.length ? 0n : stateHash(hashed, summary.salt, totalsSoFar, hash),
   );
   return {
     summary: hashed,

@@ -56,12 +56,12 @@ export function tryColumns(
     const position = positions[index] ?? null;
     const column = position === null ? undefined : columns[position];
     if (column === undefined) return { slot, position: null, unit: '', fits: false, doubt: misreadUnit(slot), claims: [] };
-    const asked = encoded[index] as EncodedSlot;
-    const meets = claimTest(asked, column);
+    const encodedSlot = encoded[index] as EncodedSlot;
+    const meets = claimTest(encodedSlot, column);
     const fits = meets !== null;
     const claims = slot.claims.map((claim, claimIndex): TriedClaim => {
       if (meets === null) return { claim, holds: false, found: null, own: null };
-      const encodedClaim = asked.claims[claimIndex] as EncodedClaim;
+      const encodedClaim = encodedSlot.claims[claimIndex] as EncodedClaim;
       return { claim, holds: meets(encodedClaim, column.facts), ...formatActualValues(slot, claim, column, encodedClaim.fact) };
     });
     return {
@@ -76,9 +76,9 @@ export function tryColumns(
 }
 
 /** Returns a function that tests a claim against the facts of a column. Returns null if the column has another kind or quantity. */
-export function claimTest(asked: EncodedSlot, column: Column): ((claim: EncodedClaim, facts: readonly bigint[]) => boolean) | null {
+export function claimTest(encodedSlot: EncodedSlot, column: Column): ((claim: EncodedClaim, facts: readonly bigint[]) => boolean) | null {
   const { quantity, numerator, denominator, shift } = conversionOf(column);
-  if (asked.kind !== KINDS.indexOf(column.kind) + 1 || asked.quantity !== quantity) return null;
+  if (encodedSlot.kind !== KINDS.indexOf(column.kind) + 1 || encodedSlot.quantity !== quantity) return null;
   return ({ fact, most, bound }, facts) => {
     const actual = facts[fact] as bigint;
     const scaled = fact < FIRST_MEASURE ? actual * denominator : actual * numerator + shift;

@@ -16,7 +16,7 @@ import { boundOf, type RequirementSlot } from './requirement.ts';
 type Titled = Pick<Column, 'title' | 'unit'>;
 
 /** Few sensors measure temperatures below this many kelvins, so smaller figures are probably differences. */
-const COLDEST = 150;
+const COLDEST_PLAUSIBLE_KELVIN = 150;
 
 /**
  * Explains why a proof about this column may not mean what the buyer asked for. The message suits both the owner and the buyer.
@@ -25,28 +25,31 @@ const COLDEST = 150;
  */
 export function unitDoubt(slot: RequirementSlot, { title, unit }: Titled, greatest?: number): Sentence | null {
   if (slot.kind !== 'number' || unitInSi(slot.unit).si !== unitInSi(unit).si) return null;
-  const asked = unitForPeople(slot.unit);
-  const own = unitForPeople(unit);
+  const requestedUnit = unitForPeople(slot.unit);
+  const offeredUnit = unitForPeople(unit);
   const inTitle = unitInName(title);
   const inRequest = unitInName(slot.asks);
-  if (inTitle !== null && isConverted(unit) && unit !== '' && !isMeant(inTitle, title, unit, slot.unit))
-    return say`The title of the column "${title}" says ${inTitle}, but the column is recorded in ${own}. A proof uses the recorded unit.`;
+  if (inTitle !== null && isConverted(unit) && unit !== '' && !titleAgreesWithUnit(inTitle, title, unit, slot.unit))
+    return say`The title of the column "${title}" says ${inTitle}, but the column is recorded in ${offeredUnit}. A proof uses the recorded unit.`;
   if (slot.unit === '' && unit === '' && inTitle !== null && inRequest !== null)
     return isSameUnit(readUnit(inTitle, title).recorded, readUnit(inRequest, slot.asks).recorded)
       ? null
       : say`The names "${slot.asks}" and "${title}" say different units, but neither unit is recorded. A proof compares the numbers without converting them.`;
   if (slot.unit === unit) return null;
   if (slot.unit === '')
-    return say`The request gives no unit for "${slot.asks}", but the column "${title}" is in ${own}. A proof reads the bounds as fractions, where 1 means 100%.`;
+    return say`The request gives no unit for "${slot.asks}", but the column "${title}" is in ${offeredUnit}. A proof reads the bounds as fractions, where 1 means 100%.`;
   if (unit === '')
-    return say`The request asks for "${slot.asks}" in ${asked}, but the column "${title}" has no unit. A proof reads its values as fractions, where 1 means 100%.`;
+    return say`The request asks for "${slot.asks}" in ${requestedUnit}, but the column "${title}" has no unit. A proof reads its values as fractions, where 1 means 100%.`;
   if (quantityMeant(slot.unit) !== quantityMeant(unit))
-    return say`The request asks for "${slot.asks}" in ${asked}, but the column "${title}" is in ${own}. A proof converts between these units, although they can measure different things.`;
+    return say`The request asks for "${slot.asks}" in ${requestedUnit}, but the column "${title}" is in ${offeredUnit}. A proof converts between these units, although they can measure different things.`;
   if (unitInSi(unit).si !== 'K' || (!hasOffset(slot.unit) && !hasOffset(unit))) return null;
   const bounds = slot.claims.filter(isMeasurement).map((claim) => Number(boundOf(claim)));
-  const isCold = slot.unit === 'K' ? bounds.length > 0 && Math.max(...bounds) < COLDEST : unit === 'K' && (greatest ?? COLDEST) < COLDEST;
+  const isCold =
+    slot.unit === 'K'
+      ? bounds.length > 0 && Math.max(...bounds) < COLDEST_PLAUSIBLE_KELVIN
+      : unit === 'K' && (greatest ?? COLDEST_PLAUSIBLE_KELVIN) < COLDEST_PLAUSIBLE_KELVIN;
   return isCold || [slot.asks, title].some((name) => differenceIn(name) !== 'no')
-    ? say`"${slot.asks}" in ${asked} or the column "${title}" in ${own} seems to be a temperature difference. A proof converts temperatures, where 0 °C is 32 °F and 273.15 K. That is wrong for a difference.`
+    ? say`"${slot.asks}" in ${requestedUnit} or the column "${title}" in ${offeredUnit} seems to be a temperature difference. A proof converts temperatures, where 0 °C is 32 °F and 273.15 K. That is wrong for a difference.`
     : null;
 }
 
@@ -66,10 +69,10 @@ function hasOffset(unit: string): boolean {
  * Returns whether the unit spelled in a column's title agrees with the column's recorded unit. A spelling can be ambiguous.
  * If the proof must convert to another unit, only the likeliest meaning counts.
  */
-function isMeant(spelling: string, title: string, unit: string, asked: string): boolean {
+function titleAgreesWithUnit(spelling: string, title: string, unit: string, requestedUnit: string): boolean {
   const meanings = [...readUnit(spelling, title).meanings, ...readUnit(spelling).meanings];
   // For temperatures, all meanings count, because `unitDoubt` checks separately whether the column is a temperature difference.
-  const counted = unit === asked || unitInSi(unit).si === 'K' ? meanings : meanings.slice(0, 1);
+  const counted = unit === requestedUnit || unitInSi(unit).si === 'K' ? meanings : meanings.slice(0, 1);
   return meanings.length === 0 || counted.some((code) => isSameUnit(code, unit));
 }
 

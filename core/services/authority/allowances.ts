@@ -103,7 +103,7 @@ export class Allowances {
     const { documents, outbox } = this.#ports;
     for (const account of await hexIdsIn(documents, allowanceDocument)) {
       const payment = await this.#load(account);
-      if (payment?.block === null && (await outbox.has(stepOf(account, payment)))) await this.#send(account, payment, signal);
+      if (payment?.block === null && (await outbox.has(outboxStepName(account, payment)))) await this.#send(account, payment, signal);
     }
     this.#mayBeInterrupted = false;
   }
@@ -141,7 +141,7 @@ export class Allowances {
 
   async #pay(account: Hex, signal: AbortSignal): Promise<void> {
     const { account: own, balances, nonce } = this.#ports;
-    if ((await nonce()) >= ALLOWANCE_NONCE_MAX) throw usedUp(account);
+    if ((await nonce()) >= ALLOWANCE_NONCE_MAX) throw allowancesUsedUp(account);
     const [held] = await balances([own.address]);
     if ((held?.coins ?? 0n) < ALLOWANCE_WEI) throw needsCoins(own.address);
     const payment: Payment = { version: 1, attempt: ((await this.#load(account))?.attempt ?? 0) + 1, block: null };
@@ -154,7 +154,7 @@ export class Allowances {
   async #send(to: Hex, payment: Payment, signal: AbortSignal): Promise<void> {
     const { account, outbox, documents, blockHash } = this.#ports;
     const transfer = { method: 'transfer', to, value: ALLOWANCE_WEI } as const;
-    const { blockNumber: number } = await outbox.perform(stepOf(to, payment), account, transfer, signal).catch((error: unknown) => {
+    const { blockNumber: number } = await outbox.perform(outboxStepName(to, payment), account, transfer, signal).catch((error: unknown) => {
       throw isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS') ? needsCoins(account.address) : error;
     });
     await documents.save(allowanceDocument(to), { ...payment, block: { number, hash: await blockHash(number) } });
@@ -165,7 +165,7 @@ export class Allowances {
   }
 }
 
-const stepOf = (account: Hex, { attempt }: Payment) => `${allowanceDocument(account).name}-${attempt}`;
+const outboxStepName = (account: Hex, { attempt }: Payment) => `${allowanceDocument(account).name}-${attempt}`;
 const consequence = say`Members without coins cannot give or get free shares.`;
 
 function needsCoins(authority: Hex): AppError {
@@ -176,7 +176,7 @@ function needsCoins(authority: Hex): AppError {
   });
 }
 
-function usedUp(account: Hex): AppError {
+function allowancesUsedUp(account: Hex): AppError {
   return new AppError('ALLOWANCES_USED_UP', {
     what: say`The authority gives members the tiny amount of coins that free shares need, and has reached its limit for that.`,
     consequence,

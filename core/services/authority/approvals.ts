@@ -45,7 +45,7 @@ export function isOpen({ state }: Approval): boolean {
 }
 
 /** Returns the names of the other companies that can approve a proposal. They are stored in the proposal's field `awaited`. */
-export function othersAmong(approvers: readonly AuthorityCard[], { keys }: Pick<AuthorityBase, 'keys'>): string[] {
+export function otherApproverNames(approvers: readonly AuthorityCard[], { keys }: Pick<AuthorityBase, 'keys'>): string[] {
   const names = new Map(approvers.toReversed().map(({ account, name }) => [account, name]));
   names.delete(keys.account.address);
   return [...names.values()].sort();
@@ -118,7 +118,8 @@ export class Approvals {
       if (outcome === 'approved') return reason === undefined ? known : { ...known, reason };
       throw new AppError('APPROVAL_FINAL', {
         what: 'The proposal is already approved.',
-        consequence: 'Your approval stays valid, because your authority service may already have sent the signed approval to other companies.',
+        consequence:
+          'Your approval stays valid, because your authority service may already have sent the signed approval to other companies.',
         remedy: 'If the proposal has no majority yet, ask the other operators to refuse it.',
       });
     });
@@ -216,8 +217,8 @@ export class Approvals {
 function requireRoom(all: readonly StoredApproval[], proposer: string): void {
   // Comments come from other companies, so they do not count against the proposer's size limit.
   const own = all.filter((approval) => approval.proposer === proposer).map(({ comments: _, ...approval }) => approval);
-  const isFew = all.filter(isOpen).length <= OPEN_MAX && own.filter(isOpen).length <= PROPOSER_OPEN_MAX;
-  if (isFew && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;
+  const isWithinCountLimits = all.filter(isOpen).length <= OPEN_MAX && own.filter(isOpen).length <= PROPOSER_OPEN_MAX;
+  if (isWithinCountLimits && utf8(JSON.stringify(own)).length <= PROPOSER_BYTES_MAX) return;
   throw approvalsFull();
 }
 

@@ -38,15 +38,24 @@ export class KeyRights {
   }
 
   /** Checks that the requester, `entity`, is allowed to get the key of `identityText`. Throws otherwise. */
-  async require(entity: ChainEntity, text: string, { offerId, comparison }: KeyPurpose, state: AuthoritiesState | null): Promise<void> {
-    const identity = this.#identityOfNetwork(text);
-    if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, text, BigInt(offerId), state);
-    if (identity.kind === 'dataset' && comparison?.includes(identity.datasetId) && (await this.#isRecorded(identity.datasetId, text)))
+  async require(
+    entity: ChainEntity,
+    identityText: string,
+    { offerId, comparison }: KeyPurpose,
+    state: AuthoritiesState | null,
+  ): Promise<void> {
+    const identity = this.#identityOfNetwork(identityText);
+    if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, identityText, BigInt(offerId), state);
+    if (
+      identity.kind === 'dataset' &&
+      comparison?.includes(identity.datasetId) &&
+      (await this.#isRecorded(identity.datasetId, identityText))
+    )
       return this.#requireApproval(entity.pseudonym, comparison, state);
-    return this.#requireOwn(entity, identity, text);
+    return this.#requireOwn(entity, identity, identityText);
   }
 
-  async #requireOwn(entity: ChainEntity, identity: Identity, text: string): Promise<void> {
+  async #requireOwn(entity: ChainEntity, identity: Identity, identityText: string): Promise<void> {
     const { applications } = this.#context;
     if (identity.pseudonym !== entity.pseudonym)
       throw new AppError('PKG_IDENTITY_NOT_YOURS', {
@@ -64,7 +73,9 @@ export class KeyRights {
         remedy: "Ask the network's operator for the reason.",
       });
     const isOwned =
-      identity.kind === 'dataset' ? await this.#isRecorded(identity.datasetId, text) : (await this.#buyerOf(identity)) === entity.pseudonym;
+      identity.kind === 'dataset'
+        ? await this.#isRecorded(identity.datasetId, identityText)
+        : (await this.#buyerOf(identity)) === entity.pseudonym;
     if (!isOwned)
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
         what: 'The network has not recorded this dataset or offer for the account (pseudonym) that asks for its key.',
@@ -73,20 +84,21 @@ export class KeyRights {
       });
   }
 
-  async #requireSale(requester: Hex, text: string, offerId: bigint, state: AuthoritiesState | null): Promise<void> {
+  async #requireSale(requester: Hex, identityText: string, offerId: bigint, state: AuthoritiesState | null): Promise<void> {
     const { trade, followed } = this.#context;
     const offer = await trade.offer(offerId);
-    if (offer !== null && (await this.#isRecorded(offer.datasetId, text))) {
+    if (offer !== null && (await this.#isRecorded(offer.datasetId, identityText))) {
       await requireStatedPrice(trade, offer);
       if (offer.buyer === requester && isServed(offer, await trade.blockSeconds())) return;
-      const turn = judgingStartSeconds(followed.network, state?.accounts ?? [], offer, requester);
-      if (isInTurn(turn, offer, await trade.timeSeconds())) return;
-      if (turn !== null) throw notInTurn(turn, offer);
+      const turnStartSeconds = judgingStartSeconds(followed.network, state?.accounts ?? [], offer, requester);
+      if (isInTurn(turnStartSeconds, offer, await trade.timeSeconds())) return;
+      if (turnStartSeconds !== null) throw notInTurn(turnStartSeconds, offer);
     }
     throw new AppError('PKG_OFFER_NOT_YOURS', {
       what: 'This offer is not recorded as sold to the account (pseudonym) that asks for the key.',
       consequence: 'No key was issued.',
-      remedy: 'Buy the offer first, and wait until the sale is recorded. Then sign the request with the account (pseudonym) that bought the offer.',
+      remedy:
+        'Buy the offer first, and wait until the sale is recorded. Then sign the request with the account (pseudonym) that bought the offer.',
     });
   }
 
@@ -120,21 +132,21 @@ export class KeyRights {
    * Returns whether the dataset is recorded on the chain and `identityText` is the dataset's identity.
    * That text must therefore contain the dataset's recorded owner and the right contract address, not only the dataset's id.
    */
-  async #isRecorded(datasetId: Hex, text: string): Promise<boolean> {
+  async #isRecorded(datasetId: Hex, identityText: string): Promise<boolean> {
     const { chain, contracts } = this.#context.followed.network;
     const record = await this.#context.chain.dataRecord(datasetId);
-    return record !== null && identityOfDataset({ chainId: BigInt(chain.chainId), ...contracts }, record) === text;
+    return record !== null && identityOfDataset({ chainId: BigInt(chain.chainId), ...contracts }, record) === identityText;
   }
 
   #markets(): Hex[] {
     return this.#context.trade.markets().map(({ address }) => address);
   }
 
-  #identityOfNetwork(text: string): Identity {
+  #identityOfNetwork(identityText: string): Identity {
     const { chain, contracts, earlier } = this.#context.followed.network;
     let identity: Identity;
     try {
-      identity = parseIdentity(text);
+      identity = parseIdentity(identityText);
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       throw new AppError('PKG_IDENTITY_MALFORMED', {

@@ -36,7 +36,7 @@ import {
 import type { AuthoritiesReader, AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network/network-file.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
-import { type Approvals, othersAmong } from './approvals.ts';
+import { type Approvals, otherApproverNames } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 
 /** The size limit of a request that contains a call and its `support`: data needed to check the call, such as a network file. */
@@ -151,15 +151,15 @@ export class Signatures {
     const signed = this.#namesOf(signers, state);
     // Store `support` only if it is a network file, because no other text has been checked.
     // We would otherwise forward that text in our company's name, and use up our storage quota at the other authorities.
-    const namesFile = argumentsOf(call, 'authorities', this.#domain.contract, 'name') !== null;
+    const recordsNetworkFile = argumentsOf(call, 'authorities', this.#domain.contract, 'name') !== null;
     return this.#approvals.ask({
       ...terms,
       words: ruling.words,
       member: ruling.member,
       signed,
-      awaited: othersAmong(this.#members(state), this.#context),
+      awaited: otherApproverNames(this.#members(state), this.#context),
       isStartingCoins: ruling.isStartingCoins,
-      support: namesFile ? support : undefined,
+      support: recordsNetworkFile ? support : undefined,
     });
   }
 
@@ -181,7 +181,7 @@ export class Signatures {
     const majority = Promise.withResolvers<void>();
     const ended = new AbortController();
     const waiting = new Set<ServiceConnection>();
-    const asked = undecided().map(async (member) => {
+    const signatureRequests = undecided().map(async (member) => {
       const connection = authorityConnection(member, this.#context.followed.network);
       waiting.add(connection);
       const { signature, isApproved } = await this.#ask(member, connection, { call, support, signatures: own === null ? [] : [own] });
@@ -196,7 +196,7 @@ export class Signatures {
       else this.#context.log({ event: 'signature-invalid', data: { authority: member.account, call: id } });
       if (signed.size >= state.threshold && valid().length >= state.threshold) majority.resolve();
     });
-    await Promise.race([majority.promise, Promise.all(asked)]).finally(() => ended.abort());
+    await Promise.race([majority.promise, Promise.all(signatureRequests)]).finally(() => ended.abort());
     const signatures = valid();
     const approval = await this.#approvals.find(id);
     if (approval !== undefined) await this.#approvals.ask({ ...approval, signed: this.#namesOf([...approvers], state) });
@@ -296,7 +296,7 @@ export class Signatures {
     const approval = await this.#approvals.find(this.idOf(call));
     if (!paysStartingCoins(call) && !approval?.isStartingCoins) return false;
     const state = await this.#reader.state();
-    const others = othersAmong(this.#members(state), this.#context).filter((name) => approval?.signed.includes(name));
+    const others = otherApproverNames(this.#members(state), this.#context).filter((name) => approval?.signed.includes(name));
     return others.length + 1 < state.threshold;
   }
 

@@ -110,7 +110,8 @@ export class Verdicts implements CallPolicy {
     throw new AppError('AUTHORITIES_WAITING', {
       what: say`The verdict has no majority yet. These companies have not signed it: ${missing.join(', ')}.`,
       consequence: "Your company's verdict on this sale is saved. The buyer's money is still locked.",
-      remedy: "Keep your company's authority service running. Once enough companies have signed the same verdict, the service sends that verdict to the network automatically.",
+      remedy:
+        "Keep your company's authority service running. Once enough companies have signed the same verdict, the service sends that verdict to the network automatically.",
     });
   }
 

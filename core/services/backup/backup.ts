@@ -53,9 +53,9 @@ import {
   contentOf,
   type HomeToBackUp,
   homesIn,
+  incompleteHomeError,
   networkFile,
   networkFiles,
-  notWhole,
   type OpenNetwork,
 } from './content.ts';
 import { FileWriter, flushesAtOnce, hashSources } from './many-files.ts';
@@ -143,15 +143,15 @@ export async function saveBackup(
       (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
     );
     const network = sources.find((source) => source.path === networkFile)?.diskPath;
-    if (network === undefined || !existsSync(network)) throw notWhole();
+    if (network === undefined || !existsSync(network)) throw incompleteHomeError();
     readNetworkFile(await textFile(network, say`the file of the network`));
     // A running program moves the files of finished deliveries into the home's archive.
     // Copy that archive last, so that it includes every file that has moved there since the backup began.
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
     if (archive !== undefined) sources.push({ path: archiveFile, diskPath: archive.diskPath });
-    const facts = { createdAtMs, ...(archive && { archived: archive.counts }) };
+    const metadata = { createdAtMs, ...(archive && { archived: archive.counts }) };
     const inputs = [...documents, ...(await hashSources(sources, signal, progressReporter('read', options)))];
-    const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, ...facts }, inputs, {
+    const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, ...metadata }, inputs, {
       signal,
       ...(cost ? { cost } : {}),
       onProgress: progressReporter('write', options),
@@ -159,7 +159,7 @@ export async function saveBackup(
     await notePkgBackup(kind, opened.folder, { path: options.knownAs ?? path, savedAtMs: createdAtMs });
     if (options.knownAs === undefined && (kind === 'pkg' || kind === 'network'))
       await noteLastBackup(opened.folder, 'manual', { savedAtMs: createdAtMs, share });
-    return { bytes, summary: summaryOf(kind, { ...facts, files: inputs }) };
+    return { bytes, summary: summaryOf(kind, { ...metadata, files: inputs }) };
   } catch (error) {
     const hasChanged = isAppError(error) && (error.code === 'BACKUP_SOURCE_CHANGED' || error.code === 'FILE_NOT_READABLE');
     if (!hasChanged || !staging.hasLooseFiles || attemptsLeft === 0) throw error;
@@ -184,17 +184,17 @@ async function stageArchive(
 
 /** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */
 export async function readBackupManifest(file: string, passphrase: string): Promise<BackupManifest> {
-  const found = new Error('reading stopped after the manifest');
+  const stopReading = new Error('reading stopped after the manifest');
   let manifest: BackupManifest | undefined;
   const sink: BackupSink = {
     begin: async (read) => {
       manifest = read;
-      throw found;
+      throw stopReading;
     },
     file: async () => undefined,
   };
   await readBackup(file, passphrase, sink).catch((error: unknown) => {
-    if (error !== found) throw error;
+    if (error !== stopReading) throw error;
   });
   return manifest as BackupManifest;
 }
@@ -276,13 +276,14 @@ export async function restoreBackup(
     await mapConcurrently(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
     if (isNode(partial)) await writing(partial, () => mkdir(join(partial, 'artifacts'), { recursive: true, mode: 0o700 }));
     if (!options.sameValidators && (await canReplaceValidators(partial))) await renewValidators(partial, lock);
-    else await beginVotes(partial, manifest);
+    else await resetVoteLogs(partial, manifest);
     await requireEmpty(target);
     await writing(target, async () => {
       if (existsSync(target)) await rmdir(target);
       await renameDurably(partial, target);
     });
-    if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator) await placeNetworkFiles(target);
+    if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator)
+      await copyNetworkFilesToParent(target);
     return { ...summaryOf(kind, manifest), cancelledInvitations };
   } finally {
     await writer.idle();
@@ -328,7 +329,7 @@ async function adoptHomes(folder: string, manifest: BackupManifest, lock: Docume
   }
 }
 
-async function beginVotes(folder: string, manifest: BackupManifest): Promise<void> {
+async function resetVoteLogs(folder: string, manifest: BackupManifest): Promise<void> {
   for (const [name, key] of homesOf(manifest)) {
     if (!isValidatorHome(name)) continue;
     const store = await HomeStore.openWithKey({ folder: join(folder, name), key: fromHex(key) });
@@ -341,7 +342,7 @@ async function beginVotes(folder: string, manifest: BackupManifest): Promise<voi
  * The operator's commands look for both files there.
  * Does not overwrite existing files.
  */
-async function placeNetworkFiles(home: string): Promise<void> {
+async function copyNetworkFilesToParent(home: string): Promise<void> {
   for (const name of networkFiles) {
     const destination = join(dirname(home), name);
     if (existsSync(join(home, name)) && !existsSync(destination)) await writeFileAtomically(destination, await readFile(join(home, name)));

@@ -111,8 +111,8 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
     const listed = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
     // Of the files pinned earlier, keep those whose dataset has a document.
     // For a storage node, keep all, because after a restore it removes the files that its database does not list.
-    const named = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
-    const sources = new Map([...named, ...(await pinFiles(listed, staging))].map((source) => [source.path, source]));
+    const stillNeeded = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
+    const sources = new Map([...stillNeeded, ...(await pinFiles(listed, staging))].map((source) => [source.path, source]));
     return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()] };
   } finally {
     key.fill(0);
@@ -162,20 +162,20 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
     const ledgers = await Promise.all(validators.map((name) => filesIn(join(folder, name), 'ledger')));
     const ledger = await staging.placeFor(Math.max(...ledgers.map(bytesOf)));
     const isCopied = (await copyNodeLedger(folder, ledger)) || (await copyRunning(ledger));
-    if (!isCopied) await copyStopped(folder, validators, genesis.diskPath, ledger);
+    if (!isCopied) await copyStoppedLedger(folder, validators, genesis.diskPath, ledger);
     for (const name of await namesIn(ledger)) sources.set(`ledger/${name}`, { path: `ledger/${name}`, diskPath: join(ledger, name) });
   }
   return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
 }
 
 /** Copies the longest intact ledger of the chain in `genesisFile`. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
-async function copyStopped(network: string, validators: readonly string[], genesisFile: string, target: string): Promise<void> {
+async function copyStoppedLedger(network: string, validators: readonly string[], genesisFile: string, target: string): Promise<void> {
   const chain = genesisHash(await readGenesisFile(genesisFile));
   const { found } = await findLedgers(
     validators.map((name) => join(network, name, 'ledger')),
     chain,
   ).catch((error: unknown) => {
-    throw isAppError(error, 'LEDGER_FOLDER_LOCKED') ? networkRuns(network) : error;
+    throw isAppError(error, 'LEDGER_FOLDER_LOCKED') ? networkRunningError(network) : error;
   });
   // Validators that have never run have an empty ledger.
   if (found.length === 0) return (await openLedgerFolder(target)).close();
@@ -192,7 +192,7 @@ async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>)
   if (documents.has('operator')) return 'operator';
   if (documents.has('node-certificates')) return 'front';
   const service = existsSync(join(home, serviceFile)) ? (await descriptionIn(home)).service : undefined;
-  if (service === undefined) throw notWhole();
+  if (service === undefined) throw incompleteHomeError();
   return service;
 }
 
@@ -309,7 +309,7 @@ async function namesIn(folder: string): Promise<string[]> {
   }
 }
 
-function networkRuns(folder: string): AppError {
+function networkRunningError(folder: string): AppError {
   const { operator, pkg } = networkFolders(folder, { proxies: 0, groups: [] });
   return new AppError('BACKUP_OF_RUNNING_NETWORK', {
     what: say`The network in ${folder} is running. Its chain can be saved only when the validators are stopped.`,
@@ -326,7 +326,7 @@ function notJoined(): AppError {
   });
 }
 
-export function notWhole(): AppError {
+export function incompleteHomeError(): AppError {
   return new AppError('BACKUP_NOT_A_PERSONS_HOME', {
     what: 'This home holds no keys yet, because its creation was interrupted.',
     consequence: 'No backup was made, because the home has nothing to save.',

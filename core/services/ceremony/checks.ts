@@ -37,8 +37,8 @@ export async function checkFiles(
   watch: CeremonyWatch,
 ): Promise<{ contributors: Contributor[]; outcome: Outcome }> {
   if (ceremony.phase === 1) {
-    const facts = await checkPowers({ powers: await space.fetch(ceremony.powers, watch) }, during(watch, say`Checking phase 1`));
-    return { contributors: powersContributors(facts), outcome: [] };
+    const phase1Result = await checkPowers({ powers: await space.fetch(ceremony.powers, watch) }, during(watch, say`Checking phase 1`));
+    return { contributors: powersContributors(phase1Result), outcome: [] };
   }
   const first = await firstKeysOf(space, ceremony, watch);
   const keys = [];
@@ -80,7 +80,7 @@ export function allContributors(first: FixedParts, keys: readonly { readonly con
   return validContributors([...first.contributors, ...second]);
 }
 
-export function requireListed(proved: readonly Contributor[], listed: readonly Contributor[]): void {
+export function requireSameContributors(proved: readonly Contributor[], listed: readonly Contributor[]): void {
   if (!isDeepStrictEqual(proved, listed)) throw ceremonyInvalid(say`their contributions differ from the list of contributors`);
 }
 
@@ -103,7 +103,7 @@ export async function checkContributions(space: Workspace, market: TradeMarket |
       if (contributions === null) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
       keys.push({ contributions });
     }
-    requireListed(allContributors(first, keys), ceremony.contributors);
+    requireSameContributors(allContributors(first, keys), ceremony.contributors);
     await space.documents.save(checked, { version: 1 });
     await space.clear();
   }
@@ -129,7 +129,7 @@ export async function checkNewKeys(
   const listed = listedKeys(market);
   const keys = listed.map(({ provingKey }) => provingKey);
   const { contributors, outcome } = await checkFiles(space, { ...ceremony, keys, phase: 2, isRehearsal: false }, watch);
-  requireListed(contributors, ceremony.contributors);
+  requireSameContributors(contributors, ceremony.contributors);
   const found = outcome.map((key, at) => ({ ...key, verifyingKey: parseVerifyingKey(key.verifyingKey), provingKey: keys[at] }));
   if (!isDeepStrictEqual(found, listed)) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
 }

@@ -9,7 +9,7 @@ import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { type CeremonyWatch, type Contributor, type Hosted, turnSchema } from '../../sharing/network/ceremony.ts';
-import { allContributors, fetchKeys, requireListed } from './checks.ts';
+import { allContributors, fetchKeys, requireSameContributors } from './checks.ts';
 import { ceremonyNotOpen } from './errors.ts';
 import { firstKeysOf, powersContributors } from './first-keys.ts';
 import { during, type Workspace } from './workspace.ts';
@@ -36,7 +36,7 @@ export async function addContribution(
     // A dishonest host could announce phase 2 but hand out the files of phase 1. Phase 2 would then lack this secret.
     if (ceremony.phase !== open.phase) throw ceremonyNotOpen();
     const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal: open.isRehearsal }, name, watch);
-    requireListed(contributors.slice(0, -1), ceremony.contributors);
+    requireSameContributors(contributors.slice(0, -1), ceremony.contributors);
     const own = contributors.at(-1) as Contributor;
     await store(own);
     await client.upload(token, files, watch);

@@ -4,7 +4,7 @@
  * Invariant: if several operations write to the same dataset, they run one at a time, in the order in which they were requested.
  */
 
-import { settleFolders } from '../../adapters/datasets/home-folders.ts';
+import { cleanUpFolders } from '../../adapters/datasets/home-folders.ts';
 import { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import type { ProofResponse } from '../../adapters/proving/proof-jobs.ts';
 import { crashed, type JobRunner } from '../../adapters/proving/prover.ts';
@@ -64,7 +64,7 @@ export class FileWorker {
       // The vault may have restarted. Wait for the operations that it requested before the restart, because they may still be writing
       // files.
       await Promise.all(this.#mutexes.values());
-      await settleFolders(home, datasetIds);
+      await cleanUpFolders(home, datasetIds);
       return {};
     },
     'files.work': async (value: unknown, context: CallContext) => {

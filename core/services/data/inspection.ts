@@ -77,10 +77,10 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
     },
     decisions: [...decisions],
     topics: topicsOf(reading),
-    losses: losses.map(({ topic, ...words }) => ({
-      column: clipped(String(words.values[0]), titleLengthMax),
-      words,
-      isFine: topic[0] === 'rounded-to-places' && isMinorRounding(words.values),
+    losses: losses.map(({ topic, ...message }) => ({
+      column: clipped(String(message.values[0]), titleLengthMax),
+      words: message,
+      isFine: topic[0] === 'rounded-to-places' && isMinorRounding(message.values),
     })),
     // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
     // `layout` has a field for each of these three.

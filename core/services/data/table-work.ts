@@ -34,7 +34,7 @@ const hash = hexOfLength(32);
  * The data process gets that folder's key.
  */
 const id = hexOfLength(32);
-const facts = z.object({ datasetId: id, seed: id });
+const datasetWithSeed = z.object({ datasetId: id, seed: id });
 const position = z.int().min(0).max(100_000);
 const segment = z.int().min(0).max(100_000);
 const requirement = z.custom<Requirement>((value) => 'requirement' in parseRequirement(value));
@@ -50,7 +50,7 @@ const expected = z.object({
 const key = bytes(32, 32);
 const tableKey = z.object({ key, label, innerKey: key.optional() });
 const sealing = z.object({ innerKey: key, salt: key, origin: z.string().max(1024), owner: hexOfLength(20) });
-const encryptedFacts = facts.extend({ seal: sealing.optional() });
+const datasetToEncrypt = datasetWithSeed.extend({ seal: sealing.optional() });
 const choices = z.object({
   units: z.map(z.string().max(1000), z.string().max(1000)),
   fileName: z.string().max(4096).exactOptional(),
@@ -68,8 +68,8 @@ const earlierImport = z.object({
   outliers: z.array(columnOutliersShape),
   leftOut: names.nullable(),
 });
-const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
-const input = z.union([path, keyed]);
+const encryptedInput = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
+const input = z.union([path, encryptedInput]);
 const inputs = z.union([input, z.array(input).min(1).max(10_000)]);
 const proved = z.custom<ProvedStatement>((value) => provedStatementSchema.safeParse(value).success);
 export const madeTable = z.object({
@@ -81,7 +81,7 @@ export const exportFile = z.object({ path, format: z.enum(exportFormats), replac
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
 const offerIds = z.array(offerIdText).min(1);
-const feedStretch = growingTarget.pick({ columns: true }).extend({
+const feedExportRange = growingTarget.pick({ columns: true }).extend({
   fromMs: z.int(),
   untilMs: z.int(),
   source: z.string().max(600),
@@ -126,7 +126,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   received: { takes: [offerIdText] },
   extent: { takes: [id] },
   hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
-  preview: { takes: [facts, previewLevel] },
+  preview: { takes: [datasetWithSeed, previewLevel] },
   cutPreview: { takes: [id, cutChoice, previewLevel] },
   receivedPreview: { takes: [offerIdText, previewLevel] },
   checkPeriod: { takes: [id, periodPromise, periodNumber] },
@@ -143,12 +143,12 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   addDeliveries: { takes: [growingTarget, paidDeliveries] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, hash] },
-  commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
-  commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },
-  recomputeOwn: { takes: [facts] },
-  facts: { takes: [facts] },
+  commit: { takes: [datasetWithSeed], writes: ({ datasetId }) => datasetId },
+  commitment: { takes: [datasetWithSeed], writes: ({ datasetId }) => datasetId },
+  recomputeOwn: { takes: [datasetWithSeed] },
+  facts: { takes: [datasetWithSeed] },
   cells: { takes: [id, position] },
-  encrypt: { takes: [encryptedFacts, key, label], writes: ({ datasetId }) => datasetId },
+  encrypt: { takes: [datasetToEncrypt, key, label], writes: ({ datasetId }) => datasetId },
   receive: { takes: [offerIdText, hash, tableKey, expected.extend({ ciphertextHash: hash })], writes: (offerId) => offerId },
   bringBack: { takes: [id, tableKey, expected], writes: (datasetId) => datasetId },
   provedReadings: { takes: [hash, hash, position, segment] },
@@ -161,7 +161,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
     ],
   },
   exportJoined: { takes: [requirement, joinedOffers, exportFile] },
-  exportDeliveries: { takes: [offerIds, feedStretch, exportFile] },
+  exportDeliveries: { takes: [offerIds, feedExportRange, exportFile] },
 };
 
 /** The schema of a vault's call to one method in `tableWork`. {@link parseTableWorkArgs} validates the method's arguments. */
@@ -184,7 +184,8 @@ export function tableFoldersOf(name: TableWorkName, args: readonly unknown[]): s
     if (shape === offerIds) return offerIds.parse(args[index]).map((offerId) => folderName.received(offerId));
     if (shape === joinedOffers) return joinedOffers.parse(args[index]).map(({ offerId }) => folderName.received(offerId));
     if (shape === paidDeliveries) return paidDeliveries.parse(args[index]).map(({ offerId }) => folderName.received(offerId));
-    if (shape === facts || shape === encryptedFacts) return [folderName.own((args[index] as z.infer<typeof facts>).datasetId)];
+    if (shape === datasetWithSeed || shape === datasetToEncrypt)
+      return [folderName.own((args[index] as z.infer<typeof datasetWithSeed>).datasetId)];
     return shape === id ? [folderName.own(args[index] as string)] : [];
   });
 }

@@ -45,7 +45,7 @@ export async function handOver(home: string, keys: { decisionKey: Hex; treasuryK
       await requireUpdatedValidators(network);
       await majority.make(nameEffect(majority.contract, null, networkFileHash(text)), text, signal);
     }
-    await passPowers(provider, keys.treasuryKey, network);
+    await transferControlToAuthorities(provider, keys.treasuryKey, network);
   });
 }
 
@@ -53,18 +53,25 @@ export async function handOver(home: string, keys: { decisionKey: Hex; treasuryK
  * Passes control of the validators and the treasury to the contract `Authorities`. Safe to repeat.
  * Only the first operator, whose `treasuryKey` deployed that contract, has this control. For other operators the function does nothing.
  */
-export const passPowers = withChainErrors(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<void> => {
-  const contract = network.authorities?.contract;
-  assert(contract !== undefined, 'a hand-over needs authorities');
-  const wallet = new Wallet(treasuryKey, provider);
-  if (!(await hasDeployed(wallet, contract))) return;
-  await passValidators(provider, treasuryKey, network, contract);
-  const value = (await provider.getBalance(wallet.address)) - KEPT_WEI;
-  if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, network.chain.confirmations);
-});
+export const transferControlToAuthorities = withChainErrors(
+  async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<void> => {
+    const contract = network.authorities?.contract;
+    assert(contract !== undefined, 'a hand-over needs authorities');
+    const wallet = new Wallet(treasuryKey, provider);
+    if (!(await hasDeployed(wallet, contract))) return;
+    await transferValidatorControl(provider, treasuryKey, network, contract);
+    const value = (await provider.getBalance(wallet.address)) - KEPT_WEI;
+    if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, network.chain.confirmations);
+  },
+);
 
 /** Passes control of the validators from the genesis document's operator to `contract`. Safe to repeat. */
-export async function passValidators(provider: ChainProvider, operatorKey: Hex, network: ConnectedNetwork, contract: Hex): Promise<void> {
+export async function transferValidatorControl(
+  provider: ChainProvider,
+  operatorKey: Hex,
+  network: ConnectedNetwork,
+  contract: Hex,
+): Promise<void> {
   const { genesisHash } = network.chain;
   if (genesisHash === null) return;
   const { number: epoch, validators, authorities } = await askValidators(provider, network);
@@ -80,10 +87,10 @@ export const isHandOverPending = withChainErrors(async (provider: ChainProvider,
   if ((await createAuthoritiesReader(provider, authorities.contract, chain.confirmations).state()).networkFile === null) return false;
   if (chain.genesisHash !== null && (await askValidators(provider, network)).authorities !== authorities.contract) return true;
   const creation = await creationOf(provider, 'authorities', authorities.contract);
-  const kept = creation === null ? 0n : await provider.getBalance(creation.from);
+  const operatorBalance = creation === null ? 0n : await provider.getBalance(creation.from);
   // After the hand-over, the authorities may send the operator coins for fees. Such coins must not be mistaken for the treasury.
   // So the operator's balance counts as the treasury only if it exceeds the contract's balance.
-  return kept > 2n * KEPT_WEI && kept > (await provider.getBalance(authorities.contract));
+  return operatorBalance > 2n * KEPT_WEI && operatorBalance > (await provider.getBalance(authorities.contract));
 });
 
 export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolean> {
@@ -99,7 +106,7 @@ export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolea
 export async function requireUpdatedValidators(network: ConnectedNetwork): Promise<void> {
   const { chain } = network;
   if (chain.genesisHash === null) return;
-  const asked = chain.rpcUrls.map(async (url) => {
+  const versionChecks = chain.rpcUrls.map(async (url) => {
     try {
       const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, issuerAt(network, url)).status();
       return orderVersion >= handOverOrderVersion ? [] : [url];
@@ -110,7 +117,7 @@ export async function requireUpdatedValidators(network: ConnectedNetwork): Promi
       throw error;
     }
   });
-  const outdated = (await Promise.all(asked)).flat();
+  const outdated = (await Promise.all(versionChecks)).flat();
   if (outdated.length === 0) return;
   throw new AppError('VALIDATORS_OUTDATED', {
     what: say`These validators run a version of Vouchsafe without authorities: ${outdated.join(', ')}.`,

@@ -124,7 +124,7 @@ function reachOf(node: NetworkNode, network: Network, survey: ServiceSurvey, rep
   const attempts = authoritiesOf(network)
     .filter(({ account }) => account !== node.account)
     .flatMap(({ name, account }): Attempt[] => {
-      const hasSucceeded = reachedBy.get(account) ?? hasCopied(name, node.name, network, survey, storage);
+      const hasSucceeded = reachedBy.get(account) ?? inferReachability(name, node.name, network, survey, storage);
       return hasSucceeded === undefined ? [] : [{ company: name, hasSucceeded }];
     });
   return reachOfOwn(seen, attempts);
@@ -134,7 +134,7 @@ function reachOf(node: NetworkNode, network: Network, survey: ServiceSurvey, rep
  * Infers whether the company `reader` can connect to the company `source`, or returns undefined if that is unclear. An older release cannot
  * be asked to test the connection, but its storage nodes read the other storage nodes' inventories every few seconds.
  */
-function hasCopied(reader: string, source: string, { serial }: Network, survey: ServiceSurvey, storage: readonly Service[]) {
+function inferReachability(reader: string, source: string, { serial }: Network, survey: ServiceSurvey, storage: readonly Service[]) {
   const readers = storage.filter(({ company }) => company === reader);
   const sources = storage.filter(({ company }) => company === source);
   const rounds = readers.flatMap(({ key }) => survey.storage.get(key as Hex) ?? []).filter((round) => round.serial >= serial);
@@ -151,7 +151,7 @@ function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
   // The node's entry in the network file does not list those validators. But if there is only one company, all validators must be its own.
   const soleCompany = listed.length === 1 ? companyWith(({ account }) => account === listed[0]?.account) : null;
   // The reference time is the median of the authorities' clocks. Each company has one authority, so each counts once.
-  const commonMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));
+  const referenceTimeMs = median(listed.flatMap(({ url }) => survey.readiness.get(url)?.nowMs ?? []));
   const groups = survey.groups.map((group) =>
     group.map((validator) => {
       const company = companyWith(({ validators }) => validators.includes(validator.key)) ?? soleCompany;
@@ -165,12 +165,12 @@ function reportedAbilities(network: Network, survey: ServiceSurvey): Abilities {
   const authorities = listed.map(({ name, url, account }) => {
     const node = nodes.find((each) => each.account === account);
     const isCutOff = node !== undefined && endpoints.find((each) => each.url === nodeUrls(node.url).chain)?.ability === 'unable';
-    const ability = authorityAbility(survey.authorities.get(account), survey.readiness.get(url), commonMs, isCutOff);
+    const ability = authorityAbility(survey.authorities.get(account), survey.readiness.get(url), referenceTimeMs, isCutOff);
     return { key: account, company: listed.length > 1 || nodes.length > 0 ? name : null, ...ability };
   });
   const storage = network.proxies.map(({ signingKey, url }) => {
     const company = companyWith((node) => node.storage.includes(signingKey));
-    const ability = storageAbility(url, survey.storage.has(signingKey), survey.readiness.get(url), commonMs);
+    const ability = storageAbility(url, survey.storage.has(signingKey), survey.readiness.get(url), referenceTimeMs);
     return { key: signingKey, company, ...ability };
   });
   return { groups, endpoints, authorities, storage };
@@ -207,25 +207,25 @@ function endpointAbility(url: string, { endpoints, groups }: ServiceSurvey, isOf
 function authorityAbility(
   hasShare: boolean | undefined,
   readiness: Readiness | undefined,
-  commonMs: number | undefined,
+  referenceTimeMs: number | undefined,
   isCutOff: boolean,
 ) {
   if (readiness?.blocker) return unable(problems.authorityBlocked(readiness.blocker));
   if (hasShare === undefined) return unable(readiness === undefined ? problems.authorityOffline : problems.authorityBlocked('chain'));
   if (isCutOff) return unable(problems.authorityBlocked('chain'));
-  return hasShare ? clockAbility(readiness, commonMs) : unable(problems.shareMissing);
+  return hasShare ? clockAbility(readiness, referenceTimeMs) : unable(problems.shareMissing);
 }
 
-function storageAbility(url: string, answers: boolean, readiness: Readiness | undefined, commonMs: number | undefined): Ability {
+function storageAbility(url: string, answers: boolean, readiness: Readiness | undefined, referenceTimeMs: number | undefined): Ability {
   if (!answers) return unable(problems.storageOffline);
   if (readiness?.blocker) return unable(problems.storageBlocked(readiness.blocker, url));
-  return clockAbility(readiness, commonMs);
+  return clockAbility(readiness, referenceTimeMs);
 }
 
 /** Rates a service by its clock, because a service refuses every signed request whose time is too far from its own. */
-function clockAbility(readiness: Readiness | undefined, commonMs: number | undefined): Ability {
+function clockAbility(readiness: Readiness | undefined, referenceTimeMs: number | undefined): Ability {
   if (readiness === undefined) return unknown(problems.unreported);
-  const skewMs = readiness.nowMs - (commonMs ?? readiness.nowMs);
+  const skewMs = readiness.nowMs - (referenceTimeMs ?? readiness.nowMs);
   if (Math.abs(skewMs) > signatureWindowMs) return unable(problems.clock(Math.round(skewMs / 1000)));
   return readiness.probesWrites ? able : unknown(problems.unreported);
 }

@@ -63,7 +63,7 @@ export class FindingChanges {
     };
     const changes: HealthChange[] = [];
     for (const [key, alike] of present)
-      if (isNews(alike, this.#announced.get(key)) && hasLasted(key, LASTING_CHECKS)) changes.push(this.#raise(key, alike));
+      if (needsAnnouncement(alike, this.#announced.get(key)) && hasLasted(key, LASTING_CHECKS)) changes.push(this.#raise(key, alike));
     for (const [key, known] of this.#announced) {
       if (present.has(key) || isHidden(known, findings)) continue;
       if (hasLasted(key, this.#flapping.has(key) ? SETTLING_CHECKS : LASTING_CHECKS)) changes.push(this.#resolve(key, known));
@@ -92,7 +92,7 @@ export class FindingChanges {
  * Returns whether these findings are new, more numerous or of another severity than the announced ones.
  * Their texts are not compared, because they contain figures that keep changing.
  */
-function isNews(alike: readonly Finding[], known: Announced | undefined): boolean {
+function needsAnnouncement(alike: readonly Finding[], known: Announced | undefined): boolean {
   return known === undefined || known.severity !== alike[0]?.severity || alike.length > known.count;
 }
 

@@ -37,26 +37,30 @@ export function switchOffAdvice(network: Network, survey: ServiceSurvey, own: Ow
   const isOwn = ({ key }: Service) => key !== null && [own.account, ...own.validators, ...own.storage].includes(key);
   const mayRemain = (service: Service) => mayWork(service) && !isOwn(service);
   const remains = (service: Service) => works(service) && !isOwn(service);
-  const hasDuties = [...abilities.groups.flat(), ...abilities.authorities, ...abilities.storage].some(isOwn);
+  const isStillInNetwork = [...abilities.groups.flat(), ...abilities.authorities, ...abilities.storage].some(isOwn);
 
   const refusals = shortages(spareOf(network, abilities, mayRemain));
   // Skip this check if our company has left the network, because trading then does not depend on it.
-  if (hasDuties && refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
+  if (isStillInNetwork && refusals.length === 0 && !isEnough(spareOf(network, abilities, remains)))
     refusals.push(
       say`It is unknown whether the others can work without you. Ask them to update their nodes and to check their clocks and disks.`,
     );
   if (paceOf(survey.waitingMs) !== 'normal') refusals.push(say`Transactions are already waiting for a block.`);
   const holders = abilities.storage.filter(mayRemain).flatMap(({ key }) => survey.storage.get(key as Hex) ?? []);
   const lacksCopies = (key: Hex) =>
-    holders.filter((held) => hasCopiesOf(held, network.serial, key)).length < (hasDuties ? 1 : LASTING_COPIES);
+    holders.filter((held) => hasCopiesOf(held, network.serial, key)).length < (isStillInNetwork ? 1 : LASTING_COPIES);
   if (everyProxy(network).some(({ signingKey }) => own.storage.includes(signingKey) && lacksCopies(signingKey)))
     refusals.push(say`The other companies have not confirmed their copies of your files. They copy by themselves while your node runs.`);
   if (refusals.length > 0) return { answer: 'no', reasons: refusals };
 
-  if (!hasDuties) return { answer: 'for-good', reasons: [say`Your company has left the network, and the others have copied your files.`] };
+  if (!isStillInNetwork)
+    return { answer: 'for-good', reasons: [say`Your company has left the network, and the others have copied your files.`] };
   const reasons = [say`The other companies keep the network working. Tell them first, so that nobody else switches off meanwhile.`];
-  const unpinned = unpinnedEndpoints(network);
-  if (unpinned.length > 0 && !abilities.endpoints.filter(remains).some(({ url }) => unpinned.includes(url)))
+  const endpointsForOlderReleases = unpinnedEndpoints(network);
+  if (
+    endpointsForOlderReleases.length > 0 &&
+    !abilities.endpoints.filter(remains).some(({ url }) => endpointsForOlderReleases.includes(url))
+  )
     reasons.push(say`Members with an older release could not reach the chain in that time.`);
   return { answer: 'for-now', reasons };
 }

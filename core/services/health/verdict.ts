@@ -18,12 +18,12 @@ export const followsFromNoChain: readonly Finding['code'][] = ['no-majority', 'n
 /** Returns the network's health. `local` adds the findings that only this computer can see, such as an overdue backup. */
 export function verdictOf(network: Network, survey: ServiceSurvey, local: readonly Finding[] = []): NetworkHealth {
   const abilities = abilitiesOf(network, survey);
-  const certain = spareOf(network, abilities, works);
-  const possible = spareOf(network, abilities, mayWork);
+  const confirmedSpare = spareOf(network, abilities, works);
+  const optimisticSpare = spareOf(network, abilities, mayWork);
   const pace = paceOf(survey.waitingMs);
   const waitedSeconds = survey.waitingMs === null ? null : Math.floor(survey.waitingMs / 1000);
-  const ofServices = [...shortages(possible), ...serviceFindings(abilities), ...tasksOutsideNodes(network, survey)];
-  const findings = [...ofServices.filter(({ code }) => possible.endpoints >= 0 || !followsFromNoChain.includes(code)), ...local];
+  const ofServices = [...shortages(optimisticSpare), ...serviceFindings(abilities), ...tasksOutsideNodes(network, survey)];
+  const findings = [...ofServices.filter(({ code }) => optimisticSpare.endpoints >= 0 || !followsFromNoChain.includes(code)), ...local];
   if (pace !== 'normal') findings.push(findingOf(problems.waiting(waitedSeconds ?? 0), pace === 'stopped' ? 'critical' : 'warning'));
   const loneNode = loneNodeOf(network);
   if (loneNode !== undefined && survey.reach?.state === 'never') findings.push(findingOf(notReached(loneNode.url), 'info'));
@@ -31,8 +31,8 @@ export function verdictOf(network: Network, survey: ServiceSurvey, local: readon
   const rank = ({ severity }: Finding) => findingView.shape.severity.options.indexOf(severity);
   findings.sort((left, right) => rank(left) - rank(right));
 
-  const isCertain = isEnough(certain) && pace === 'normal';
-  const shown = (kind: keyof Spare) => (possible[kind] < 0 ? -1 : Math.max(0, certain[kind]));
+  const isCertain = isEnough(confirmedSpare) && pace === 'normal';
+  const shown = (kind: keyof Spare) => (optimisticSpare[kind] < 0 ? -1 : Math.max(0, confirmedSpare[kind]));
   const worksWithout = (name: string) => isEnough(spareOf(network, abilities, (service) => works(service) && service.company !== name));
   const hasCompanies = network.nodes !== undefined && loneNode === undefined;
   return {

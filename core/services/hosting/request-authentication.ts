@@ -125,7 +125,8 @@ function signatureInvalid(): AppError {
   return new AppError('REQUEST_SIGNATURE_INVALID', {
     what: 'The signature is not valid for this request and key.',
     consequence: 'The request was refused and changed nothing.',
-    remedy: 'Send the request again. If this repeats, the key that signs your requests is not the key that was registered for your account (pseudonym).',
+    remedy:
+      'Send the request again. If this repeats, the key that signs your requests is not the key that was registered for your account (pseudonym).',
   });
 }
 

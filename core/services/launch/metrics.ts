@@ -41,11 +41,11 @@ const gauges: readonly ServiceGauge[] = [
   ),
   ['height', 'Height of the last final block.', ({ status }) => status?.().height],
   ['lag_blocks', 'Number of blocks behind the highest height that a peer reports.', ({ status }) => status?.().lag],
-  ['peers', 'Number of connected peer validators.', ({ status }) => status && connectedIn(status()).length],
+  ['peers', 'Number of connected peer validators.', ({ status }) => status && connectedPeers(status()).length],
   [
     'spare_validators',
     'Number of further validator failures that the network tolerates, or -1 without a quorum.',
-    async ({ status }, home, surveys) => status && spareIn(status(), await surveys.validators(home)),
+    async ({ status }, home, surveys) => status && countSpareValidators(status(), await surveys.validators(home)),
   ],
   [
     'can_vote',
@@ -175,7 +175,7 @@ export class Metrics {
 const labelOf = (home: string) => ({ home: basename(resolve(home)) });
 const portOf = (server: Server) => (server.address() as AddressInfo | null)?.port;
 
-function connectedIn({ peers, groups }: OrderingStatus) {
+function connectedPeers({ peers, groups }: OrderingStatus) {
   return groups.flat().filter((member) => peers.some(({ name, state }) => name === member && state === 'connected'));
 }
 
@@ -183,7 +183,7 @@ function connectedIn({ peers, groups }: OrderingStatus) {
  * Returns how many more validators can fail, or -1 without a quorum.
  * A validator in an unknown state does not count as spare, but does not count as failed either.
  */
-function spareIn(status: OrderingStatus, surveyed: ValidatorAbilities): number {
+function countSpareValidators(status: OrderingStatus, surveyed: ValidatorAbilities): number {
   const following = [status.key, ...status.peers.filter(({ isCaughtUp }) => isCaughtUp).map(({ name }) => name)];
   const blocked = [status, ...status.colocated].filter(({ cannotVote }) => cannotVote !== null).map(({ key }) => key);
   const possible = following.filter((key) => !blocked.includes(key) && surveyed.get(key) !== 'unable');

@@ -34,7 +34,7 @@ export type NextCertificate = z.infer<typeof nextSchema>;
  * A repeated call keeps the existing certificates, because the network's co-founders may already have approved the existing CA.
  */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
-  const stored = await Promise.all(services.map(currentIn));
+  const stored = await Promise.all(services.map(loadCurrentCertificate));
   const known = stored[0]?.issuer;
   if (known?.host === host && stored.every((entry) => isSameIssuer(entry?.issuer, known))) return known;
   const authority = makeAuthority();
@@ -62,7 +62,7 @@ export async function sealNextCertificates(
 /** Returns the next certificate, unless it is current already. */
 export async function pendingCertificate(home: HomeStore): Promise<NextCertificate | undefined> {
   const next = await homeDocuments(home).load(nextDocument);
-  return next === undefined || isSameIssuer(next.issuer, (await currentIn(home))?.issuer) ? undefined : next;
+  return next === undefined || isSameIssuer(next.issuer, (await loadCurrentCertificate(home))?.issuer) ? undefined : next;
 }
 
 export function makeCurrent(home: HomeStore, { pair, issuer }: Pick<NextCertificate, 'pair' | 'issuer'>): Promise<void> {
@@ -76,13 +76,13 @@ export function makeCurrent(home: HomeStore, { pair, issuer }: Pick<NextCertific
 export async function switchCertificates(services: readonly HomeStore[], issuer: NetworkAuthority): Promise<boolean> {
   const fitting = await Promise.all(
     services.map(async (home) =>
-      [await pendingCertificate(home), await currentIn(home)].find((entry) => isSameIssuer(entry?.issuer, issuer)),
+      [await pendingCertificate(home), await loadCurrentCertificate(home)].find((entry) => isSameIssuer(entry?.issuer, issuer)),
     ),
   );
   const shared = fitting.find((entry) => entry !== undefined);
   let hasChanged = false;
   for (const [position, home] of services.entries()) {
-    if (shared === undefined || isSameIssuer((await currentIn(home))?.issuer, issuer)) continue;
+    if (shared === undefined || isSameIssuer((await loadCurrentCertificate(home))?.issuer, issuer)) continue;
     // The backup's next certificate is outdated too, and must not become pending.
     if (fitting[position] === undefined) await home.remove(nextDocument.name);
     await makeCurrent(home, fitting[position] ?? shared);
@@ -93,7 +93,7 @@ export async function switchCertificates(services: readonly HomeStore[], issuer:
 
 /** Loads the service's current certificate and private key. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
 export async function sealedCertificate(home: HomeStore): Promise<CertificatePair> {
-  const stored = await currentIn(home);
+  const stored = await loadCurrentCertificate(home);
   if (stored !== undefined) return stored.pair;
   throw new AppError('SERVICE_CERTIFICATE_UNUSABLE', {
     what: say`The certificate of the service in ${home.folder} is missing.`,
@@ -102,6 +102,6 @@ export async function sealedCertificate(home: HomeStore): Promise<CertificatePai
   });
 }
 
-function currentIn(home: HomeStore) {
+function loadCurrentCertificate(home: HomeStore) {
   return homeDocuments(home).load(certificateDocument);
 }

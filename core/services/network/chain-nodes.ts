@@ -45,13 +45,17 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
  * If it was a majority of the old list, it is adjusted to remain a majority.
  * @throws AppError `NETWORK_PLAN_INVALID`
  */
-export function nextAgreement({ chain, agreement = 1 }: Network, rpcUrls: readonly string[], wanted?: number): number | undefined {
-  if (wanted !== undefined && chain.genesisHash !== null)
+export function nextAgreement(
+  { chain, agreement = 1 }: Network,
+  rpcUrls: readonly string[],
+  requestedAgreement?: number,
+): number | undefined {
+  if (requestedAgreement !== undefined && chain.genesisHash !== null)
     refuseChange(
       say`You can set how many nodes must agree only for an external chain. On this network's own chain, programs verify each answer.`,
     );
   const majority = majorityOf(rpcUrls.length);
-  const next = wanted ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
+  const next = requestedAgreement ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
   if (!isValidAgreement(next, rpcUrls))
     refuseChange(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);
   return next === 1 ? undefined : next;

@@ -13,7 +13,7 @@ import { type Network, networkFileHash } from '../../sharing/network/network-fil
 import { keepsContracts, mayReplace } from '../../sharing/network/network-succession.ts';
 import { withEndorsedNodes } from './endorsed-nodes.ts';
 import { trustIn } from './home-trust.ts';
-import { adoptNetworkFile, currentHash, firstServed, type HeldNetwork, type NetworkLookupOptions, namedHash } from './renewal.ts';
+import { adoptNetworkFile, currentHash, firstServed, type HeldNetwork, type NetworkLookupOptions, readApprovedHash } from './renewal.ts';
 
 /**
  * Stores the network's current file in the home, and returns it. Returns undefined if the home has `given` already.
@@ -66,7 +66,11 @@ async function approvedFile(known: HeldNetwork, given: HeldNetwork, lookupOption
  * Reads the approved file's hash from the chain, at the addresses in the supplied file.
  * That file also gives the address of the contract `Authorities`, which the caller must already have checked with `keepsContracts`.
  */
-async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, lookupOptions: NetworkLookupOptions): ReturnType<typeof namedHash> {
+async function hashAtNewAddress(
+  known: HeldNetwork,
+  given: HeldNetwork,
+  lookupOptions: NetworkLookupOptions,
+): ReturnType<typeof readApprovedHash> {
   const { authorities, chain } = given.network;
   const network = { ...known.network, authorities };
   // The responses of a chain that Vouchsafe does not run cannot be verified.
@@ -74,11 +78,14 @@ async function hashAtNewAddress(known: HeldNetwork, given: HeldNetwork, lookupOp
   if (network.chain.genesisHash === null) return currentHash(known, network, { ...lookupOptions, stored: given });
   if (given.network.closed || network.closed) {
     const endorsed = await withEndorsedNodes(known.network, given.network, lookupOptions.signal);
-    return endorsed && namedHash({ ...endorsed, authorities }, lookupOptions);
+    return endorsed && readApprovedHash({ ...endorsed, authorities }, lookupOptions);
   }
   // Ignore the file's pinned certificates, which are as unverified as its addresses.
   // On such a connection, responses must be proved even if the network has no checkpoint.
-  return namedHash({ ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } }, { ...lookupOptions, acceptsAnyCertificate: true });
+  return readApprovedHash(
+    { ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } },
+    { ...lookupOptions, acceptsAnyCertificate: true },
+  );
 }
 
 /** Wraps the record of verified blocks so that it is never written. The nodes of a forged file must leave no trace in the home. */

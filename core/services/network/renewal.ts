@@ -57,12 +57,12 @@ export async function companyNetwork(home: string): Promise<HeldNetwork> {
   const known = await networkIn(home);
   const pkg = join(home, 'pkg');
   if (![networkFileName, 'service.json'].every((name) => existsSync(join(pkg, name)))) return known;
-  const followed = await networkIn(pkg);
-  const { serial, authorities, nodes } = followed.network;
+  const authorityCopy = await networkIn(pkg);
+  const { serial, authorities, nodes } = authorityCopy.network;
   const isNewer = serial > known.network.serial && ((authorities?.members.length ?? 1) > 1 || nodes !== undefined);
-  if (isNewer) await writeFileAtomically(join(home, networkFileName), utf8(followed.text));
+  if (isNewer) await writeFileAtomically(join(home, networkFileName), utf8(authorityCopy.text));
   const description = await readServiceDescription(pkg);
-  return withOwnNode(isNewer ? followed : known, description.service === 'pkg' ? description.rpcUrl : undefined);
+  return withOwnNode(isNewer ? authorityCopy : known, description.service === 'pkg' ? description.rpcUrl : undefined);
 }
 
 function withOwnNode(held: HeldNetwork, ownNode: string | undefined): HeldNetwork {
@@ -134,7 +134,7 @@ export async function adoptNetworkFile(
  */
 export async function fileInForce(known: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork> {
   const { network } = known;
-  const approvedHash = await namedHash(network, lookupOptions);
+  const approvedHash = await readApprovedHash(network, lookupOptions);
   if (approvedHash === networkFileHash(known.text) || network.markets.length === 0) return known;
   if (approvedHash === null) {
     // Ask only the authority, because any storage node could serve an old file with a valid signature.
@@ -173,7 +173,7 @@ async function fileAfterCertificateError(
   // No service can be used without the new file, so ignore the caller's timeout, which may be too short for this lookup.
   if (!stored.network.closed) return latestFile(home, known, { ...unchecked, stored, signal: undefined });
   const endorsed = await withEndorsedNodes(network, network);
-  const approvedHash = endorsed && (await namedHash(endorsed, { ...lookupOptions, signal: undefined }));
+  const approvedHash = endorsed && (await readApprovedHash(endorsed, { ...lookupOptions, signal: undefined }));
   return approvedHash === networkFileHash(stored.text) && keepsContracts(known, stored.network) ? stored : undefined;
 }
 
@@ -181,11 +181,12 @@ async function fileAfterCertificateError(
 async function latestFile(home: string, known: HeldNetwork, lookupOptions: NetworkLookupOptions): Promise<HeldNetwork | undefined> {
   const { network } = known;
   const { stored = known } = lookupOptions;
-  const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
-  let approvedHash = hasSeveral || lookupOptions.asksChain || lookupOptions.isPkg ? await currentHash(known, network, lookupOptions) : null;
+  const hasSeveralAuthorities = (network.authorities?.members.length ?? 1) > 1;
+  let approvedHash =
+    hasSeveralAuthorities || lookupOptions.asksChain || lookupOptions.isPkg ? await currentHash(known, network, lookupOptions) : null;
   // With several authorities, the chain always stores the approved file's hash. But if a node lags behind, it may report no hash.
   // Do not fall back to checking the file's signer, because one operator's signature is not enough in such a network.
-  if (approvedHash === null && hasSeveral) return undefined;
+  if (approvedHash === null && hasSeveralAuthorities) return undefined;
   let files = [stored];
   if (approvedHash === null) {
     if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, lookupOptions)));
@@ -200,13 +201,13 @@ async function latestFile(home: string, known: HeldNetwork, lookupOptions: Netwo
     if (approvedHash === null) return files.find((file) => mayReplace(known, file));
   }
   if (approvedHash === undefined) return undefined;
-  const isNamed = (file: HeldNetwork) => networkFileHash(file.text) === approvedHash;
-  if (isNamed(known)) return known;
+  const isApproved = (file: HeldNetwork) => networkFileHash(file.text) === approvedHash;
+  if (isApproved(known)) return known;
   // Look for a local copy first. An operator's home has a copy of each file that the operator has proposed.
   // If the operator runs an authority, the subfolder `pkg` has a copy of each file whose hash that authority has signed.
   const copy = (await storedNetworkFile(home, approvedHash)) ?? (await storedNetworkFile(join(home, 'pkg'), approvedHash));
-  const text = files.find(isNamed)?.text ?? copy;
-  const next = text === undefined ? await firstServed(isNamed, network, lookupOptions) : { ...readNetworkFile(text), text };
+  const text = files.find(isApproved)?.text ?? copy;
+  const next = text === undefined ? await firstServed(isApproved, network, lookupOptions) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
   throw new AppError('NETWORK_FILE_NOT_APPROVED', {
     what: 'The authorities have approved a network file that cannot replace the file in this home. The approved file is older, or it does not keep the existing contracts.',
@@ -221,8 +222,8 @@ async function latestFile(home: string, known: HeldNetwork, lookupOptions: Netwo
  */
 async function servedFiles(network: Network, { isPkg, signal, acceptsAnyCertificate }: NetworkLookupOptions): Promise<HeldNetwork[]> {
   const ask = (service: Destination) => networkAt({ ...service, acceptsAnyCertificate }, network, signal);
-  const ofPkg = isPkg ? null : await ask(network.authorities?.members[0] ?? network.pkg);
-  const files = ofPkg === null ? await Promise.all(network.proxies.map(ask)) : [ofPkg];
+  const pkgFile = isPkg ? null : await ask(network.authorities?.members[0] ?? network.pkg);
+  const files = pkgFile === null ? await Promise.all(network.proxies.map(ask)) : [pkgFile];
   return files.filter((file) => file !== null);
 }
 
@@ -235,11 +236,13 @@ export async function currentHash(
   network: Network,
   lookupOptions: NetworkLookupOptions,
 ): Promise<Hex | null | undefined> {
-  if (lookupOptions.rpcUrl !== undefined) return namedHash(network, lookupOptions);
-  const askKnownNodes = (limited: NetworkLookupOptions) => namedHash(network, limited);
+  if (lookupOptions.rpcUrl !== undefined) return readApprovedHash(network, lookupOptions);
+  const askKnownNodes = (limited: NetworkLookupOptions) => readApprovedHash(network, limited);
   const askNewerNodes = async (limited: NetworkLookupOptions) => {
     const newer = (await vouchedFile(known, limited))?.network;
-    return newer && namedHash({ ...network, nodes: newer.nodes, chain: { ...network.chain, rpcUrls: newer.chain.rpcUrls } }, limited);
+    return (
+      newer && readApprovedHash({ ...network, nodes: newer.nodes, chain: { ...network.chain, rpcUrls: newer.chain.rpcUrls } }, limited)
+    );
   };
   return withFallback(lookupOptions, askKnownNodes, askNewerNodes);
 }
@@ -249,16 +252,16 @@ type Lookup<Found> = (lookupOptions: NetworkLookupOptions) => Promise<Found | un
 /** Starts `fallback` if `usual` finds nothing or is slow. Returns the first result, and cancels the other lookup. */
 async function withFallback<Found>(
   lookupOptions: NetworkLookupOptions,
-  usual: Lookup<Found>,
+  primary: Lookup<Found>,
   fallback: Lookup<Found>,
 ): Promise<Found | undefined> {
   const done = new AbortController();
   const limited = { ...lookupOptions, signal: AbortSignal.any([done.signal, ...(lookupOptions.signal ? [lookupOptions.signal] : [])]) };
   try {
-    const ofUsual = usual(limited);
-    const early = await Promise.race([ofUsual, delay(HEAD_START_MS, undefined, { signal: done.signal })]);
+    const primaryResult = primary(limited);
+    const early = await Promise.race([primaryResult, delay(HEAD_START_MS, undefined, { signal: done.signal })]);
     if (early !== undefined) return early;
-    const lookups = [ofUsual, fallback(limited)];
+    const lookups = [primaryResult, fallback(limited)];
     const first = await Promise.race(lookups);
     return first === undefined ? (await Promise.all(lookups)).find((found) => found !== undefined) : first;
   } finally {
@@ -277,21 +280,21 @@ async function vouchedFile(known: HeldNetwork, lookupOptions: NetworkLookupOptio
     return [lookupOptions.stored ?? known, ...(await servedFiles(network, lookupOptions))].find((file) => mayReplace(known, file));
   const texts: string[] = [];
   const agreed = Promise.withResolvers<HeldNetwork>();
-  const asked = members.map(async (member) => {
+  const requests = members.map(async (member) => {
     // Always check the TLS certificate here, because nothing else shows that the response comes from this authority.
     const file = await networkAt(member, network, lookupOptions.signal);
     if (file === null || file.network.serial <= network.serial) return;
     texts.push(file.text);
     if (2 * texts.filter((text) => text === file.text).length > members.length) agreed.resolve(file);
   });
-  return Promise.race([agreed.promise, Promise.all(asked).then(() => undefined)]);
+  return Promise.race([agreed.promise, Promise.all(requests).then(() => undefined)]);
 }
 
 /**
  * Returns the hash of the network file that the authorities have approved on the chain.
  * Returns null if they have approved none, and undefined if the chain does not answer.
  */
-export async function namedHash(network: Network, { signal, ...options }: NetworkLookupOptions): Promise<Hex | null | undefined> {
+export async function readApprovedHash(network: Network, { signal, ...options }: NetworkLookupOptions): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
   const provider = providerOf(network, options);
   const aborted = Promise.withResolvers<undefined>();
@@ -316,14 +319,14 @@ export async function firstServed(
 ): Promise<HeldNetwork | undefined> {
   const found = new AbortController();
   const services = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies];
-  const asked = services.map(async (service) => {
+  const requests = services.map(async (service) => {
     const limited = AbortSignal.any([found.signal, ...(signal ? [signal] : [])]);
     const file = await networkAt({ ...service, acceptsAnyCertificate }, network, limited);
     if (file === null || !isWanted(file)) return undefined;
     found.abort();
     return file;
   });
-  return (await Promise.all(asked)).find((file) => file !== undefined);
+  return (await Promise.all(requests)).find((file) => file !== undefined);
 }
 
 /**

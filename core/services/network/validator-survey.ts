@@ -132,15 +132,15 @@ export async function surveyWithResponses(network: Network, members: readonly (r
   const askedMs = clock.nowMs();
   const urls = chainNodesOf(network);
   const outcomes = await askAll(urls, (url, signal) => validatorAt(network, url, signal).status());
-  const askedAt = (url: string): AskedValidator => {
+  const responseFrom = (url: string): AskedValidator => {
     const outcome = outcomes[urls.indexOf(url)] as (typeof outcomes)[number];
     if (outcome.status === 'fulfilled') return { key: null, url, answer: { status: outcome.value } };
     const error: unknown = outcome.reason;
     if (!isAppError(error)) throw error;
     return { key: null, url, answer: { fault: { code: error.code, ...error.sentences, data: error.data } } };
   };
-  const listed = withGenesisKeys(network.chain.rpcUrls.map(askedAt), members.flat());
-  const own = urls.filter((url) => !network.chain.rpcUrls.includes(url)).map(askedAt);
+  const listed = withGenesisKeys(network.chain.rpcUrls.map(responseFrom), members.flat());
+  const own = urls.filter((url) => !network.chain.rpcUrls.includes(url)).map(responseFrom);
   return { listed, survey: surveyOf(members, [...listed, ...own], clock.nowMs(), { askedMs, nodes: network.nodes }) };
 }
 
@@ -149,12 +149,12 @@ export async function surveyWithResponses(network: Network, members: readonly (r
  * This works for a new network. Its network file lists all validators on one host, in the order of the genesis document.
  * If the list in the network file has changed since then, the function assigns no keys.
  */
-export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly Hex[]): readonly AskedValidator[] {
+export function withGenesisKeys(queried: readonly AskedValidator[], keys: readonly Hex[]): readonly AskedValidator[] {
   const isOriginal =
-    asked.length === keys.length &&
-    new Set(asked.map(({ url }) => new URL(url).hostname)).size === 1 &&
-    asked.every(({ answer }, position) => 'fault' in answer || answer.status.key === keys[position]);
-  return isOriginal ? asked.map((validator, position) => ({ ...validator, key: keys[position] as Hex })) : asked;
+    queried.length === keys.length &&
+    new Set(queried.map(({ url }) => new URL(url).hostname)).size === 1 &&
+    queried.every(({ answer }, position) => 'fault' in answer || answer.status.key === keys[position]);
+  return isOriginal ? queried.map((validator, position) => ({ ...validator, key: keys[position] as Hex })) : queried;
 }
 
 /**
@@ -179,11 +179,11 @@ interface SurveyOptions {
  */
 export function surveyOf(
   members: readonly (readonly Hex[])[],
-  asked: readonly AskedValidator[],
+  queried: readonly AskedValidator[],
   nowMs: number,
   { askedMs = nowMs, nodes = [] }: SurveyOptions = {},
 ): NetworkSurvey {
-  const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
+  const statuses = queried.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
   const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
   const epoch = newest?.epoch ?? 0;
   const height = Math.max(0, ...statuses.map((status) => status.height));
@@ -201,20 +201,20 @@ export function surveyOf(
     return reporter?.key === key ? reporter : reporter?.colocated?.find((each) => each.key === key)?.progress;
   };
   const groups = (newest?.groups ?? members).map((group) => {
-    const leads = group
+    const leaderReport = group
       .flatMap((key) => progressOf(key) ?? [])
       .filter(({ leader }) => leader !== null)
       .toSorted((left, right) => right.term - left.term)[0];
     return group.map((key) => {
-      const observed = observeMember(key, asked, {
-        leads,
+      const observed = observeMember(key, queried, {
+        leads: leaderReport,
         progress: progressOf(key),
         height,
         responding,
         seen: stateSeenBy(witnesses, key),
         nowMs,
       });
-      return withReport(observed, reporterOf(key, statuses, nodes), clocks);
+      return withVotingAbility(observed, reporterOf(key, statuses, nodes), clocks);
     });
   });
   const strengths = groups.map((group) => ({
@@ -255,7 +255,7 @@ type Observed = Omit<ValidatorHealth, 'blocker' | 'isConfirmed' | 'clockSkewSeco
  * Adds whether the validator can vote.
  * On an idle chain, a validator cannot notice that its own clock is wrong, so the clocks are compared here.
  */
-function withReport(
+function withVotingAbility(
   observed: Observed,
   reporter: ValidatorStatus | undefined,
   clocks: { commonMs: number; errorMs: number },
@@ -299,19 +299,19 @@ function stateSeenBy(witnesses: readonly ValidatorStatus[], key: Hex): MemberSta
   return opinions.length === 0 || 2 * opinions.filter(Boolean).length > opinions.length ? 'running' : 'behind';
 }
 
-function observeMember(key: Hex, asked: readonly AskedValidator[], surroundings: ObservationContext): Observed {
-  const { leads, progress, height, responding, seen, nowMs } = surroundings;
+function observeMember(key: Hex, queried: readonly AskedValidator[], context: ObservationContext): Observed {
+  const { leads, progress, height, responding, seen, nowMs } = context;
   const role = leads === undefined ? null : leads.leader === key ? 'leader' : leads.supervisor === key ? 'supervisor' : 'follower';
   const found =
-    asked.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
-    asked.find((validator) => validator.key === key && 'fault' in validator.answer);
+    queried.find(({ answer }) => 'status' in answer && answer.status.key === key) ??
+    queried.find((validator) => validator.key === key && 'fault' in validator.answer);
   // This validator's URL is unknown, so rely on the reports of its peers and of its node.
   if (found === undefined) {
-    const observed: Observed = { ...silent, key, url: null, fault: null, state: seen, role: seen === 'running' ? role : null };
+    const observed: Observed = { ...unreachableDefaults, key, url: null, fault: null, state: seen, role: seen === 'running' ? role : null };
     if (progress === undefined || seen === 'unreachable') return observed;
     return { ...observed, height: progress.height, lag: Math.max(0, height - progress.height), view: progress.view, term: progress.term };
   }
-  if (!('status' in found.answer)) return { ...silent, key, url: found.url, fault: found.answer.fault };
+  if (!('status' in found.answer)) return { ...unreachableDefaults, key, url: found.url, fault: found.answer.fault };
   const { status } = found.answer;
   const lag = height - status.height;
   const peers = status.peers.map(({ name, state, fault, ...peer }) => ({
@@ -346,7 +346,7 @@ function observeMember(key: Hex, asked: readonly AskedValidator[], surroundings:
   };
 }
 
-const silent = {
+const unreachableDefaults = {
   role: null,
   state: 'unreachable',
   height: null,

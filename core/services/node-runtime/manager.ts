@@ -60,13 +60,13 @@ export interface RunningNode extends Stoppable {
 export async function startNode(options: NodeStart): Promise<RunningNode> {
   const { home, log, makesBackups = true } = options;
   const settings = await readNode(home);
-  const held = lockHome(home, 'node.lock');
+  const processLock = lockHome(home, 'node.lock');
   const started: Stoppable[] = [];
   const scheduler = new ServiceScheduler(log, options.world).start();
   const stop = async () => {
     await scheduler.close();
     for (const part of started.splice(0).reverse()) await part.stop().catch(failureLog(log, 'stop-failed'));
-    held.release();
+    processLock.release();
   };
   try {
     const launches = await launchesOf(options, settings);

@@ -85,7 +85,7 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
   const known = await readNode(home);
   // A node without a host name serves only this machine, without TLS.
   // When it first gets a host name, it needs a new port for TLS, because members on this machine learn of the move through the former port.
-  const firstPort = known.place.host === undefined && options.host !== undefined ? usualPort(options) : undefined;
+  const firstPort = known.place.host === undefined && options.host !== undefined ? defaultPublicPort(options) : undefined;
   const place = await changedEndpoint(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
     throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
@@ -106,9 +106,9 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
 
 async function createFolder(options: NodeOptions): Promise<NodeCard> {
   const { home, lock } = options;
-  const present = await presentAuthority(home, lock);
-  const name = checkedName(options, present?.isSole && options.name !== undefined ? undefined : present?.name);
-  const { place, free } = await initialEndpoint(options, present);
+  const existing = await presentAuthority(home, lock);
+  const name = checkedName(options, existing?.isSole && options.name !== undefined ? undefined : existing?.name);
+  const { place, free } = await initialEndpoint(options, existing);
   const founded = options.isFounder ? { localPort: free.shift() as number, closesOldPorts: false } : undefined;
 
   const homes = await createHomes(home, lock, free);
@@ -120,17 +120,18 @@ async function createFolder(options: NodeOptions): Promise<NodeCard> {
 }
 
 /** Chooses the host and ports of a new node, and returns further free ports for its services. Changes nothing. */
-export async function initialEndpoint(options: NodeOptions, present: PresentAuthority | undefined) {
-  const host = options.host ?? (present?.url.startsWith('https:') ? bareHost(new URL(present.url).hostname) : undefined);
+export async function initialEndpoint(options: NodeOptions, existing: PresentAuthority | undefined) {
+  const host = options.host ?? (existing?.url.startsWith('https:') ? bareHost(new URL(existing.url).hostname) : undefined);
   const taken = [...(await portsInUse(options.home, false)), options.port, options.validatorPort, options.listen?.port];
   const free = (await freePorts(3 + LOCAL_PORTS + taken.length)).filter((port) => !taken.includes(port));
-  const portFor = (given: number | undefined, usual: number) => (host === undefined || given === 0 ? (free.shift() as number) : usual);
-  const port = portFor(options.port, usualPort(options));
+  const portFor = (given: number | undefined, fallbackPort: number) =>
+    host === undefined || given === 0 ? (free.shift() as number) : fallbackPort;
+  const port = portFor(options.port, defaultPublicPort(options));
   const validatorPort = portFor(options.validatorPort, defaultPorts.validatorPort);
   return { place: await changedEndpoint({ host, port, validatorPort }, options, undefined), free };
 }
 
-function usualPort({ reverseProxy }: NodeOptions): number {
+function defaultPublicPort({ reverseProxy }: NodeOptions): number {
   return reverseProxy === undefined ? defaultPorts.port : 443;
 }
 
@@ -139,7 +140,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
   checkedName(options, known.card.authority.name);
   const place = await changedEndpoint(known.place, options, known.founded);
   const founded =
-    known.founded ?? (options.isFounder ? { localPort: await furtherPort(options.home, place), closesOldPorts: false } : undefined);
+    known.founded ?? (options.isFounder ? { localPort: await findUnusedPort(options.home, place), closesOldPorts: false } : undefined);
   if (canonicalize(place) === canonicalize(known.place) && founded === known.founded) return known.card;
   const publicPart = (of: NodeEndpoint) => [originOf(of), of.validatorPort, isPinned(of)].join();
   if (publicPart(place) !== publicPart(known.place) && (await listedNode(options.home, known.card)) !== undefined)
@@ -151,7 +152,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
 }
 
 /** Returns a free port that is not configured for any of the node's stopped services. */
-async function furtherPort(home: string, endpoint: NodeEndpoint): Promise<number> {
+async function findUnusedPort(home: string, endpoint: NodeEndpoint): Promise<number> {
   const validators = await Promise.all(validatorHomes.map((name) => readServiceDescription(join(home, name))));
   const taken = [
     ...(await portsInUse(home, false)),
@@ -168,11 +169,11 @@ async function listedNode(home: string, card: NodeCard): Promise<NetworkNode | u
   return nodes.find(({ account }) => account === card.authority.account);
 }
 
-export function checkedName(options: NodeOptions, present: string | undefined): string {
-  const name = options.name === undefined ? present : withoutJoiners(options.name);
+export function checkedName(options: NodeOptions, existing: string | undefined): string {
+  const name = options.name === undefined ? existing : withoutJoiners(options.name);
   if (name === undefined) throw settingsInvalid(say`A new node needs the name of its company.`, say`Specify it with --name.`);
-  if (present !== undefined && name !== present)
-    throw settingsInvalid(say`The company in ${options.home} has the name ${present}.`, say`Keep that name, or choose another folder.`);
+  if (existing !== undefined && name !== existing)
+    throw settingsInvalid(say`The company in ${options.home} has the name ${existing}.`, say`Keep that name, or choose another folder.`);
   if (!authorityCard.shape.name.safeParse(name).success || name !== name.trim())
     throw settingsInvalid(say`The name of a company must be one line of 1 to ${networkNameMax} characters.`);
   return name;

@@ -11,7 +11,7 @@ import { say } from '../../base/sentence.ts';
 import { type NodeCard, nodeAddress } from '../../sharing/nodes/card.ts';
 import type { PlanRequest } from '../../sharing/nodes/plan.ts';
 import { effectsOf, isOfLoneCompany, type PlanEffects, sharedContentOf } from '../../sharing/nodes/plan-effects.ts';
-import { changeFor, companyUnknown, requireReachableNetwork } from '../authority/plans/proposing.ts';
+import { companyUnknown, requireReachableNetwork, resolveChange } from '../authority/plans/proposing.ts';
 import { isFounded, ownNodeCard } from '../company/node-folder.ts';
 import { withProvider } from '../network/home-provider.ts';
 import { companyNetwork } from '../network/renewal.ts';
@@ -23,7 +23,7 @@ import { companyNetwork } from '../network/renewal.ts';
 export async function checkPlanRequest(home: string, request: PlanRequest, handsOver = false): Promise<void> {
   const own = await ownNodeCard(home);
   const { start, isHandedOver } = await readState(home);
-  const { cards, leaving, unknown } = changeFor(request, own, start.file);
+  const { cards, leaving, unknown } = resolveChange(request, own, start.file);
   if (unknown !== undefined) throw companyUnknown(unknown);
   const plan = { version: 1 as const, start, proposer: own.authority.account, cards, leaving, renewsShares: false, until: 0 };
   const effects = effectsOf(plan);

@@ -84,12 +84,12 @@ export async function proposeMove(move: ProposalOptions & Parameters<typeof prep
   const { home, locksOutOlderMembers = false, signal } = move;
   await joinedNode(home);
   const { card, apply, undo } = await prepareMove(move);
-  const pace = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal };
-  await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [], locksOutOlderMembers }), isRestarting, pace);
+  const retryOptions = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal };
+  await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [], locksOutOlderMembers }), isRestarting, retryOptions);
   try {
     // Apply the move before proposing it, because only trying shows whether the node responds at the new address.
     const add = [nodeAddress(await apply())];
-    return await retry(() => proposePlan({ ...move, add }), isRestarting, pace);
+    return await retry(() => proposePlan({ ...move, add }), isRestarting, retryOptions);
   } catch (error) {
     await undo();
     throw error;
@@ -107,9 +107,9 @@ export function waitForPlan(
   id: Hex,
   { onProgress, signal }: { onProgress?(progress: PlanProgress): void; signal?: AbortSignal | undefined } = {},
 ): Promise<PlanProgress> {
-  const pace = { everyMs: POLL_MS, signal };
+  const retryOptions = { everyMs: POLL_MS, signal };
   return poll(async () => {
-    const plans = await retry(() => plansAt(own, signal), isRestarting, { ...pace, forMs: RESTART_MS });
+    const plans = await retry(() => plansAt(own, signal), isRestarting, { ...retryOptions, forMs: RESTART_MS });
     const progress = plans.find((plan) => plan.id === id);
     if (progress === undefined || progress.state === 'dropped')
       throw new AppError('PLAN_ENDED', {
@@ -119,7 +119,7 @@ export function waitForPlan(
       });
     onProgress?.(progress);
     return progress.state === 'done' ? progress : undefined;
-  }, pace);
+  }, retryOptions);
 }
 
 async function joinedNode(home: string) {

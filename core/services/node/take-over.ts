@@ -33,7 +33,10 @@ export async function presentAuthority(home: string, lock: DocumentLock): Promis
   if (!(await HomeStore.exists(join(home, 'operator')))) throw incomplete(home);
   const { chain, authorities } = readNetworkFile(file).network;
   if (chain.genesisHash === null)
-    throw settingsInvalid(say`This network uses an external chain, so it cannot be run with the \`vouchsafe node\` commands.`, say`Run it with \`vouchsafe network start\`.`);
+    throw settingsInvalid(
+      say`This network uses an external chain, so it cannot be run with the \`vouchsafe node\` commands.`,
+      say`Run it with \`vouchsafe network start\`.`,
+    );
   const keys = await authorityKeysIn(HomeStore.open(join(home, 'pkg'), lock));
   const listed = authorities?.members.find(({ account }) => account === keys.account.address);
   if (listed !== undefined) return { ...listed, isSole: authorities?.members.length === 1 };

@@ -127,7 +127,7 @@ export class CeremonyOperator {
 /** Returns the hash and size of a ceremony's file. @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */
 export async function measureCeremonyFile(path: string): Promise<CeremonyFile> {
   const handle = await openForReading(path);
-  const facts = await handle.stat().finally(() => handle.close());
-  if (!facts.isFile() || facts.size === 0 || facts.size > CEREMONY_FILE_BYTES_MAX) throw fileSizeInvalid();
-  return { sha256: await sha256OfFile(path), bytes: facts.size };
+  const stats = await handle.stat().finally(() => handle.close());
+  if (!stats.isFile() || stats.size === 0 || stats.size > CEREMONY_FILE_BYTES_MAX) throw fileSizeInvalid();
+  return { sha256: await sha256OfFile(path), bytes: stats.size };
 }

@@ -112,8 +112,8 @@ function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Ne
      * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
      */
     async decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string) {
-      const asked = await applicationOf(applicationId);
-      const roles = outcome === 'approve' ? asked.roles : 0;
+      const application = await applicationOf(applicationId);
+      const roles = outcome === 'approve' ? application.roles : 0;
       await pkg.decide(signer, applicationId, { outcome, roles, reason });
       if (outcome === 'revoke') await powers.revoke(applicationId);
       return applicationOf(applicationId);
@@ -199,16 +199,16 @@ async function changeValidators(
   // `powers.majority` completes an interrupted hand-over, and the hand-over starts a new epoch.
   // So call `powers.majority` before reading the epoch.
   await powers.mutex(powers.majority);
-  const now = await askValidators(provider, network);
-  const present = now.validators;
-  if (isDone(present, change)) return now;
+  const currentEpoch = await askValidators(provider, network);
+  const present = currentEpoch.validators;
+  if (isAlreadyApplied(present, change)) return currentEpoch;
   const validators = changedList(present, change);
   if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
   const fault = validatorChangeFault(present, validators);
   if (fault !== null) throw changeRefused(fault);
   const survey = await surveyNetwork(network);
   requireBlocksAfter(survey.groups.flat(), present, validators, change);
-  const order = orderFor(network.chain.genesisHash as Hex, now, validators);
+  const order = orderFor(network.chain.genesisHash as Hex, currentEpoch, validators);
   // New validators must have caught up with the chain. Compare them with the median height, because a faulty validator must not prevent its
   // own replacement by reporting a false height. Count only validators that responded themselves, so that each response counts once.
   const heights = survey.groups
@@ -239,10 +239,10 @@ const blocksBelow = withChainErrors(async (provider: ChainProvider, before: numb
 });
 
 /** Whether the change is already in effect. This can happen, because the operator may repeat a change after an interruption. */
-function isDone(present: ValidatorList, change: ValidatorChange): boolean {
+function isAlreadyApplied(present: ValidatorList, change: ValidatorChange): boolean {
   if (change.kind !== 'replace' || change.key === change.by.key) return false;
-  const [gone, come] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
-  return gone === undefined && come !== undefined && isDeepStrictEqual(come, change.by);
+  const [replaced, replacement] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
+  return replaced === undefined && replacement !== undefined && isDeepStrictEqual(replacement, change.by);
 }
 
 /** Polls until the answer is not null. */

@@ -21,7 +21,7 @@ import { callSchema } from '../../sharing/authorities/calls.ts';
 import { type Documents, documentFamily } from '../../sharing/documents/documents.ts';
 import type { Network } from '../../sharing/network/network-file.ts';
 import { Majority, openMajority } from '../company/majority.ts';
-import { passPowers } from '../founding/hand-over.ts';
+import { transferControlToAuthorities } from '../founding/hand-over.ts';
 import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
 const paymentDocument = documentFamily('payment-', callSchema);
@@ -61,7 +61,7 @@ export class OperatorPowers {
   readonly majority = async (): Promise<Majority | null> => {
     const { provider, network, treasuryKey, authority } = this.#parts;
     const majority = await openMajority(provider, network, authority);
-    if (majority !== null) await passPowers(provider, treasuryKey, network);
+    if (majority !== null) await transferControlToAuthorities(provider, treasuryKey, network);
     return majority;
   };
 

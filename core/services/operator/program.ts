@@ -377,9 +377,9 @@ function describeApplication(
 ): ApplicationView {
   const { applicationId, state, name, contact, submittedAtMs, pseudonyms, addresses } = application;
   const roles = Object.entries(entityRoles).flatMap(([role, bit]) => ((application.roles & bit) === 0 ? [] : [role]));
-  const further = requests.roles.find((requested) => requested.applicationId === applicationId);
-  const own = requests.names.filter((requested) => requested.applicationId === applicationId);
-  const shown = own.find((requested) => requested.state === 'pending') ?? own.at(-1);
+  const roleRequest = requests.roles.find((requested) => requested.applicationId === applicationId);
+  const nameRequests = requests.names.filter((requested) => requested.applicationId === applicationId);
+  const shown = nameRequests.find((requested) => requested.state === 'pending') ?? nameRequests.at(-1);
   return {
     applicationId,
     state,
@@ -391,8 +391,8 @@ function describeApplication(
     address: addresses?.[0] ?? null,
     publicName: shown?.name ?? null,
     publicNameState: shown?.state ?? null,
-    requestedRole: further?.role ?? null,
-    requestedRoleState: further?.state ?? null,
+    requestedRole: roleRequest?.role ?? null,
+    requestedRoleState: roleRequest?.state ?? null,
   };
 }
 

@@ -84,12 +84,12 @@ export class StartingCoins {
    * The wait continues if the key service restarts. It reads no documents, so the operator's store may be closed meanwhile.
    */
   awaitEnrolment(applicationIds: readonly Hex[], signal: AbortSignal): Promise<Hex> {
-    const pace = { everyMs: POLL_MS, signal };
+    const pollOptions = { everyMs: POLL_MS, signal };
     return poll(async () => {
-      const members = await retry(this.#ports.members, (error) => isAppError(error) && transientCodes.includes(error.code), pace);
+      const members = await retry(this.#ports.members, (error) => isAppError(error) && transientCodes.includes(error.code), pollOptions);
       const awaited = members.filter(({ state, addresses }) => state === 'approved' && addresses.length === 0);
       return applicationIds.find((id) => !awaited.some(({ applicationId }) => applicationId === id));
-    }, pace);
+    }, pollOptions);
   }
 
   /** Pays each approved member who has enrolled. Returns how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */

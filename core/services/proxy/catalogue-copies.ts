@@ -92,6 +92,6 @@ export function previewCopies(options: CatalogueCopyOptions, signal: AbortSignal
 async function checkedHash(signed: SignedListing, box: Uint8Array): Promise<Hex | null> {
   if (signed.sealed) return '0x';
   const text = await openWithLink({ listingId: signed.listingId, secret: null }, 'listing-preview', box);
-  const named = (await openListing(signed, null))?.preview?.hash;
-  return text !== null && previewHash(text) === named ? named : null;
+  const expectedHash = (await openListing(signed, null))?.preview?.hash;
+  return text !== null && previewHash(text) === expectedHash ? expectedHash : null;
 }

@@ -60,7 +60,7 @@ const selectEntries = 'SELECT 2 AS version, dataset_id AS datasetId, owner, seri
 export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueStore & Authenticators): void {
   const { database, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/catalogue', async (request, reply) => {
-    storeEntry(options, await entryIn(options, request));
+    storeEntry(options, await readAuthorizedEntry(options, request));
     return reply.code(204).send();
   });
   app.get<{ Params: { from: string } }>('/v2/catalogue/:from', async (request): Promise<CataloguePage> => {
@@ -124,7 +124,7 @@ export async function isOwnersEntry({ chain, network }: CatalogueStore, entry: E
  * Only the owner can add a dataset to the catalogue.
  * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
  */
-async function entryIn(options: CatalogueStore & Authenticators, request: FastifyRequest): Promise<Entry> {
+async function readAuthorizedEntry(options: CatalogueStore & Authenticators, request: FastifyRequest): Promise<Entry> {
   const entry = readJsonBody(bodyBytes(request), entrySchema);
   const isWithdrawal = entry.words === '';
   const { pseudonym } = await (isWithdrawal ? options.authenticateParty : options.authenticateOwner)(request);

@@ -142,10 +142,10 @@ export class Copier {
   async #attempt(item: QueuedItem, peer: Peer) {
     const { queue } = this.#options;
     const outcome = await this.#copy(item, peer);
-    const isOnlyAway = outcome === 'away' && !peer.isRetired;
+    const isTemporarilyOffline = outcome === 'away' && !peer.isRetired;
     if (outcome === 'settled') queue.settle(item);
     else if (outcome === 'outdated') queue.remove(item);
-    else if (outcome === 'invalid' || (item.attempts >= ATTEMPTS_MAX && !isOnlyAway)) queue.setAside(item);
+    else if (outcome === 'invalid' || (item.attempts >= ATTEMPTS_MAX && !isTemporarilyOffline)) queue.setAside(item);
     else queue.postpone(item, outcome === 'away');
     return outcome;
   }

@@ -102,8 +102,8 @@ export class DatasetCopies {
     // An owner can record any hash and size on the chain.
     // If the peer has no such file, report it as absent, so that it does not count as a missing copy.
     if ((await peer.client.ciphertextSize(file.sha256, this.#signal)) !== file.size) return 'absent';
-    const given = await peer.client.getHeader(headerHash, this.#signal);
-    const encoded = { header: toHex(given.header), context: toHex(given.context) };
+    const fetched = await peer.client.getHeader(headerHash, this.#signal);
+    const encoded = { header: toHex(fetched.header), context: toHex(fetched.context) };
     if (readHeader(engine, network, record, encoded).kind !== 'recorded') return 'invalid';
     const store = async (path?: string) => {
       if (!(await deletions.mayKeep(record))) return;

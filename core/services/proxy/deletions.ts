@@ -59,8 +59,8 @@ export class ProxyDeletions {
     const url = '/v2/deletions/:datasetId(^0x[0-9a-f]{64}$)';
     app.put<Route>(url, async (request) => {
       const { pseudonym: owner } = await authenticate(request);
-      const { version, ...asked } = readJsonBody(bodyBytes(request), deletionOrderSchema);
-      const until = await this.#execute(await this.#accept({ ...asked, owner, datasetId: request.params.datasetId }));
+      const { version, ...requested } = readJsonBody(bodyBytes(request), deletionOrderSchema);
+      const until = await this.#execute(await this.#accept({ ...requested, owner, datasetId: request.params.datasetId }));
       return { version, keptUntil: until === null ? null : secondsView(until) };
     });
     app.get<Route>(url, async (request) => ({
@@ -81,9 +81,9 @@ export class ProxyDeletions {
   }
 
   /** Accepts an order that another proxy has forwarded. The caller must have checked the owner's signature (`mark`). */
-  async adopt(asked: DatasetOrder): Promise<void> {
+  async adopt(requested: DatasetOrder): Promise<void> {
     const { orders, uploads } = this.#options;
-    const order = await this.#accept(asked);
+    const order = await this.#accept(requested);
     const { owner, ciphertextHash } = order;
     // A new proxy gets many orders for data that it never had. Finish those at once, without waiting for a new block.
     const hasData = await orders.exclusively(owner, ciphertextHash, async () => {
@@ -105,17 +105,17 @@ export class ProxyDeletions {
    * Checks the order's owner, and stores the order. If the dataset has no record on the chain, the order is not stored, because anybody
    * could fill the database with orders for invented datasets.
    */
-  async #accept(asked: DatasetOrder): Promise<DatasetOrder> {
+  async #accept(requested: DatasetOrder): Promise<DatasetOrder> {
     const { chain, orders, database } = this.#options;
-    const record = await chain.dataRecord(asked.datasetId);
-    if (record === null) return asked;
-    if (record.owner !== asked.owner)
+    const record = await chain.dataRecord(requested.datasetId);
+    if (record === null) return requested;
+    if (record.owner !== requested.owner)
       throw new AppError('PROXY_NOT_THE_OWNER', {
         what: 'Only the owner of a dataset may have it deleted.',
         consequence: 'Nothing was deleted.',
         remedy: "Sign with the owner's pseudonym.",
       });
-    const order = { ...asked, headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
+    const order = { ...requested, headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
     inTransaction(database, () => {
       orders.add(order);
       // An entry with an empty description (`words`) withdraws the dataset from the catalogue.

@@ -33,7 +33,7 @@ import {
   type SignedFragment,
   type StoredGrant,
 } from '../../sharing/messages/proxy-messages.ts';
-import { decoded, headerNotRecorded, type ProxyHeaders } from './headers.ts';
+import { decodeRequestField, headerNotRecorded, type ProxyHeaders } from './headers.ts';
 import type { ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
 
@@ -69,7 +69,7 @@ interface GrantRow {
 }
 
 /** The proxy's record of one offer. The proxy has a valid share (`live`), an expired share (`ended`), or only a receipt (`deleted`). */
-interface KeptGrant {
+interface GrantSummary {
   readonly offerId: string;
   readonly state: 'live' | 'ended' | 'deleted';
   /** Unix time in seconds. */
@@ -80,7 +80,7 @@ interface KeptGrant {
 export interface GrantStorage {
   readonly headers: number;
   /** The newest grants, up to {@link listedGrantsMax}. */
-  readonly grants: readonly KeptGrant[];
+  readonly grants: readonly GrantSummary[];
 }
 
 /** The maximum number of grants shown to the operator. */
@@ -123,7 +123,7 @@ export class ProxyGrants {
         'SELECT offer_id AS offerId, live_until AS liveUntil, share_box IS NULL AS gone FROM share_grant ORDER BY ROWID DESC LIMIT ?',
       )
       .all(listedGrantsMax) as { offerId: string; liveUntil: number; gone: number }[];
-    const grants = rows.map(({ offerId, liveUntil, gone }): KeptGrant => {
+    const grants = rows.map(({ offerId, liveUntil, gone }): GrantSummary => {
       const kept = liveUntil < nowSeconds ? 'ended' : 'live';
       return { offerId, liveUntil, state: gone === 1 ? 'deleted' : kept };
     });
@@ -155,19 +155,19 @@ export class ProxyGrants {
     for (const row of rows) this.#deleteShare(row);
   }
 
-  async #putGrant(request: FastifyRequest, offerName: string): Promise<void> {
+  async #putGrant(request: FastifyRequest, offerIdText: string): Promise<void> {
     const { engine, database, log } = this.#options;
     const owner = await this.#options.authenticateParty(request);
     this.#deleteExpired();
     const body = readJsonBody(bodyBytes(request), grantRequestSchema);
-    const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
-    if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the id in the URL`);
+    const context = decodeRequestField(say`key context`, () => decodeGrantContext(fromHex(body.context)));
+    if (context.offerId.toString() !== offerIdText) throw grantRefused(say`its id differs from the id in the URL`);
     const offer = await this.#options.chain.offer(context.offerId);
     if (offer === null) throw grantRefused(say`the offer is not recorded`);
     await this.#requireContext(context, offer, owner);
     // Decode the grant only after checking that the signer owns the offer.
     // Decoding takes about 100 ms. Without that check, any member could overload the proxy by sending grants.
-    const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
+    const grant = decodeRequestField(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const recorded = await this.#requireRecorded(context, grant);
     if (this.#isEnded(offer, recorded) || !recorded.live) throw grantNotLive();
     await this.#options.shares.requireShare(context, grant, fromHex(body.shareBox));
@@ -178,7 +178,7 @@ export class ProxyGrants {
            encoded_grant = excluded.encoded_grant, context = excluded.context, share_box = excluded.share_box WHERE receipt IS NULL`,
       )
       .run(
-        offerName,
+        offerIdText,
         owner.pseudonym,
         recorded.grantHash,
         // The grant's expiry time on the chain could overflow a SQLite integer, so limit the value.
@@ -194,7 +194,7 @@ export class ProxyGrants {
         consequence: 'It does not accept the key share again.',
         remedy: 'To share the data again, make a new offer.',
       });
-    log({ event: 'share-kept', data: { offerId: offerName } });
+    log({ event: 'share-kept', data: { offerId: offerIdText } });
   }
 
   /** Checks that the grant's context has the same owner, dataset, header and receiver as the records on the chain. */
@@ -232,8 +232,8 @@ export class ProxyGrants {
     return recorded;
   }
 
-  #row(offerName: string): GrantRow {
-    const row = this.#options.database.prepare('SELECT * FROM share_grant WHERE offer_id = ?').get(offerName);
+  #row(offerIdText: string): GrantRow {
+    const row = this.#options.database.prepare('SELECT * FROM share_grant WHERE offer_id = ?').get(offerIdText);
     if (row === undefined)
       throw new AppError('PROXY_GRANT_UNKNOWN', {
         what: 'The storage node has no key share for this offer.',
@@ -285,9 +285,9 @@ export class ProxyGrants {
     return fragment;
   }
 
-  async #deleteGrant(request: FastifyRequest, offerName: string): Promise<DeletionReceipt> {
+  async #deleteGrant(request: FastifyRequest, offerIdText: string): Promise<DeletionReceipt> {
     const caller = await this.#options.authenticateParty(request);
-    const row = this.#row(offerName);
+    const row = this.#row(offerIdText);
     if (row.owner !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_OWNER', {
         what: 'Only the owner who made the offer may delete its key share.',

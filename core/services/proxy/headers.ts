@@ -62,8 +62,8 @@ export class ProxyHeaders {
     const { engine, network } = this.#options;
     const owner = await this.#options.authenticateOwner(request);
     const body = readJsonBody(bodyBytes(request), storedHeaderSchema);
-    const header = decoded(say`header`, () => decodeHeader(engine, fromHex(body.header)));
-    const context = decoded(say`context`, () => decodeSourceContext(fromHex(body.context)));
+    const header = decodeRequestField(say`header`, () => decodeHeader(engine, fromHex(body.header)));
+    const context = decodeRequestField(say`context`, () => decodeSourceContext(fromHex(body.context)));
     if (toHex(hashOfHeader(engine, context, header)) !== name)
       throw new AppError('PROXY_HEADER_HASH_MISMATCH', {
         what: 'The header and its context do not match the hash in the URL.',
@@ -82,23 +82,23 @@ export class ProxyHeaders {
     this.keep(name, owner.pseudonym, body);
   }
 
-  has(name: string): boolean {
-    return this.#options.database.prepare('SELECT 1 FROM header WHERE header_hash = ?').get(name) !== undefined;
+  has(headerHash: string): boolean {
+    return this.#options.database.prepare('SELECT 1 FROM header WHERE header_hash = ?').get(headerHash) !== undefined;
   }
 
   /** Stores a header that the caller has checked. @throws AppError `PROXY_QUOTA_EXCEEDED` */
-  keep(name: string, owner: Hex, { header, context }: Omit<StoredHeader, 'version'>): void {
+  keep(headerHash: string, owner: Hex, { header, context }: Omit<StoredHeader, 'version'>): void {
     const { database, usage } = this.#options;
-    if (this.has(name)) return;
+    if (this.has(headerHash)) return;
     usage.requireRoomForHeader(owner);
     database
       .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?)')
-      .run(name, owner, fromHex(header), fromHex(context));
+      .run(headerHash, owner, fromHex(header), fromHex(context));
   }
 
   /** Returns the header with this hash. @throws AppError `PROXY_HEADER_UNKNOWN` */
-  stored(name: string): StoredHeader {
-    const row = this.#options.database.prepare('SELECT header, context FROM header WHERE header_hash = ?').get(name);
+  stored(headerHash: string): StoredHeader {
+    const row = this.#options.database.prepare('SELECT header, context FROM header WHERE header_hash = ?').get(headerHash);
     if (row === undefined)
       throw new AppError('PROXY_HEADER_UNKNOWN', {
         what: "The storage node does not have this dataset's header, which holds its encrypted key.",
@@ -111,7 +111,7 @@ export class ProxyHeaders {
 }
 
 /** Decodes one field of an HTTP request. `name` is the field's name in the error message. @throws AppError `REQUEST_MALFORMED` */
-export function decoded<Value>(name: Sentence, decode: () => Value): Value {
+export function decodeRequestField<Value>(name: Sentence, decode: () => Value): Value {
   try {
     return decode();
   } catch (error) {

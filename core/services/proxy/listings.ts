@@ -61,7 +61,10 @@ export function addListingRoutes(app: FastifyInstance, options: ListingStore & A
   app.get<{ Params: { id: string; version: string } }>('/v2/listings/:id/:version', async (request) => {
     await authenticateReader(request);
     const { id, version } = request.params;
-    return { version: 2, listing: storedListing(database, id, version === 'newest' ? undefined : Number(version) || 0) ?? unknown() };
+    return {
+      version: 2,
+      listing: storedListing(database, id, version === 'newest' ? undefined : Number(version) || 0) ?? throwListingUnknown(),
+    };
   });
   app.post('/v2/listing-versions', async (request) => {
     await authenticateReader(request);
@@ -86,7 +89,7 @@ export function addListingRoutes(app: FastifyInstance, options: ListingStore & A
   app.put<{ Params: { id: string } }>('/v2/listing-previews/:id', { bodyLimit }, async (request, reply) => {
     const { pseudonym } = await authenticateOwner(request);
     const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
-    const listing = storedListing(database, request.params.id) ?? unknown();
+    const listing = storedListing(database, request.params.id) ?? throwListingUnknown();
     if (listing.owner !== pseudonym) throw notTheOwner();
     if (listing.ended) throw outdated();
     storeListingPreview(options, listing, hash, fromHex(box));
@@ -94,7 +97,7 @@ export function addListingRoutes(app: FastifyInstance, options: ListingStore & A
   });
   app.get<{ Params: { id: string } }>('/v2/listing-previews/:id', async (request) => {
     await authenticateReader(request);
-    return { version: 2, box: toHex(storedListingPreview(database, request.params.id) ?? unknown()) };
+    return { version: 2, box: toHex(storedListingPreview(database, request.params.id) ?? throwListingUnknown()) };
   });
 }
 
@@ -133,9 +136,9 @@ export function fitsVersions(database: DatabaseSync, { listingId, version, ended
 export function storeListing(options: ListingStore, listing: SignedListing): void {
   const { database } = options;
   const { listingId, owner, version, sealed, ended } = listing;
-  const same = storedListing(database, listingId, version);
+  const sameVersion = storedListing(database, listingId, version);
   const newest = storedListing(database, listingId);
-  if (same?.signature === listing.signature) return;
+  if (sameVersion?.signature === listing.signature) return;
   const isNewest = version > (newest?.version ?? 0);
   if (!fitsVersions(database, listing)) throw outdated();
   // The version that ends a listing is exempt from the quota, because no further version can follow it.
@@ -191,7 +194,7 @@ function outdated(): AppError {
   });
 }
 
-function unknown(): never {
+function throwListingUnknown(): never {
   throw new AppError('PROXY_LISTING_UNKNOWN', {
     what: 'This listing or its preview is not stored here.',
     consequence: 'Nothing was changed.',

@@ -153,17 +153,22 @@ function storedLetters(database: DatabaseSync, id: string): Letter[] {
  * If a stored letter would take precedence over an arriving one, it is verified again, and dropped if the disk has damaged it.
  */
 function intactLetters({ database, network }: MailboxStore, id: Hex, arriving: readonly Letter[]): readonly Letter[] {
-  return storedLetters(database, id).filter((held) => {
-    const rival = arriving.find(({ author }) => author === held.author);
-    return rival === undefined || isNewer(rival, held) || isDeepStrictEqual(rival, held) || isLetterOf(id, held, network);
+  return storedLetters(database, id).filter((stored) => {
+    const fromSameAuthor = arriving.find(({ author }) => author === stored.author);
+    return (
+      fromSameAuthor === undefined ||
+      isNewer(fromSameAuthor, stored) ||
+      isDeepStrictEqual(fromSameAuthor, stored) ||
+      isLetterOf(id, stored, network)
+    );
   });
 }
 
 function acceptLetter(store: MailboxStore, id: Hex, letter: Letter): void {
-  const held = intactLetters(store, id, [letter]);
-  requireAdmitted(held, letter);
-  if (held.some((other) => other.author === letter.author && isNewer(other, letter))) throw outdated();
-  const letters = withLetter(held, letter);
+  const stored = intactLetters(store, id, [letter]);
+  requireAdmitted(stored, letter);
+  if (stored.some((other) => other.author === letter.author && isNewer(other, letter))) throw outdated();
+  const letters = withLetter(stored, letter);
   if (!letters.some(({ signature }) => signature === letter.signature))
     throw noRoom(say`This invitation has no room for more messages.`, say`Ask its sender for a new invitation.`);
   save(store, id, letter.opener, letters);

@@ -66,7 +66,7 @@ export function addNameRoutes(app: FastifyInstance, options: NameOptions): void 
         consequence: 'Nothing was changed.',
         remedy: 'Try again later. If the problem persists, tell the operator of the network.',
       });
-    keepName(options, entry);
+    storeName(options, entry);
     return reply.code(204).send();
   });
   app.get<{ Params: { from: string } }>('/v2/names/:from', async (request): Promise<NamePage> => {
@@ -91,7 +91,7 @@ export function nameCopies(store: NameStore, signal: AbortSignal): CopyKind {
       // An entry without a majority counts as `absent`, so it is retried later.
       // It is not `invalid`, because the other proxy may have a different list of authorities than this proxy.
       if (!valid) return 'absent';
-      keepName(store, valid);
+      storeName(store, valid);
       return 'settled';
     },
   };
@@ -101,7 +101,7 @@ function revisionOf(signatures: readonly Hex[]): number {
   return hash('sha256', signatures.join(), 'buffer').readUIntBE(0, 6);
 }
 
-function keepName({ database, followed }: NameStore, entry: NameEntry): void {
+function storeName({ database, followed }: NameStore, entry: NameEntry): void {
   const { pseudonym, name } = entry;
   const row = database.prepare('SELECT revision, entry FROM confirmed_name WHERE pseudonym = ? AND name = ?').get(pseudonym, name);
   if (row === undefined) requireRoom(database, entry);

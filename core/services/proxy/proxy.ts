@@ -242,10 +242,10 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
  */
 function deleteEndedDaily(
   scheduler: ServiceScheduler,
-  holders: readonly { deleteEnded(signal: AbortSignal): Promise<void> }[],
+  stores: readonly { deleteEnded(signal: AbortSignal): Promise<void> }[],
   log: ServiceLog,
 ): void {
-  const deleteEnded = async () => void (await mapConcurrently(holders, 1, (holder) => holder.deleteEnded(scheduler.signal)));
+  const deleteEnded = async () => void (await mapConcurrently(stores, 1, (holder) => holder.deleteEnded(scheduler.signal)));
   const onFailure = (error: unknown) => {
     // A halted chain causes `SERVICE_BUSY`. Like an unreachable chain, that is not this storage node's fault.
     const waitsForChain = isAppError(error, 'CHAIN_UNREACHABLE') || isAppError(error, 'SERVICE_BUSY');
@@ -306,10 +306,10 @@ async function addProxy(
   scheduler.repeat('stray-files-not-removed', deletionMs, () => uploads.removeStrayFiles(scheduler.signal));
   const headers = new ProxyHeaders({ ...common, engine, network, requireFreeDisk: () => uploads.requireFreeDisk(0) });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const kept = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, watch, authenticateReceiver };
-  const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
+  const saleDependencies = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, watch, authenticateReceiver };
+  const grants = new ProxyGrants({ ...saleDependencies, clock, authenticateParty });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
-  const deletions = new ProxyDeletions({ ...kept, trade: config.sales?.trade, uploads, grants, authenticate });
+  const deletions = new ProxyDeletions({ ...saleDependencies, trade: config.sales?.trade, uploads, grants, authenticate });
   const files = {
     home: config.home,
     artifactsFolder: config.artifactsFolder,
@@ -319,11 +319,12 @@ async function addProxy(
     deletions,
     scheduler,
   };
-  const copies = config.sales && config.copying && new ProxyCopies({ ...common, ...kept, ...files, ...config.sales, ...config.copying });
+  const copies =
+    config.sales && config.copying && new ProxyCopies({ ...common, ...saleDependencies, ...files, ...config.sales, ...config.copying });
   copies?.attach(app);
   if (config.sales !== undefined) {
     sales = new ProxySales({
-      ...kept,
+      ...saleDependencies,
       ...config.sales,
       limits,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),

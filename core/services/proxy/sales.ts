@@ -34,7 +34,7 @@ import { bindingClaimIn, newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../s
 import { nodeRules } from '../../sharing/trade/rules.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
-import { decoded, type ProxyHeaders } from './headers.ts';
+import { decodeRequestField, type ProxyHeaders } from './headers.ts';
 import { deletePreviews, type PreviewLimits, storedPreview, storePreview } from './previews.ts';
 import type { KeptShare, ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
@@ -199,28 +199,28 @@ export class ProxySales {
     return now <= deadline ? deadline : null;
   }
 
-  async #keep(request: FastifyRequest, offerName: string): Promise<Hex> {
+  async #keep(request: FastifyRequest, offerIdText: string): Promise<Hex> {
     const { database, engine, shares, keys, network, trade, log } = this.#options;
     const owner = await this.#options.authenticateOwner(request);
     takeFromRate(this.#options.heavyLimiter, owner.pseudonym, say`storage node`);
     const body = readJsonBody(bodyBytes(request), saleGrantSchema);
-    const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
-    if (context.offerId.toString() !== offerName) throw refused(say`its id differs from the id in the URL`);
+    const context = decodeRequestField(say`key context`, () => decodeGrantContext(fromHex(body.context)));
+    if (context.offerId.toString() !== offerIdText) throw refused(say`its id differs from the id in the URL`);
     const market = this.#marketOf(context);
-    const asked = await this.#openRequest(body.requestId);
-    const record = await this.#recordOf(context, asked, owner);
+    const tradeRequest = await this.#openRequest(body.requestId);
+    const record = await this.#recordOf(context, tradeRequest, owner);
     this.#options.orders.requireKept(record.datasetId);
-    await requireFreeElsewhere(trade, asked, record.datasetId);
+    await requireFreeElsewhere(trade, tradeRequest, record.datasetId);
     // Decode the grant only after checking that the signer owns the dataset.
     // Decoding takes about 100 ms. Without that check, other members could overload the proxy by sending grants.
-    const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
-    const named = market.proxies.map(({ signingKey }) => signingKey).join();
-    if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)
+    const grant = decodeRequestField(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
+    const marketProxyKeys = market.proxies.map(({ signingKey }) => signingKey).join();
+    if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== marketProxyKeys)
       throw refused(say`it is not for the storage nodes of this market`);
     await this.#options.copyNow(record);
     await this.#requireFiles(record);
     const grantHash = toHex(hashOfGrant(engine, context, grant));
-    await this.#requireReplaceable(offerName, grantHash);
+    await this.#requireReplaceable(offerIdText, grantHash);
     await shares.requireShare(context, grant, fromHex(body.shareBox));
     this.#options.orders.requireKept(record.datasetId);
     database
@@ -229,11 +229,19 @@ export class ProxySales {
          ON CONFLICT (offer_id) DO UPDATE SET grant_hash = excluded.grant_hash, encoded_grant = excluded.encoded_grant,
            context = excluded.context, share_box = excluded.share_box`,
       )
-      .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
+      .run(
+        offerIdText,
+        body.requestId,
+        record.ciphertextHash,
+        grantHash,
+        fromHex(body.grant),
+        fromHex(body.context),
+        fromHex(body.shareBox),
+      );
     // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
     await this.#requireFiles(record);
     this.#options.orders.requireKept(record.datasetId);
-    log({ event: 'share-kept', data: { offerId: offerName } });
+    log({ event: 'share-kept', data: { offerId: offerIdText } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
   }
 
@@ -249,25 +257,25 @@ export class ProxySales {
 
   async #openRequest(requestId: Hex): Promise<TradeRequest> {
     const { trade } = this.#options;
-    const asked = await trade.request(requestId);
-    if (asked === null) throw refused(say`the request is not recorded`);
-    if ((await trade.blockSeconds()) > asked.deadline) throw refused(say`the request's deadline has passed`);
-    return asked;
+    const tradeRequest = await trade.request(requestId);
+    if (tradeRequest === null) throw refused(say`the request is not recorded`);
+    if ((await trade.blockSeconds()) > tradeRequest.deadline) throw refused(say`the request's deadline has passed`);
+    return tradeRequest;
   }
 
   /** Checks that the grant's context has the same owner, dataset and receiver as the chain. Returns the dataset's record. */
-  async #recordOf(context: GrantContext, asked: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
+  async #recordOf(context: GrantContext, tradeRequest: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
     const { chain, network } = this.#options;
     const { chainId } = network;
     const { offerId } = context;
-    if (context.chainId !== chainId || context.contract !== asked.market) throw refused(say`it belongs to another network`);
-    const granted = parseIdentity(context.ownerIdentity);
-    if (granted.kind !== 'dataset' || tradeOfferId(asked.requestId, granted.datasetId) !== offerId)
+    if (context.chainId !== chainId || context.contract !== tradeRequest.market) throw refused(say`it belongs to another network`);
+    const datasetIdentity = parseIdentity(context.ownerIdentity);
+    if (datasetIdentity.kind !== 'dataset' || tradeOfferId(tradeRequest.requestId, datasetIdentity.datasetId) !== offerId)
       throw refused(say`its id does not match this dataset and request`);
-    const record = await chain.dataRecord(granted.datasetId);
+    const record = await chain.dataRecord(datasetIdentity.datasetId);
     if (record?.owner !== owner.pseudonym) throw refused(say`the dataset is not recorded for the signer`);
     if (context.ownerIdentity !== identityOfDataset(network, record)) throw refused(say`its key is not for this dataset`);
-    const receiver = formatIdentity({ kind: 'receive', chainId, contract: asked.market, pseudonym: asked.buyer, offerId });
+    const receiver = formatIdentity({ kind: 'receive', chainId, contract: tradeRequest.market, pseudonym: tradeRequest.buyer, offerId });
     if (context.receiverIdentity !== receiver) throw refused(say`its receiver is not the buyer`);
     if (context.headerHash !== record.headerHash) throw refused(say`its header is not the recorded one`);
     return record;
@@ -293,11 +301,11 @@ export class ProxySales {
    * Refuses to replace the grant of a recorded offer, because the buyer needs exactly that grant.
    * As an exception, the grant may be replaced if the offer has ended unsold.
    */
-  async #requireReplaceable(offerName: string, grantHash: Hex): Promise<void> {
-    const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerName);
+  async #requireReplaceable(offerIdText: string, grantHash: Hex): Promise<void> {
+    const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerIdText);
     if (known === undefined || known.grant_hash === grantHash) return;
     await this.#options.freshness?.newBlock();
-    const state = (await this.#options.trade.offer(BigInt(offerName)))?.state;
+    const state = (await this.#options.trade.offer(BigInt(offerIdText)))?.state;
     if (state === undefined || state === 'unsold') return;
     throw refused(say`it is already recorded with another key`);
   }
@@ -306,14 +314,14 @@ export class ProxySales {
    * Returns an offer's stored grant, but first waits for any running deletion of the offer's file. That deletion may not have seen the
    * offer, and may remove the grant. The wait matters because a buyer who receives the grant assumes that the data will stay.
    */
-  #keptRow(offerName: string): Promise<SaleRow> {
-    const { context, ciphertext_hash } = this.#row(offerName);
+  #keptRow(offerIdText: string): Promise<SaleRow> {
+    const { context, ciphertext_hash } = this.#row(offerIdText);
     const owner = parseIdentity(decodeGrantContext(context).ownerIdentity).pseudonym;
-    return this.#options.orders.exclusively(owner, ciphertext_hash, async () => this.#row(offerName));
+    return this.#options.orders.exclusively(owner, ciphertext_hash, async () => this.#row(offerIdText));
   }
 
-  #row(offerName: string): SaleRow {
-    const row = this.#options.database.prepare('SELECT * FROM sale_grant WHERE offer_id = ?').get(offerName);
+  #row(offerIdText: string): SaleRow {
+    const row = this.#options.database.prepare('SELECT * FROM sale_grant WHERE offer_id = ?').get(offerIdText);
     if (row !== undefined) return row as unknown as SaleRow;
     throw new AppError('PROXY_GRANT_UNKNOWN', {
       what: 'The storage node has no key share for this offer.',
@@ -323,26 +331,27 @@ export class ProxySales {
   }
 
   /** Stores the preview of an offer. It is deleted together with the offer's key share. */
-  async #keepPreview(request: FastifyRequest, offerName: string): Promise<void> {
+  async #keepPreview(request: FastifyRequest, offerIdText: string): Promise<void> {
     const { database, limits, heavyLimiter } = this.#options;
     const { pseudonym: owner } = await this.#options.authenticateOwner(request);
     takeFromRate(heavyLimiter, owner, say`storage node`);
     const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
-    const granted = parseIdentity(decodeGrantContext(this.#row(offerName).context).ownerIdentity);
-    if (granted.kind !== 'dataset' || granted.pseudonym !== owner) throw refused(say`the dataset is not recorded for the signer`);
-    storePreview(database, limits, { name: offerName, datasetId: granted.datasetId, owner, hash, content: fromHex(box) });
+    const datasetIdentity = parseIdentity(decodeGrantContext(this.#row(offerIdText).context).ownerIdentity);
+    if (datasetIdentity.kind !== 'dataset' || datasetIdentity.pseudonym !== owner)
+      throw refused(say`the dataset is not recorded for the signer`);
+    storePreview(database, limits, { name: offerIdText, datasetId: datasetIdentity.datasetId, owner, hash, content: fromHex(box) });
   }
 
   /**
    * Serves a preview only to the buyer, and only if the offer's published description (`words`) contains the preview's hash.
    * The preview of an offer that was never published therefore stays hidden.
    */
-  async #preview(request: FastifyRequest, offerName: string): Promise<Uint8Array> {
+  async #preview(request: FastifyRequest, offerIdText: string): Promise<Uint8Array> {
     const { database, trade } = this.#options;
     const { pseudonym } = await this.#options.authenticateBuyer(request);
-    const offer = await trade.offer(BigInt(this.#row(offerName).offer_id));
+    const offer = await trade.offer(BigInt(this.#row(offerIdText).offer_id));
     const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.publishedOffer(offer.offerId)).words) : null;
-    const box = claim && storedPreview(database, offerName, claim.hash);
+    const box = claim && storedPreview(database, offerIdText, claim.hash);
     if (box) return box;
     throw new AppError('PROXY_PREVIEW_UNKNOWN', {
       what: 'The storage node has no preview of this offer for you.',

@@ -22,7 +22,7 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { AskedAccess } from '../../operations/destination.ts';
+import type { RequestedBucketAccess } from '../../operations/destination.ts';
 import { type Documents, singleDocument } from '../../sharing/documents/documents.ts';
 import { openProxyKeys } from './state.ts';
 
@@ -36,7 +36,7 @@ const storageDocument = singleDocument('proxy-storage', z.strictObject({ version
  * The bucket settings that the operator chooses.
  * Each proxy derives its own prefix for object names, so several proxies can use the same bucket.
  */
-export type BucketChoice = AskedAccess & { readonly name: string };
+export type BucketChoice = RequestedBucketAccess & { readonly name: string };
 
 interface ProxyHome {
   readonly home: string;
@@ -78,7 +78,7 @@ export async function moveStorage(
     const lost: Hex[] = [];
     for (const { sha256, size } of heldFiles(home)) {
       if ((await target.size(sha256)) === size) kept.push(sha256);
-      else if (await fetchWhole(source, sha256, scratch)) {
+      else if (await downloadAndVerify(source, sha256, scratch)) {
         await target.adopt(sha256, scratch);
         kept.push(sha256);
         onCopied?.(sha256);
@@ -135,7 +135,7 @@ function heldFiles(home: string): { readonly sha256: Hex; readonly size: number 
   }
 }
 
-async function fetchWhole(source: BlobStore, sha256: Hex, path: string): Promise<boolean> {
+async function downloadAndVerify(source: BlobStore, sha256: Hex, path: string): Promise<boolean> {
   if ((await source.size(sha256)) === null) return false;
   const bytes = await source.read(sha256);
   await writing(path, () => pipeline(bytes, createWriteStream(path, { mode: 0o600 })));

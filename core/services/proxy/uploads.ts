@@ -195,14 +195,17 @@ export class ProxyUploads {
     const { database, folder, usage } = this.#options;
     const kept = usage.totals();
     const largestOwnerBytes = usage.largestOwnerBytes();
-    const coming = database.prepare('SELECT COUNT(*) AS count, TOTAL(size) AS bytes FROM upload').get() as { count: number; bytes: number };
+    const unfinished = database.prepare('SELECT COUNT(*) AS count, TOTAL(size) AS bytes FROM upload').get() as {
+      count: number;
+      bytes: number;
+    };
     const disk = await statfs(folder);
     return {
       largestOwnerBytes,
       ciphertexts: kept.files,
       ciphertextBytes: kept.bytes,
-      uploads: coming.count,
-      uploadBytes: coming.bytes,
+      uploads: unfinished.count,
+      uploadBytes: unfinished.bytes,
       freeBytes: disk.bavail * disk.bsize,
     };
   }
@@ -213,9 +216,9 @@ export class ProxyUploads {
     const createdBefore = (ms: number) =>
       database.prepare('SELECT id, owner, sha256, size FROM upload WHERE created_ms < ?').all(ms) as unknown as UploadRow[];
     const nowMs = clock.nowMs();
-    const over = createdBefore(nowMs - limits.uploadLifetimeMs);
-    for (const upload of createdBefore(nowMs - limits.uploadStartMs)) if (await this.#isUnbegun(upload)) over.push(upload);
-    for (const { id } of over) {
+    const expired = createdBefore(nowMs - limits.uploadLifetimeMs);
+    for (const upload of createdBefore(nowMs - limits.uploadStartMs)) if (await this.#isUnbegun(upload)) expired.push(upload);
+    for (const { id } of expired) {
       if (this.#finishing.has(id) || [...this.#writing].some((writing) => writing.id === id)) continue;
       await this.#drop(id);
     }

@@ -112,10 +112,10 @@ export class Task {
   }
 
   get status(): TaskStatus {
-    const resting = this.failure === undefined ? 'waiting' : 'blocked';
+    const idleState = this.failure === undefined ? 'waiting' : 'blocked';
     return {
       name: this.options.name,
-      state: this.#isRunning || this.#isLaunched ? 'running' : this.isActive ? resting : 'paused',
+      state: this.#isRunning || this.#isLaunched ? 'running' : this.isActive ? idleState : 'paused',
       lastSuccessMs: this.#lastSuccessMs,
       blockingError: this.blockingError,
       nextRunMs: this.#timer?.dueMs ?? null,

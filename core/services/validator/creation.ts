@@ -38,9 +38,9 @@ import { makeValidatorKeys } from './state.ts';
 /** Timeout for fetching the genesis document from a validator. */
 const timeoutMs = 10_000;
 
-const sealedFiles = ['home-key', 'validator-keys', seedsDocument.name].map((name) => `${name}.sealed`);
+const encryptedFiles = ['home-key', 'validator-keys', seedsDocument.name].map((name) => `${name}.sealed`);
 /** The files that {@link createValidator} writes before it writes `service.json`. */
-const unfinishedFiles = [...sealedFiles, voteLogName, 'genesis.json', 'validator.json'];
+const unfinishedFiles = [...encryptedFiles, voteLogName, 'genesis.json', 'validator.json'];
 
 /** What a new validator must know of its chain. */
 export interface Chain {
@@ -143,18 +143,18 @@ export async function chainOf(network: Network): Promise<Chain> {
  * Later epochs are preferred to epoch 0, because a node may be stuck there, and the genesis document already has that list.
  */
 async function seedsOf(network: Network): Promise<Seeds | undefined> {
-  const asked = await askAll(chainNodesOf(network), (url, signal) =>
+  const outcomes = await askAll(chainNodesOf(network), (url, signal) =>
     new ValidatorClient(url, timeoutMs, issuerAt(network, url), signal).epoch(),
   );
   // Fail if no node is reachable, as happens when the only host restarts between two requests.
   // Without the current list, the new validator would never find validators that have moved.
-  const silences = asked.flatMap((outcome) =>
+  const unreachableErrors = outcomes.flatMap((outcome) =>
     outcome.status === 'rejected' && isAppError(outcome.reason, 'SERVICE_UNREACHABLE') ? outcome.reason : [],
   );
-  if (silences.length === asked.length) throw silences[0];
-  const epochs = asked.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
+  if (unreachableErrors.length === outcomes.length) throw unreachableErrors[0];
+  const epochs = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
   const later = epochs.filter(({ number }) => number > 0);
-  const own = network.ownNode !== undefined && asked[0]?.status === 'fulfilled' ? asked[0].value : undefined;
+  const own = network.ownNode !== undefined && outcomes[0]?.status === 'fulfilled' ? outcomes[0].value : undefined;
   if (own !== undefined && own.number > 0) return own;
   later.sort((left, right) => right.number - left.number);
   return largestGroup(later, (epoch) => JSON.stringify(epoch))[0] ?? epochs[0];

@@ -31,14 +31,14 @@ export interface LedgerUser {
   onFailure(error: unknown): void;
 }
 
-const shared = new Map<string, SharedLedger>();
+const ledgersByKey = new Map<string, SharedLedger>();
 
 /** Returns the shared ledger for these settings. Validators with the same chain and the same folders get the same object. */
 export function ledgerFor({ sharedFolders, genesis }: LedgerSettings): SharedLedger {
   if (sharedFolders.length === 0) return new SharedLedger();
   const key = JSON.stringify([genesisHash(genesis), sharedFolders.toSorted()]);
-  const ledger = shared.get(key) ?? new SharedLedger();
-  shared.set(key, ledger);
+  const ledger = ledgersByKey.get(key) ?? new SharedLedger();
+  ledgersByKey.set(key, ledger);
   return ledger;
 }
 

@@ -25,10 +25,7 @@ import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
 import { type LedgerControls, type LedgerUser, ledgerFor } from './shared-ledger.ts';
 
 /** Starts consensus on an open ledger. */
-export type StartOrdering = (
-  ledger: OrderedLedger,
-  surroundings: LedgerControls & Pick<OpenLedger, 'keccak256' | 'store'>,
-) => Promise<Ordering>;
+export type StartOrdering = (ledger: OrderedLedger, context: LedgerControls & Pick<OpenLedger, 'keccak256' | 'store'>) => Promise<Ordering>;
 
 /** The settings of a validator. Without a TLS certificate, the validator serves only local clients. */
 export interface ValidatorConfig extends Omit<ListenAddress, 'host'>, Partial<Omit<LedgerSettings, 'genesis'>> {
@@ -78,7 +75,7 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
       // This function runs again whenever the ledger is replaced. If the system chose the port at the first start, keep that port.
       const port = config.port === 0 && latest !== undefined ? Number(new URL(latest.url).port) : config.port;
       const ordering = await config.order(ledger, { ...controls, keccak256, store });
-      const { pace, unsubscribe } = followPace(opened, ordering);
+      const { pace, unsubscribe } = recordThroughput(opened, ordering);
       const stopOrdering = () => ordering.stop().finally(unsubscribe);
       try {
         const server = await serve(
@@ -118,7 +115,7 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
  * Records throughput and latency.
  * A validator measures only its own clients' transactions, because the operator adds up the figures of all validators.
  */
-function followPace({ ledger, keccak256 }: OpenLedger, ordering: Ordering) {
+function recordThroughput({ ledger, keccak256 }: OpenLedger, ordering: Ordering) {
   const subscriptions: (() => void)[] = [];
   const followed: FollowedLedger = {
     onSubmitted: (listener) => subscriptions.push(ledger.onSubmitted((raw, via) => via === ordering && listener(raw))),

@@ -172,9 +172,9 @@ function lineOf<Payment extends TradePayment>(
  * Returns the real money that was marked as paid.
  * If the mark has no amount in this currency, returns `monthTotal`: the month's total if the mark covers all its coins, and otherwise null.
  */
-function moneyPaid(mark: PaidMark | undefined, { currency, digits }: Rates, whole: string | null): string | null {
+function moneyPaid(mark: PaidMark | undefined, { currency, digits }: Rates, monthTotal: string | null): string | null {
   if (mark === undefined) return sumOfMoney([], digits);
-  return mark.money?.currency === currency && (mark.money.amount.split('.')[1] ?? '').length === digits ? mark.money.amount : whole;
+  return mark.money?.currency === currency && (mark.money.amount.split('.')[1] ?? '').length === digits ? mark.money.amount : monthTotal;
 }
 
 export function monthOf(ms: number): string {

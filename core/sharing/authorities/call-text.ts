@@ -28,9 +28,12 @@ export function describeValidatorChange(present: ValidatorList, next: ValidatorL
 
 /** Describes a change that adds or removes a group of validators. Only that group is named, although the groups after it are renumbered. */
 function describeGroupChange(present: ValidatorList, next: ValidatorList): Sentence {
-  const only = (list: ValidatorList, groups: ValidatorList) => list.map((group) => (groups.includes(group) ? group : []));
+  const keepOnlyGroups = (list: ValidatorList, groups: ValidatorList) => list.map((group) => (groups.includes(group) ? group : []));
   const longer = next.length > present.length ? next : present;
-  const validators = describeValidatorChange(only(longer, missingFrom(next, present)), only(longer, missingFrom(present, next)));
+  const validators = describeValidatorChange(
+    keepOnlyGroups(longer, missingFrom(next, present)),
+    keepOnlyGroups(longer, missingFrom(present, next)),
+  );
   const count = say`Change the number of groups from ${present.length} to ${next.length}. A block then needs ${quorumOf(next.length)} of them.`;
   return listed([count, validators], ' ');
 }

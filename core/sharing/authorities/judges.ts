@@ -76,7 +76,8 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
         ? say`Your authority service cannot decide this offer. Either the offer is not a sale that awaits the buyer's confirmation, or other companies are responsible for checking it.`
         : say`Your authority service may check this sale only from ${dateOf(turn)} to ${dateOf(dueAt)}.`,
     consequence: 'Nothing was judged.',
-    remedy: "Keep your company's authority service running. If a buyer does not confirm a sale, the service checks that sale automatically when it is your company's turn.",
+    remedy:
+      "Keep your company's authority service running. If a buyer does not confirm a sale, the service checks that sale automatically when it is your company's turn.",
   });
 }
 

@@ -199,12 +199,12 @@ async function recordDataset({ network, chain, outbox, keysOf }: DatasetPorts, w
   const domain = { chainId: network.chain.chainId, verifyingContract: contextOfDataset(work).contract };
   const signature = signTypedData(account, domain, dataRecordTypes, { datasetId, ...signed });
   const isRecorded = async () => {
-    const held = await chain.dataRecord(datasetId);
+    const record = await chain.dataRecord(datasetId);
     return (
-      held?.owner === owner &&
-      held.datasetRoot === BigInt(datasetRoot) &&
-      held.headerHash === recordedHeader &&
-      held.ciphertextHash === ciphertextHash
+      record?.owner === owner &&
+      record.datasetRoot === BigInt(datasetRoot) &&
+      record.headerHash === recordedHeader &&
+      record.ciphertextHash === ciphertextHash
     );
   };
   const sent = await submitOrAcceptDone(isRecorded, () =>

@@ -104,7 +104,7 @@ export interface RecordReader {
  * Caches loaded records by the array of their names, and then by schema.
  * The store returns a new array after any change, so a stale entry is never found.
  */
-const loaded = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
+const recordCache = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
 
 export function recordReader(documents: Documents, onUnreadable: (error: AppError) => void): RecordReader {
   const record: RecordReader['record'] = (document) =>
@@ -116,8 +116,8 @@ export function recordReader(documents: Documents, onUnreadable: (error: AppErro
 
   async function records<Schema extends z.ZodType>({ prefix, schema }: DocumentFamily<Schema>, chosen?: readonly string[]) {
     const names = chosen ?? (await documents.list(prefix));
-    const bySchema = loaded.get(names) ?? new WeakMap();
-    loaded.set(names, bySchema);
+    const bySchema = recordCache.get(names) ?? new WeakMap();
+    recordCache.set(names, bySchema);
     if (bySchema.has(schema)) return bySchema.get(schema) as z.output<Schema>[];
 
     const found: z.output<Schema>[] = [];

@@ -9,7 +9,7 @@ import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { decodeHeader } from '../../ledger/block.ts';
-import { type BlockId, type ChainVerifier, decoded, rbftCertificate, VerificationError } from '../../ledger/chain-verifier.ts';
+import { type BlockId, type ChainVerifier, decodeUntrusted, rbftCertificate, VerificationError } from '../../ledger/chain-verifier.ts';
 import { type GenesisDocument, genesisHash, parseGenesisDocument } from '../../ledger/genesis.ts';
 import { includedItem } from '../../ledger/merkle-patricia-trie.ts';
 import { ethereumReceiptLogs, type Log } from '../../ledger/receipt.ts';
@@ -76,7 +76,7 @@ export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifi
       throw new VerificationError(say`block ${height} does not follow the checkpoint in your network file`);
     const receipt = includedItem(fromHex(header.receiptsRoot), step.index, step.receiptProof.map(fromHex), verifier.keccak256);
     if (receipt === null) throw new VerificationError(say`the receipts of block ${height} do not match its header`);
-    const logs = decoded(() => ethereumReceiptLogs(receipt));
+    const logs = decodeUntrusted(() => ethereumReceiptLogs(receipt));
     const block = {
       height,
       hash,
@@ -94,7 +94,7 @@ export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifi
 const SECONDS_MAX = 253_402_300_799;
 
 function certify(entry: CertifiedTransaction, epochs: readonly LedgerEpoch[], verifier: ChainVerifier) {
-  const header = decoded(() => decodeHeader(fromHex(entry.header)));
+  const header = decodeUntrusted(() => decodeHeader(fromHex(entry.header)));
   const { height } = header;
   const epoch = epochs[header.epoch];
   const lastHeight = epochs[header.epoch + 1]?.startHeight ?? height;

@@ -116,7 +116,7 @@ export function fleetInvitationText({ invitee, from, admission, fleet, signature
  * @throws AppError `INVITATION_FALSE`
  */
 export function fleetInvitationIn(text: string): FleetInvitation | null {
-  const file = text.length > INVITATION_LENGTH_MAX ? undefined : fileSchema.safeParse(tryParseJson(text.trim(), finite)).data;
+  const file = text.length > INVITATION_LENGTH_MAX ? undefined : fileSchema.safeParse(tryParseJson(text.trim(), replaceInfinite)).data;
   if (file === undefined) return null;
   const { format: _, ...invitation } = file;
   if (isDigestSignedBy(invitation.fleet.maker, invitation.signature, signedDigest(invitation))) return invitation;
@@ -128,7 +128,7 @@ export function fleetInvitationIn(text: string): FleetInvitation | null {
 }
 
 /** A JSON reviver that replaces an infinite number, such as 1e999, with null, because canonical JSON cannot represent it. */
-const finite = (_: string, value: unknown) => (typeof value === 'number' && !Number.isFinite(value) ? null : value);
+const replaceInfinite = (_: string, value: unknown) => (typeof value === 'number' && !Number.isFinite(value) ? null : value);
 
 /** @throws AppError `INVITATION_UNREADABLE`, `INVITATION_FALSE`, `TEMPLATE_INVALID` */
 export function readFleetInvitation(text: string): FleetInvitation & { readonly template: Template } {
@@ -164,14 +164,14 @@ export function customerOf(invitation: InvitationKey, author: Hex, mandate: Hex 
  * Throws unless the user has typed the maker's code.
  * The errors never show the right code, because the user must get it from the maker, and not from the file.
  */
-export function requireMakerCode(maker: Hex, typed: string | undefined): void {
-  if (typed === undefined)
+export function requireMakerCode(maker: Hex, enteredCode: string | undefined): void {
+  if (enteredCode === undefined)
     throw new AppError('INVITATION_CODE_NEEDED', {
       what: "Anybody could have written this invitation. To check that it is genuine, you need the sender's code.",
       consequence: 'Nothing was sent.',
       remedy: 'Ask the sender for the code by phone. On the command line, add --code CODE.',
     });
-  if (!isSameCode(typed, makerCode(maker)))
+  if (!isSameCode(enteredCode, makerCode(maker)))
     throw new AppError('INVITATION_CODE_DIFFERS', {
       what: 'The code that you entered does not match this invitation.',
       consequence: 'Nothing was sent.',

@@ -67,13 +67,13 @@ export function machineSlotRefusal(
 export function listingRefusal(
   { listing, owner }: { readonly listing: Listing; readonly owner: Hex },
   author: Hex,
-  asked: { readonly template: Template; readonly terms: Hex | null },
+  required: { readonly template: Template; readonly terms: Hex | null },
 ): RefusalCause | null {
   if (owner !== author || listing.ended) return 'unusable';
   if (listing.price !== '0') return 'not-free';
   if (!listing.sealedData || !listing.partnersOnly) return 'not-sealed';
-  if (listing.terms !== asked.terms) return 'other-terms';
-  return shapeMisfitOf(asked.template, listing) === null ? null : 'misfit';
+  if (listing.terms !== required.terms) return 'other-terms';
+  return shapeMisfitOf(required.template, listing) === null ? null : 'misfit';
 }
 
 /**

@@ -91,7 +91,8 @@ export async function matchesDelivery(table: Table, delivery: Delivery): Promise
   if (time?.kind !== 'time' || series.length < delivery.units.length) return false;
   const listed = delivery.units.map((unit, index) => ({ title: series[index]?.title ?? '', unit }));
   if (columnsHash(listed) !== delivery.columns) return false;
-  for (const [index, { unit }] of listed.entries()) if (series[index]?.unit !== unit && !(await isSilent(table, index + 1))) return false;
+  for (const [index, { unit }] of listed.entries())
+    if (series[index]?.unit !== unit && !(await isColumnEmpty(table, index + 1))) return false;
   const from = BigInt(delivery.from);
   const to = BigInt(delivery.to);
   const second = powerOfTen(time.decimals);
@@ -106,7 +107,7 @@ export async function matchesDelivery(table: Table, delivery: Delivery): Promise
 /**
  * Whether a column has no readings. Such a column is stored as a text column of empty cells, because the format has no empty number column.
  */
-export async function isSilent(table: Table, position: number): Promise<boolean> {
+export async function isColumnEmpty(table: Table, position: number): Promise<boolean> {
   if (table.columns[position]?.kind !== 'text') return false;
   for await (const block of table.texts(position)) if (block.some((text) => text !== '')) return false;
   return true;

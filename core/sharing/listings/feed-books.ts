@@ -156,12 +156,12 @@ export class FeedBooks {
    * Lists each paid or kept period once, the archived ones first.
    * Archived periods that the filters exclude are skipped without being visited.
    */
-  payments(wanted = everything, except?: PeriodSet): PaidPeriod[] {
+  payments(periodFilter = everything, except?: PeriodSet): PaidPeriod[] {
     const archived = this.#archived.flatMap((some) =>
-      some.periods.list(wanted(some.request.subscriptionId), except).map((period) => new ArchivedPeriod(some, period)),
+      some.periods.list(periodFilter(some.request.subscriptionId), except).map((period) => new ArchivedPeriod(some, period)),
     );
-    const kept = [...this.kept.values()].filter((each) => this.deliveryFor(each.period, wanted) === each);
-    return [...archived, ...[...this.unarchived, ...kept].filter((paid) => isWanted(paid, wanted) && !except?.has(paid.period))];
+    const kept = [...this.kept.values()].filter((each) => this.deliveryFor(each.period, periodFilter) === each);
+    return [...archived, ...[...this.unarchived, ...kept].filter((paid) => isWanted(paid, periodFilter) && !except?.has(paid.period))];
   }
 
   paidRuns(subscriptionId: Hex): PaidRun[] {
@@ -256,8 +256,8 @@ export class FeedBooks {
   }
 
   /** Returns a period's payment, or otherwise its kept delivery. */
-  deliveryFor(period: number, wanted = everything): PaidPeriod | undefined {
-    return [this.paidFor(period), this.kept.get(period)].find((each) => each !== undefined && isWanted(each, wanted));
+  deliveryFor(period: number, periodFilter = everything): PaidPeriod | undefined {
+    return [this.paidFor(period), this.kept.get(period)].find((each) => each !== undefined && isWanted(each, periodFilter));
   }
 
   /** Returns a period's delivery, unless its price is still owed. */
@@ -303,7 +303,7 @@ export class FeedBooks {
   }
 }
 
-export function isWanted({ subscriptionId, period }: PaidPeriod, wanted: WantedRange): boolean {
-  const [first, last] = wanted(subscriptionId);
+export function isWanted({ subscriptionId, period }: PaidPeriod, periodFilter: WantedRange): boolean {
+  const [first, last] = periodFilter(subscriptionId);
   return period >= first && period <= last;
 }

@@ -116,9 +116,9 @@ export function promisedColumns(
 export function answeredRequest<Request extends Pick<ListingRequest, 'deadline'>>(
   requests: readonly Request[],
   nowSeconds: bigint,
-  keepsRules: (request: Request) => boolean,
+  obeysRules: (request: Request) => boolean,
 ): Request | undefined {
-  const newest = requests.findLast(keepsRules);
+  const newest = requests.findLast(obeysRules);
   return newest !== undefined && nowSeconds <= newest.deadline ? newest : undefined;
 }
 
@@ -146,8 +146,8 @@ const UNSOLD_ROUNDS = 10;
  * made. `unsold` counts those that ended unsold within the last day.
  */
 export function roomForOffers(open: number, hasPaid: boolean, limits = ownerLimits, unsold = 0): number {
-  const most = hasPaid ? limits.open : limits.openUnpaid;
-  return unsold >= UNSOLD_ROUNDS * most ? 0 : Math.max(0, most - open);
+  const openMax = hasPaid ? limits.open : limits.openUnpaid;
+  return unsold >= UNSOLD_ROUNDS * openMax ? 0 : Math.max(0, openMax - open);
 }
 
 /**

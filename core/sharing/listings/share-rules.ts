@@ -150,9 +150,9 @@ export function brokenShareRule(claimed: Claimed | undefined, newest: Ends, epoc
 }
 
 /** Narrows the `requested` periods to those that lie wholly within the share's time range (rule S6). */
-export function sharedPeriods(cadence: Cadence, { fromMs, untilMs }: Bounds, asked: { readonly first: number; readonly last: number }) {
+export function sharedPeriods(cadence: Cadence, { fromMs, untilMs }: Bounds, requested: { readonly first: number; readonly last: number }) {
   return {
-    first: fromMs === null ? asked.first : Math.max(asked.first, periodAt(cadence, fromMs - 1) + 1),
-    last: untilMs === null ? asked.last : Math.min(asked.last, periodAt(cadence, untilMs) - 1),
+    first: fromMs === null ? requested.first : Math.max(requested.first, periodAt(cadence, fromMs - 1) + 1),
+    last: untilMs === null ? requested.last : Math.min(requested.last, periodAt(cadence, untilMs) - 1),
   };
 }

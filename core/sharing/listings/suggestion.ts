@@ -31,18 +31,18 @@ export function roundRange(low: string, high: string): { readonly low: string; r
 export function suggestedConditions(columns: readonly KnownColumn[]): Requirement {
   const measured = columns.filter(({ kind }) => kind !== 'text');
   const slots: RequirementSlot[] = [];
-  const all = (): Requirement => ({ version: 2, slots, keywords: [] });
+  const conditionsSoFar = (): Requirement => ({ version: 2, slots, keywords: [] });
   for (const column of measured.length > 0 ? measured : columns) {
     if (slots.length === SLOTS_MAX) break;
     slots.push(
       slotOf(
         column,
-        claimsOf(column).filter((claim) => meetsConditions({ ...all(), slots: [slotOf(column, [claim])] }, [column])),
+        claimsOf(column).filter((claim) => meetsConditions({ ...conditionsSoFar(), slots: [slotOf(column, [claim])] }, [column])),
       ),
     );
-    if (!fitsInOrders(all()) || !meetsConditions(all(), columns)) slots.pop();
+    if (!fitsInOrders(conditionsSoFar()) || !meetsConditions(conditionsSoFar(), columns)) slots.pop();
   }
-  return all();
+  return conditionsSoFar();
 }
 
 type NamedColumn = Pick<KnownColumn, 'title' | 'kind' | 'unit'>;

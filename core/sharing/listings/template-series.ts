@@ -50,9 +50,9 @@ export function matchSeries(column: TemplateColumn, series: Stated, { unit: give
   // So ignore the title if the owner says that the series is not a difference.
   const confirms = given === column.unit || canMean(given, isDifference === false ? { ...column, title: 'temperature' } : column);
   const unit = confirms ? column.unit : readUnit(given, name).recorded;
-  const isMeant = (spelling: string) =>
+  const canSpellUnit = (spelling: string) =>
     readUnit(spelling).meanings.length === 0 || [name, 'temperature'].some((title) => canMean(spelling, { unit, title }));
-  if (stated && !isMeant(stated) && readUnit(stated).recorded !== readUnit(given).recorded)
+  if (stated && !canSpellUnit(stated) && readUnit(stated).recorded !== readUnit(given).recorded)
     return {
       fit: 'differs',
       why: say`The source says that "${name}" has ${contentOf({ kind, unit: stated })}, and not ${contentOf({ kind, unit: given })}.`,
@@ -97,9 +97,9 @@ function matchTemperature({ title, unit }: TemplateColumn, name: string, from: s
  * The same SI unit is not enough: N·m and J, for example, are not converted here, just as in the export of a purchase.
  */
 function canConvert(from: string, to: string): boolean {
-  const [own, asked] = [plainUnit(from), plainUnit(to)];
-  if (isGauge(from) !== isGauge(to) || unitInSi(own).si !== unitInSi(asked).si) return false;
-  return unitDoubt({ asks: '', kind: 'number', unit: asked, claims: [] }, { title: '', unit: own }) === null;
+  const [fromUnit, toUnit] = [plainUnit(from), plainUnit(to)];
+  if (isGauge(from) !== isGauge(to) || unitInSi(fromUnit).si !== unitInSi(toUnit).si) return false;
+  return unitDoubt({ asks: '', kind: 'number', unit: toUnit, claims: [] }, { title: '', unit: fromUnit }) === null;
 }
 
 function differs(column: TemplateColumn, { name, kind, unit }: Stated): SeriesMatch {
@@ -150,7 +150,7 @@ export function seriesLike<Item extends Stated>(
   machine: string,
   unused: readonly Item[],
 ): (Item | undefined)[] {
-  const own = splitIntoWords(machine);
+  const machineTokens = splitIntoWords(machine);
   const number = numberAtEnd(machine);
   const stemOf = (word: string) => word.replace(/\d+$/, '');
   const candidates = unused.map((series) => ({ series, words: splitIntoWords(series.name) }));
@@ -166,10 +166,10 @@ export function seriesLike<Item extends Stated>(
           return changed.length === 1 && test(words[at] as string, before[at] as string) ? [series] : [];
         });
       const found = onlyOfFirst(
-        differingBy((word) => word === own.join('')),
+        differingBy((word) => word === machineTokens.join('')),
         // A machine on another source can use exactly the same series names.
         unused.filter((series) => series.name === name),
-        differingBy((word) => own.includes(word)),
+        differingBy((word) => machineTokens.includes(word)),
         differingBy((word, old) => number !== null && numberAtEnd(word) === number && stemOf(word) === stemOf(old)),
       );
       return found && seriesFit(column, found) !== 'differs' ? found : undefined;

@@ -213,26 +213,26 @@ export function sharedColumnCount(template: Pick<Template, 'columns'>, columns: 
   return count;
 }
 
-function cadenceMisfit(wanted: Cadence, found: Cadence): Sentence | null {
+function cadenceMisfit(expected: Cadence, found: Cadence): Sentence | null {
   const period = ({ periodSeconds, zone }: Cadence) => `${intervalText(1000 * periodSeconds)}${zone === null ? '' : ` (${zone})`}`;
   const rows = ({ every }: Cadence) => (every === null ? say`a row for each reading` : say`a row every ${intervalText(every.ms)}`);
-  if (period(found) !== period(wanted)) return say`The feed has periods of ${period(found)}, but the template has ${period(wanted)}.`;
-  if (found.every?.ms !== wanted.every?.ms) return say`The feed has ${rows(found)}, but the template has ${rows(wanted)}.`;
+  if (period(found) !== period(expected)) return say`The feed has periods of ${period(found)}, but the template has ${period(expected)}.`;
+  if (found.every?.ms !== expected.every?.ms) return say`The feed has ${rows(found)}, but the template has ${rows(expected)}.`;
   return null;
 }
 
 function columnMisfit(template: Template, { columns, absent }: Shaped, feed: Pick<ListedFeed, 'cadence' | 'takes'>): Sentence | null {
-  for (const [index, wanted] of template.columns.slice(0, sharedColumnCount(template, columns)).entries()) {
-    const { title } = wanted;
+  for (const [index, expected] of template.columns.slice(0, sharedColumnCount(template, columns)).entries()) {
+    const { title } = expected;
     const found = columns[index + 1];
-    if (found === undefined || (!wanted.optional && absent?.includes(title))) return say`The feed lacks the column "${title}".`;
+    if (found === undefined || (!expected.optional && absent?.includes(title))) return say`The feed lacks the column "${title}".`;
     if (found.title !== title) return say`The feed has the column "${visibleLine(found.title)}" where the template has "${title}".`;
-    if (found.kind !== wanted.kind || found.unit !== wanted.unit)
-      return say`The column "${title}" has ${contentOf(found, wanted)}, but the template has ${contentOf(wanted, found)}.`;
+    if (found.kind !== expected.kind || found.unit !== expected.unit)
+      return say`The column "${title}" has ${contentOf(found, expected)}, but the template has ${contentOf(expected, found)}.`;
     const take = takeOf({ kind: found.kind, take: feed.takes?.[index] }, feed.cadence) ?? '';
-    const wantedTake = takeOf(wanted, template.cadence) ?? '';
-    if (take !== wantedTake)
-      return say`The column "${title}" combines the readings of an interval with "${take}", but the template asks for "${wantedTake}".`;
+    const expectedTake = takeOf(expected, template.cadence) ?? '';
+    if (take !== expectedTake)
+      return say`The column "${title}" combines the readings of an interval with "${take}", but the template asks for "${expectedTake}".`;
   }
   return null;
 }

@@ -57,10 +57,10 @@ export async function* resultsOf<Service extends object, Value>(
   ask: (service: Service, position: number, signal: AbortSignal) => Promise<Value>,
   hasQuorum: (successes: number) => boolean = () => false,
 ): AsyncGenerator<ServiceResult<Value>, void> {
-  const enough = new AbortController();
+  const cancelRemaining = new AbortController();
   const resultOf = async (service: Service, position: number): Promise<ServiceResult<Value>> => {
     try {
-      return { position, value: await ask(service, position, enough.signal) };
+      return { position, value: await ask(service, position, cancelRemaining.signal) };
     } catch (failure) {
       if (failure instanceof AppError) return { position, failure };
       throw failure;
@@ -77,10 +77,10 @@ export async function* resultsOf<Service extends object, Value>(
       if ('value' in response) successes++;
       if (hadQuorum || !hasQuorum(successes)) continue;
       hadQuorum = true;
-      for (const position of waiting.keys()) services[position]?.giveUpIfSilent?.(enough.signal);
+      for (const position of waiting.keys()) services[position]?.giveUpIfSilent?.(cancelRemaining.signal);
     }
   } finally {
-    enough.abort();
+    cancelRemaining.abort();
     await Promise.allSettled(waiting.values());
   }
 }

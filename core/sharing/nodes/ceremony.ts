@@ -84,7 +84,7 @@ export function listsCode({ contributors }: Contributions, phase: 1 | 2, codes: 
 }
 
 /** Whether a node can trust the finished phase 1, because it is a public file or includes one of the node's own `codes`. */
-export function trustsPowers(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
+export function trustsPhase1(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
   return usesPublicFile(ceremony) || listsCode(ceremony, 1, codes);
 }
 
@@ -93,7 +93,7 @@ export function trustsPowers(ceremony: Contributions, codes: readonly OwnCode[])
  * The full cryptographic check must show that the list is true.
  */
 export function listsNode(ceremony: Contributions, codes: readonly OwnCode[]): boolean {
-  return trustsPowers(ceremony, codes) && listsCode(ceremony, 2, codes);
+  return trustsPhase1(ceremony, codes) && listsCode(ceremony, 2, codes);
 }
 
 /** Whether the keys are those that the operators approved: with the planned phase 1, and with the contributions of every node. */
@@ -113,19 +113,19 @@ export function namesOf(nodes: readonly NodeState[]): string {
 
 /** Says how far an approved ceremony has come, whom it waits for, and what each node is computing. */
 export function ceremonyStep(host: NodeState, nodes: readonly NodeState[]): Sentence {
-  const computations = nodes.flatMap(computationOf);
-  return computations.length === 0 ? stageOf(host, nodes) : listed([stageOf(host, nodes), ...computations], ' ');
+  const computations = nodes.flatMap(describeComputation);
+  return computations.length === 0 ? describeStage(host, nodes) : listed([describeStage(host, nodes), ...computations], ' ');
 }
 
 /** Describes what a node is computing. Returns nothing for an unreachable node, because its last report may be out of date. */
-function computationOf({ name, report, failure }: NodeState): Sentence[] {
+function describeComputation({ name, report, failure }: NodeState): Sentence[] {
   if (!report?.progress || failure !== undefined) return [];
   const { step, fraction } = report.progress;
   const percent = Math.floor((100 * fraction) / PERCENT_STEP) * PERCENT_STEP;
   return [say`${name}: ${sentenceOf(step)}, ${percent} %.`];
 }
 
-function stageOf({ name, report }: NodeState, nodes: readonly NodeState[]): Sentence {
+function describeStage({ name, report }: NodeState, nodes: readonly NodeState[]): Sentence {
   if (!report?.hosted) return say`The ceremony waits for its host, ${name}.`;
   const { hosted, unsigned } = report;
   const awaited = awaitedNodes(hosted, nodes);

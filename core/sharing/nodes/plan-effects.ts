@@ -85,7 +85,7 @@ export function effectsOf(plan: Plan): PlanEffects {
   const fault = layoutChangeFault(present.length, authorities.length);
   if (fault !== null) throw planInvalid(say`This change is not possible: ${fault}.`);
   requireDistinct(authorities);
-  for (const { authority } of joining) requireOwnName(authority, authorities);
+  for (const { authority } of joining) requireDistinctName(authority, authorities);
   requireListable(listed);
   const companies = authorities.map(({ account, name }) => {
     const node = withAccount(listed.nodes, account);
@@ -203,7 +203,7 @@ function withCard(content: SharedContent, card: NodeCard): SharedContent {
   return { ...moved, authorities: { ...moved.authorities, members } };
 }
 
-function requireOwnName({ name, account }: AuthorityCard, authorities: readonly AuthorityCard[]): void {
+function requireDistinctName({ name, account }: AuthorityCard, authorities: readonly AuthorityCard[]): void {
   if (authorities.some((other) => other.account !== account && nameSkeleton(other.name) === nameSkeleton(name)))
     throw planInvalid(say`The name ${name} looks like that of another company.`);
 }
@@ -218,9 +218,9 @@ function requireListable({ nodes = [], chain }: SharedContent): void {
 
 function validatorListsOf(present: ValidatorList, companies: readonly Company[]): ValidatorList[] {
   const own = companies.map(({ node, card }) => {
-    const wanted = node.validators.slice(0, validatorsEach(companies.length));
+    const validatorKeys = node.validators.slice(0, validatorsEach(companies.length));
     const known = card?.validators ?? present.flat();
-    const validators = wanted.flatMap((key) => known.find((validator) => validator.key === key) ?? []);
+    const validators = validatorKeys.flatMap((key) => known.find((validator) => validator.key === key) ?? []);
     if (validators.length < validatorsEach(companies.length)) throw addressNeeded(node.name);
     return validators;
   });
@@ -238,14 +238,14 @@ function stepsBetween(present: ValidatorList, target: ValidatorList): ValidatorL
 function nextMarket(markets: readonly TradeMarket[], companies: readonly Company[]): TradeMarket | null {
   const newest = markets.at(-1) as TradeMarket;
   const isInUse = (key: Hex) => newest.proxies.some(({ signingKey }) => signingKey === key);
-  const offers = companies.map(({ node, card }) => {
+  const providers = companies.map(({ node, card }) => {
     const known = [...proxiesOfAll(markets), ...(card?.storage ?? [])];
     const storage = node.storage.slice(0, nodeStorageMax).flatMap((key) => known.find(({ signingKey }) => signingKey === key) ?? []);
     return { name: node.name, storage, inUse: node.storage.filter(isInUse).length };
   });
   // In a small network, the first companies in this list provide two storage nodes each. Prefer the companies that already run two.
-  offers.sort((left, right) => right.storage.length - left.storage.length || right.inUse - left.inUse);
-  const layout = storageLayout(offers.map((offer) => Array.from({ length: nodeStorageMax }, (_, position) => ({ offer, position }))));
+  providers.sort((left, right) => right.storage.length - left.storage.length || right.inUse - left.inUse);
+  const layout = storageLayout(providers.map((offer) => Array.from({ length: nodeStorageMax }, (_, position) => ({ offer, position }))));
   const proxies = layout.nodes.map(({ offer, position }, proxyPosition) => {
     const proxy = offer.storage[position];
     if (proxy === undefined) throw addressNeeded(offer.name);

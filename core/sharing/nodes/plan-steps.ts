@@ -53,21 +53,21 @@ export function nextStep(effects: PlanEffects, state: PlanState): PlanStep | typ
     if (newestKeysId(present) !== newestKeysId(start)) return done;
     return matches(start) ? ceremony : overtaken;
   }
-  const orders = state.epoch - plan.start.epoch;
-  if (canonicalize([plan.start.validators, ...validatorLists][orders]) !== canonicalize(state.validators)) return overtaken;
-  const validators = validatorLists[orders];
+  const validatorStepsDone = state.epoch - plan.start.epoch;
+  if (canonicalize([plan.start.validators, ...validatorLists][validatorStepsDone]) !== canonicalize(state.validators)) return overtaken;
+  const validators = validatorLists[validatorStepsDone];
   if (state.changes !== plan.start.changes) return validators === undefined && isFinalFile(effects, state.file) ? done : overtaken;
-  const kept = { serial: present.serial + 1, rates: present.rates, checkpoint: present.checkpoint };
+  const carriedFields = { serial: present.serial + 1, rates: present.rates, checkpoint: present.checkpoint };
   const isSettled = matches(settled);
   if (!isSettled && !matches(listed))
-    return matches(start) ? { kind: 'list', content: { ...listed, ...kept }, addsMarket: false } : overtaken;
+    return matches(start) ? { kind: 'list', content: { ...listed, ...carriedFields }, addsMarket: false } : overtaken;
   const account = effects.payees.find((payee) => !state.paid.includes(payee));
   if (account !== undefined) return { kind: 'pay', account };
   if (validators !== undefined) return { kind: 'order', epoch: state.epoch, validators };
   const { checkpoint } = state;
-  if (!isSettled) return { kind: 'settle', content: { ...settled, ...kept, checkpoint }, addsMarket: effects.market !== null };
-  if (orders > 0 && present.checkpoint?.hash !== checkpoint.hash)
-    return { kind: 'settle', content: { ...present, ...kept, checkpoint }, addsMarket: false };
+  if (!isSettled) return { kind: 'settle', content: { ...settled, ...carriedFields, checkpoint }, addsMarket: effects.market !== null };
+  if (validatorStepsDone > 0 && present.checkpoint?.hash !== checkpoint.hash)
+    return { kind: 'settle', content: { ...present, ...carriedFields, checkpoint }, addsMarket: false };
   return changesShares ? { kind: 'authorities' } : done;
 }
 
@@ -111,8 +111,8 @@ export function missingApprovals(effects: PlanEffects, consents: Consents): { co
   const undecided = approversOf(effects).filter(({ account }) => consents.every(({ author }) => author !== account));
   if (effects.plan.ceremony !== undefined) return { count: undecided.length, companies: undecided };
   const required = undecided.filter(({ account }) => effects.plan.cards.some(({ authority }) => authority.account === account));
-  const certain = present.length - (undecided.length - required.length);
-  const further = Math.max(0, majorityOf(present.length) - certain);
+  const givenOrRequired = present.length - (undecided.length - required.length);
+  const further = Math.max(0, majorityOf(present.length) - givenOrRequired);
   return { count: required.length + further, companies: further > 0 ? undecided : required };
 }
 

@@ -45,9 +45,9 @@ export function describePlan(effects: PlanEffects): Sentence {
   sentences.push(...layoutLimits(authorities.length));
   if (authorities.length === 1) return listed(sentences, ' ');
   const owners = plan.cards.map(({ authority }) => nameOf(effects, authority.account));
-  const witnesses = [...new Set([proposer, ...owners])].join(', ');
+  const companiesToCall = [...new Set([proposer, ...owners])].join(', ');
   sentences.push(
-    say`Before you approve, call these companies: ${witnesses}. Check that each of them sees the code ${planCode(planId(plan))}.`,
+    say`Before you approve, call these companies: ${companiesToCall}. Check that each of them sees the code ${planCode(planId(plan))}.`,
   );
   // A joining company must call the other companies too.
   // It has not verified the network's current state, so the proposer could have put its own keys under their names.
@@ -119,10 +119,10 @@ function describeNodeChanges(effects: PlanEffects, card: NodeCard): Sentence[] {
 function describeValidatorChanges({ plan, validatorLists }: PlanEffects): Sentence[] {
   const next = validatorLists.at(-1);
   if (next === undefined) return [];
-  const counted = (validators: readonly ListedValidator[]) =>
+  const countByAddress = (validators: readonly ListedValidator[]) =>
     [...Map.groupBy(validators, hostAndPort)].map(([address, { length }]) => `${address} (${length})`).join(', ');
-  const removed = counted(missingFrom(next.flat(), plan.start.validators.flat()));
-  const added = counted(missingFrom(plan.start.validators.flat(), next.flat()));
+  const removed = countByAddress(missingFrom(next.flat(), plan.start.validators.flat()));
+  const added = countByAddress(missingFrom(plan.start.validators.flat(), next.flat()));
   const sentences = [];
   if (removed) sentences.push(say`Remove validators at ${removed}.`);
   if (added) sentences.push(say`Add validators at ${added}.`);

@@ -89,9 +89,9 @@ export async function* sealPayload(aead: Aead, { innerKey, salt, origin }: Seali
         filled += piece.length;
       }
       chunk.fill(0, filled);
-      const room = sealed.subarray(0, length + aeadTagBytes);
-      sealer.seal(room, chunk.subarray(0, length), left === 0);
-      yield room;
+      const output = sealed.subarray(0, length + aeadTagBytes);
+      sealer.seal(output, chunk.subarray(0, length), left === 0);
+      yield output;
     }
   } finally {
     await source.close();

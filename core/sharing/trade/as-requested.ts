@@ -2,7 +2,7 @@
  * A buyer's request asks for columns by its own names and units, which can differ from those in the owner's table.
  * This file maps the columns of a bought table to the requested names and units.
  */
-import type { AskedColumn } from '../../dataset/table/export-plan.ts';
+import type { RequestedColumn } from '../../dataset/table/export-plan.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { titleWithoutUnit } from '../../dataset/units/titles.ts';
@@ -15,7 +15,7 @@ export interface Offered {
   readonly positions: readonly number[];
 }
 
-export function askedColumns({ requirement, positions }: Offered, columns: readonly Column[]): AskedColumn[] {
+export function askedColumns({ requirement, positions }: Offered, columns: readonly Column[]): RequestedColumn[] {
   return requirement.slots.map((slot, index) => {
     const position = positions[index] as number;
     const column = columns[position] as Column;

@@ -35,21 +35,25 @@ export function offerNotes(
 ): OfferNotes {
   const stated = statement === 'sealed' ? null : statement;
   const offered = slots.map((slot, index) => ({ slot, column: mapping.columns[index] as ColumnMapping['columns'][number] }));
-  const proved = offered.flatMap(({ slot, column }) => roundingNote({ ...column, kind: slot.kind }) ?? []);
-  const others = stated === null ? [] : otherRounding(stated, mapping);
-  const rounding = [...proved, ...(proved.length > 0 ? [say`The proof is about the rounded values.`] : []), ...others];
+  const requestedColumnNotes = offered.flatMap(({ slot, column }) => roundingNote({ ...column, kind: slot.kind }) ?? []);
+  const otherColumnNotes = stated === null ? [] : otherRounding(stated, mapping);
+  const rounding = [
+    ...requestedColumnNotes,
+    ...(requestedColumnNotes.length > 0 ? [say`The proof is about the rounded values.`] : []),
+    ...otherColumnNotes,
+  ];
   if (statement === 'sealed') rounding.push(say`The offer is sealed. Its rows, time range and rounding arrive with the data.`);
   else if (stated === null) rounding.push(say`The offer does not say whether columns that you did not request are rounded.`);
   else if (rounding.length === 0) rounding.push(say`The owner states that no column is rounded.`);
-  else if (others.length === 0) rounding.push(say`The owner states that no other column is rounded.`);
+  else if (otherColumnNotes.length === 0) rounding.push(say`The owner states that no other column is rounded.`);
   const titleAt = (position: number) => mapping.columns.find((column) => column.position === position)?.title;
   const isCoarse = offered.some(({ slot, column }) => column.rounded && !isFineRounding(column.decimals, boundsOf(slot)));
   return {
     doubts: offered.flatMap(({ slot, column }) => unitDoubt(slot, column) ?? []),
     outliers: outlierNotes(outliers, titleAt),
     rounding,
-    isRounded: proved.length + others.length > 0,
-    isCoarse: isCoarse || (stated !== null && others.length > 0 && !isAllFine(stated)),
+    isRounded: requestedColumnNotes.length + otherColumnNotes.length > 0,
+    isCoarse: isCoarse || (stated !== null && otherColumnNotes.length > 0 && !isAllFine(stated)),
   };
 }
 
@@ -71,7 +75,7 @@ function otherRounding(stated: StatedRounding, { columns }: ColumnMapping): Sent
   if (stated.time !== null && listed.delete(stated.time.position))
     notes.push(say`The owner states that the times are rounded to the nearest ${timeStepOf(stated.time.decimals)}.`);
   for (const [decimals, entries] of Map.groupBy(listed, ([, places]) => places)) {
-    const numbers = ranges(entries.map(([position]) => position + 1));
+    const numbers = formatRanges(entries.map(([position]) => position + 1));
     const precision = precisionOf(decimals);
     notes.push(
       entries.length === 1
@@ -85,7 +89,7 @@ function otherRounding(stated: StatedRounding, { columns }: ColumnMapping): Sent
 }
 
 /** Writes ascending numbers as `1–3, 7`. */
-function ranges(numbers: readonly number[]): string {
+function formatRanges(numbers: readonly number[]): string {
   const all = new Set(numbers);
   return numbers
     .flatMap((number) => {

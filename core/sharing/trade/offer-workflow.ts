@@ -35,7 +35,7 @@ import type { SaleProxy } from './ports.ts';
 import { contractStatement } from './request-workflow.ts';
 import { endOf, receiverOf, type TradeTools } from './tools.ts';
 
-const facts = z.strictObject({
+const commonFields = z.strictObject({
   version: z.literal(2),
   offerId: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
   requestId: hexOfLength(32),
@@ -72,7 +72,7 @@ const facts = z.strictObject({
     .exactOptional(),
 });
 /** The fields of an offer whose proof exists. `words` is the offer's JSON description, which is published on the chain. */
-const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
+const proved = commonFields.extend({ statement: provedStatementSchema, words: z.string() });
 const granted = proved.extend({
   context: hexUpTo(2048),
   grant: hexUpTo(64 * 1024),
@@ -83,11 +83,11 @@ const granted = proved.extend({
 
 /** An owner's offer in each state of its workflow. */
 export const saleWorkSchema = z.discriminatedUnion('state', [
-  facts.extend({ state: z.literal('drafted') }),
+  commonFields.extend({ state: z.literal('drafted') }),
   proved.extend({ state: z.literal('proved') }),
   granted.extend({ state: z.literal('granted') }),
-  facts.extend({ state: z.literal('offered') }),
-  facts.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes) }),
+  commonFields.extend({ state: z.literal('offered') }),
+  commonFields.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes) }),
 ]);
 export type SaleWork = z.infer<typeof saleWorkSchema>;
 type GrantedWork = Extract<SaleWork, { state: 'granted' }>;
@@ -119,7 +119,7 @@ export interface SalePorts {
 }
 
 /** Returns the fields that an offer has in every state. */
-export function saleFacts({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed }: SaleWork) {
+export function commonSaleFields({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview, listed }: SaleWork) {
   return { version, offerId, requestId, datasetId, pseudonymIndex, positions, ...(preview && { preview }), ...(listed && { listed }) };
 }
 
@@ -143,26 +143,26 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
         step: async (work) => {
           if (work.state !== 'granted') return undefined;
           // The offer may already exist, if the program crashed right after sending the offer to the chain.
-          const running = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
+          const existingOffer = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
             // If the chain is unreachable, compute the proofs of the readings now, because that works offline.
             if (isAppError(error, 'CHAIN_UNREACHABLE')) await ports.proveReadings(work);
             throw error;
           });
-          if (running === null || running.state === 'unsold') {
+          if (existingOffer === null || existingOffer.state === 'unsold') {
             await ports.proveReadings(work);
             await ports.leaveTerms(work.words);
             const receipts = await collectReceipts(tools, ports, work);
             await ports.leavePreview(work.words);
             await sendOffer(tools, ports, work, receipts);
           }
-          return { ...saleFacts(work), state: 'offered' };
+          return { ...commonSaleFields(work), state: 'offered' };
         },
       },
       offered: {
         waitsFor: 'consumer',
         step: async (work) => {
           const outcome = await endOf(tools, BigInt(work.offerId), keysOf(work.pseudonymIndex).account);
-          return outcome && { ...saleFacts(work), state: 'ended', outcome };
+          return outcome && { ...commonSaleFields(work), state: 'ended', outcome };
         },
       },
       ended: { waitsFor: 'nobody' },
@@ -215,13 +215,13 @@ async function collectReceipts(tools: TradeTools, ports: SalePorts, work: Grante
   const offerId = BigInt(work.offerId);
   const { requestId, grant, context } = work;
   const sign = async (proxy: SaleProxy, position: number, signal: AbortSignal): Promise<Hex> => {
-    const keep = () => proxy.keepGrant(offerId, { requestId, grant, context, shareBox: work.shareBoxes[position] as Hex }, signal);
-    return keep().catch(async (error: unknown) => {
+    const storeGrant = () => proxy.keepGrant(offerId, { requestId, grant, context, shareBox: work.shareBoxes[position] as Hex }, signal);
+    return storeGrant().catch(async (error: unknown) => {
       // Upload the files again. The proxy may have been offline during the first upload, or may have lost its data.
       if (!isAppError(error) || (error.code !== 'PROXY_HEADER_UNKNOWN' && error.code !== 'PROXY_FILE_MISSING')) throw error;
       const upload = `${market.address} ${position} ${ports.dataset.ciphertextHash}`;
       await uploadOnce(tools.documents, upload, signal, (shared) => uploadFiles(tools, ports, proxy, shared));
-      return keep();
+      return storeGrant();
     });
   };
   const receipts: { readonly account: Hex; readonly receipt: Hex }[] = [];

@@ -39,7 +39,7 @@ const proxyIndexes = z.array(z.int().min(1)).max(255);
 const keyDeliverySchema = z.strictObject({ by: z.enum(['proxies', 'authorities']), verified: proxyIndexes, faulty: proxyIndexes });
 export type KeyDelivery = z.infer<typeof keyDeliverySchema>;
 
-const facts = z.strictObject({
+const commonFields = z.strictObject({
   version: z.literal(2),
   offerId: z.string().regex(/^(0|[1-9][0-9]{0,77})$/),
   requestId: hexOfLength(32),
@@ -48,20 +48,20 @@ const facts = z.strictObject({
   /** Missing until the key has arrived, and in the purchases of older versions. */
   keyDelivery: keyDeliverySchema.exactOptional(),
 });
-const fetched = facts.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
+const fetched = commonFields.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
 /** `key` decrypts the data. Storing the key here is safe, because the purchase is encrypted on disk. */
 const opened = fetched.extend({ key: hexOfLength(32) });
 
 /** A buyer's purchase in each state of its workflow. */
 export const boughtWorkSchema = z.discriminatedUnion('state', [
-  facts.extend({ state: z.literal('found') }),
+  commonFields.extend({ state: z.literal('found') }),
   fetched.extend({ state: z.literal('fetched') }),
   fetched.extend({ state: z.literal('bought') }),
   opened.extend({ state: z.literal('opened') }),
   opened.extend({ state: z.literal('received') }),
   /** The data differs from its record on the chain or from its preview, or cannot be decrypted. The judge decides the trade. */
-  facts.extend({ state: z.literal('refused'), reason: z.string() }),
-  facts.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
+  commonFields.extend({ state: z.literal('refused'), reason: z.string() }),
+  commonFields.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
 
@@ -108,23 +108,23 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       found: {
         waitsFor: 'proxies',
         step: async (work) => {
-          const end = await refunded(tools, work);
+          const end = await endIfUnpaid(tools, work);
           if (end !== undefined) return end;
-          const { record } = await onChain(tools, work);
-          return { ...factsOf(work), state: 'fetched', ...(await fetchFile(tools, ports, work, record)) };
+          const { record } = await readOfferAndRecord(tools, work);
+          return { ...pickCommonFields(work), state: 'fetched', ...(await fetchFile(tools, ports, work, record)) };
         },
       },
       fetched: {
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'fetched') return undefined;
-          const { offer } = await onChain(tools, work);
+          const { offer } = await readOfferAndRecord(tools, work);
           if (offer.state === 'sold' || offer.state === 'paid') return { ...work, state: 'bought' };
           const end = await ended(tools, work, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
           const described = await ports.requireAgreed(offer);
-          await requireStillKept(tools, work);
+          await requireStillStored(tools, work);
           await buy(tools, work, offer, described);
           return { ...work, state: 'bought' };
         },
@@ -133,11 +133,11 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         waitsFor: 'proxies',
         step: async (work) => {
           if (work.state !== 'bought') return undefined;
-          const end = await refunded(tools, work);
+          const end = await endIfUnpaid(tools, work);
           if (end !== undefined) return end;
-          const { offer, record } = await onChain(tools, work);
+          const { offer, record } = await readOfferAndRecord(tools, work);
           const { key, keyDelivery } = await openHeader(tools, ports, work, offer, record);
-          if (key === null) return { ...factsOf(work), keyDelivery, state: 'refused', reason: 'the header cannot be decrypted' };
+          if (key === null) return { ...pickCommonFields(work), keyDelivery, state: 'refused', reason: 'the header cannot be decrypted' };
           return { ...work, state: 'opened', key: toHex(key), keyDelivery };
         },
       },
@@ -145,13 +145,13 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'opened') return undefined;
-          const end = await refunded(tools, work);
+          const end = await endIfUnpaid(tools, work);
           if (end !== undefined) return end;
-          const { record } = await onChain(tools, work);
+          const { record } = await readOfferAndRecord(tools, work);
           if (!ports.hasCiphertext()) await fetchFile(tools, ports, work, record);
           const label = fileLabelOf(decodeSourceContext(fromHex(work.context)));
           const reason = await ports.unpack(work, fromHex(work.key), label, record);
-          return reason === null ? { ...work, state: 'received' } : { ...factsOf(work), state: 'refused', reason };
+          return reason === null ? { ...work, state: 'received' } : { ...pickCommonFields(work), state: 'refused', reason };
         },
       },
       received: {
@@ -161,7 +161,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           if (end !== undefined) return end;
           if (!decided.confirm) return undefined;
           await confirm(tools, work);
-          return { ...factsOf(work), state: 'ended', outcome: 'paid', received: true };
+          return { ...pickCommonFields(work), state: 'ended', outcome: 'paid', received: true };
         },
       },
       refused: { waitsFor: 'pkg', step: (work) => ended(tools, work, isKept(work)) },
@@ -170,7 +170,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
   };
 }
 
-async function onChain({ chain, trade }: TradeTools, work: BoughtWork): Promise<{ offer: TradeOffer; record: ChainDataRecord }> {
+async function readOfferAndRecord({ chain, trade }: TradeTools, work: BoughtWork): Promise<{ offer: TradeOffer; record: ChainDataRecord }> {
   const offer = await trade.offer(BigInt(work.offerId));
   assert(offer !== null, 'a purchase must begin with an offer on chain');
   const record = await chain.dataRecord(offer.datasetId);
@@ -178,13 +178,13 @@ async function onChain({ chain, trade }: TradeTools, work: BoughtWork): Promise<
   return { offer, record };
 }
 
-function factsOf({ version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery }: BoughtWork) {
+function pickCommonFields({ version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery }: BoughtWork) {
   return { version, offerId, requestId, datasetId, pseudonymIndex, ...(keyDelivery && { keyDelivery }) };
 }
 
 async function ended(tools: TradeTools, work: BoughtWork, received: boolean): Promise<BoughtWork | undefined> {
   const outcome = await endOf(tools, BigInt(work.offerId), tools.keysOf(work.pseudonymIndex).account);
-  return outcome && { ...factsOf(work), state: 'ended', outcome, received };
+  return outcome && { ...pickCommonFields(work), state: 'ended', outcome, received };
 }
 
 /**
@@ -192,7 +192,7 @@ async function ended(tools: TradeTools, work: BoughtWork, received: boolean): Pr
  * This function also ends an expired offer on the chain, which refunds the buyer.
  * A step calls this function before it does its own work. That way, a step that keeps failing cannot block the refund.
  */
-async function refunded(tools: TradeTools, work: BoughtWork): Promise<BoughtWork | undefined> {
+async function endIfUnpaid(tools: TradeTools, work: BoughtWork): Promise<BoughtWork | undefined> {
   const end = await ended(tools, work, false);
   return end?.state === 'ended' && end.outcome === 'paid' ? undefined : end;
 }
@@ -208,23 +208,23 @@ async function fetchFile(
   record: ChainDataRecord,
 ): Promise<{ readonly header: Hex; readonly context: Hex }> {
   const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
-  const asked = holders(keysOf(work.pseudonymIndex));
+  const candidateProxies = holders(keysOf(work.pseudonymIndex));
   const reportFaulty = (position: number) => {
     // Report only proxies of the offer's market, because a report identifies a proxy by its number there.
     if (position < deployment.market.proxies.length) onFaultyProxy?.(position + 1);
   };
   const failures: AppError[] = [];
-  for await (const response of resultsOf(asked, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
+  for await (const response of resultsOf(candidateProxies, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
     try {
       if ('failure' in response) throw response.failure;
       const given = { header: toHex(response.value.header), context: toHex(response.value.context) };
       const reading = readHeader(engine, deployment, record, given);
-      if (reading.kind === 'misleading') throw misleading(reading.reason);
+      if (reading.kind === 'misleading') throw invalidHeaderError(reading.reason);
       if (reading.kind === 'other') {
         reportFaulty(response.position);
         continue;
       }
-      await asked[response.position]?.downloadCiphertext(file);
+      await candidateProxies[response.position]?.downloadCiphertext(file);
       return given;
     } catch (error) {
       if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
@@ -242,7 +242,7 @@ async function fetchFile(
   );
 }
 
-function misleading(reason: ReturnType<typeof say>): AppError {
+function invalidHeaderError(reason: ReturnType<typeof say>): AppError {
   return new AppError('HEADER_MISLEADING', {
     what: say`The owner recorded an invalid header: ${reason}.`,
     consequence: 'It was not used; no money is at risk.',
@@ -256,23 +256,23 @@ function misleading(reason: ReturnType<typeof say>): AppError {
  * the data is safe if the proxy still has the offer's grant (the public part of its re-encryption key). @throws AppError `OFFER_DATA_GONE`,
  * or a proxy's error if none has answered
  */
-async function requireStillKept({ deployment, proxies, keysOf }: TradeTools, work: BoughtWork): Promise<void> {
+async function requireStillStored({ deployment, proxies, keysOf }: TradeTools, work: BoughtWork): Promise<void> {
   const { threshold } = deployment.market;
-  const asked = proxies(keysOf(work.pseudonymIndex));
+  const candidateProxies = proxies(keysOf(work.pseudonymIndex));
   const failures: AppError[] = [];
   let kept = 0;
-  for await (const response of resultsOf(asked, (proxy, _, signal) => proxy.saleGrant(BigInt(work.offerId), signal))) {
+  for await (const response of resultsOf(candidateProxies, (proxy, _, signal) => proxy.saleGrant(BigInt(work.offerId), signal))) {
     if ('failure' in response) failures.push(response.failure);
     else if (++kept >= threshold) return;
   }
-  const silent = failures.filter(({ code }) => code !== 'PROXY_GRANT_UNKNOWN');
-  if (kept + silent.length < threshold)
+  const inconclusiveFailures = failures.filter(({ code }) => code !== 'PROXY_GRANT_UNKNOWN');
+  if (kept + inconclusiveFailures.length < threshold)
     throw new AppError('OFFER_DATA_GONE', {
       what: 'The storage nodes do not keep the data of this offer any more.',
       consequence: 'Nothing was paid.',
       remedy: 'Do not buy this offer.',
     });
-  if (kept === 0) throw failureToReport(silent);
+  if (kept === 0) throw failureToReport(inconclusiveFailures);
 }
 
 async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: BoughtWork, offer: TradeOffer, described: Hex): Promise<void> {
@@ -339,9 +339,15 @@ async function openWithFragments(
   faulty: Set<number>,
 ): Promise<{ readonly key: Uint8Array; readonly verified: number[] } | null> {
   const offerId = BigInt(work.offerId);
-  const { threshold, proxies: named } = deployment.market;
-  const { grantHash: offered } = await trade.publishedOffer(offerId);
-  const recorded = { headerHash: record.headerHash, grantHash: offered, threshold, proxies: named.length, receiverIdentity };
+  const { threshold, proxies: marketProxies } = deployment.market;
+  const { grantHash: offeredGrantHash } = await trade.publishedOffer(offerId);
+  const recorded = {
+    headerHash: record.headerHash,
+    grantHash: offeredGrantHash,
+    threshold,
+    proxies: marketProxies.length,
+    receiverIdentity,
+  };
   const sourceContext = decodeSourceContext(fromHex(work.context));
   const header = decodeHeader(engine, fromHex(work.header));
   const fragments: Fragment[] = [];
@@ -356,7 +362,7 @@ async function openWithFragments(
       grantContext: decodeGrantContext(stored.context),
     }));
     const index = given.position + 1;
-    if (parts?.fragment.index !== index || toHex(grantHash(engine, parts.grantContext, parts.grant)) !== offered) {
+    if (parts?.fragment.index !== index || toHex(grantHash(engine, parts.grantContext, parts.grant)) !== offeredGrantHash) {
       faulty.add(index);
       continue;
     }

@@ -18,7 +18,7 @@ import type { TradeTools } from './tools.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 
-const facts = z.strictObject({
+const commonFields = z.strictObject({
   version: z.literal(2),
   requestId: hexOfLength(32),
   salt: hexOfLength(32),
@@ -31,12 +31,12 @@ const facts = z.strictObject({
 
 /** A buyer's request in each state of its workflow. */
 export const requestWorkSchema = z.discriminatedUnion('state', [
-  facts.extend({ state: z.literal('drafted') }),
-  facts.extend({ state: z.literal('proved'), statement: provedStatementSchema }),
+  commonFields.extend({ state: z.literal('drafted') }),
+  commonFields.extend({ state: z.literal('proved'), statement: provedStatementSchema }),
   /**
    * `isClosed` records that the user has closed the request, because the chain can lose that fact if the network is restored from a backup.
    */
-  facts.extend({ state: z.literal('published'), publishedInBlock: z.int(), isClosed: z.literal(true).exactOptional() }),
+  commonFields.extend({ state: z.literal('published'), publishedInBlock: z.int(), isClosed: z.literal(true).exactOptional() }),
 ]);
 export type RequestWork = z.infer<typeof requestWorkSchema>;
 export type StoredTerms = RequestWork['terms'];
@@ -92,7 +92,7 @@ export function requestMachine(
         step: async (work) => {
           if (work.state !== 'proved') return undefined;
           const { statement, ...published } = work;
-          const [, h, exampleRoot] = statement.publicSignals as [string, string, string];
+          const [, requirementHash, exampleRoot] = statement.publicSignals as [string, string, string];
           const { price, deadline, exclusiveUntil, everyReading } = work.terms;
           const terms = { price, deadline, exclusiveUntil, everyReading };
           const { blockNumber } = await outbox.perform(
@@ -101,7 +101,7 @@ export function requestMachine(
             {
               contract: 'tradeMarket',
               method: 'publish',
-              arguments: [work.salt, h, terms, exampleRoot, contractStatement(statement), work.words],
+              arguments: [work.salt, requirementHash, terms, exampleRoot, contractStatement(statement), work.words],
             },
             transfer.signal,
           );

@@ -153,9 +153,9 @@ export class Outbox {
         signal?.throwIfAborted();
         await this.#store(name, transaction);
       } else await this.#finishBelow(transaction.nonce, account, signal);
-      const isOther = times === 'again' && !this.#sender.carries(transaction, call);
+      const isDifferentCall = times === 'again' && !this.#sender.carries(transaction, call);
       const fate = await this.#settle(name, transaction, account.privateKey, signal);
-      if (isOther) continue;
+      if (isDifferentCall) continue;
       if (fate.kind === 'final') return fate.transaction;
       if (fate.kind === 'reverted') {
         gasMin = fate.gasNeeded;

@@ -91,7 +91,7 @@ const rate = { burst: 600, perSecond: 200 } as const;
  * A table for finding the item that a task works on.
  * Each row has a channel prefix, the request field that holds the item's id, the kind of item, and the user's role.
  */
-const subjects = [
+const taskItemRules = [
   ['offer.', 'offerId', 'offer', 'owner'],
   ['offer.', 'requestId', 'requirement', 'owner'],
   ['purchase.', 'offerId', 'offer', 'consumer'],
@@ -156,8 +156,8 @@ export class CallRouting {
       return typeof url === 'string' ? this.#handle(name, { ...request, url }, context) : null;
     }
     if (runsIn === 'main') return this.#handleHere(name, request, context);
-    const ofBoth = this.#ports.askBothHomes?.(name, request, context);
-    if (ofBoth !== undefined) return ofBoth;
+    const combinedResponse = this.#ports.askBothHomes?.(name, request, context);
+    if (combinedResponse !== undefined) return combinedResponse;
     if (runsIn === 'delegate' || inDelegate?.(request)) return this.#ports.askDelegate(name, request, context);
     if (runsIn === 'operator') {
       const service = await this.#ports.operatorOf(request.networkId as string);
@@ -212,8 +212,8 @@ export class CallRouting {
     request: Record<string, unknown>,
     context: CallContext,
   ): Promise<string> {
-    const ending = String(request.format).replace(/-.*/, '');
-    if (name === 'requirement.export' || name === 'viewer.export') return `${fallback}.${ending}`;
+    const extension = String(request.format).replace(/-.*/, '');
+    if (name === 'requirement.export' || name === 'viewer.export') return `${fallback}.${extension}`;
     if (name === 'ownNetwork.invite') return invitationFileName(String(request.invitee));
     if (name === 'dataset.save') {
       const dataset = contract['dataset.get'].response.safeParse(
@@ -226,8 +226,8 @@ export class CallRouting {
       await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),
     );
     const fileName = plainFileName(list.data?.items[0]?.fileName ?? '') || fallback;
-    if (name === 'received.save') return savedName(fileName);
-    return `${fileName.replace(/\.\w{1,8}$/, '')}.${ending}`;
+    if (name === 'received.save') return safeFileName(fileName);
+    return `${fileName.replace(/\.\w{1,8}$/, '')}.${extension}`;
   }
 
   /** Returns the task's label. The label is the `name` field of the call, the name of the call's file, or an empty string. */
@@ -238,7 +238,7 @@ export class CallRouting {
 }
 
 function findTaskItem(channel: ChannelName, request: Record<string, unknown>): AboutView | null {
-  const found = subjects.find(([prefix, field]) => channel.startsWith(prefix) && typeof request[field] === 'string');
+  const found = taskItemRules.find(([prefix, field]) => channel.startsWith(prefix) && typeof request[field] === 'string');
   if (found === undefined) return null;
   const [, field, kind, side] = found;
   // Both owners and buyers call `offer.step`, so the user's role follows from the step.
@@ -249,7 +249,7 @@ function findTaskItem(channel: ChannelName, request: Record<string, unknown>): A
  * Suggests a safe name for a received file. The owner of the data chose the file's name and content, so the file could be a program.
  * The suggested name therefore has the extension of a data file.
  */
-function savedName(name: string): string {
+function safeFileName(name: string): string {
   return isNamedAsData(name) ? name : `${name}.csv`;
 }
 

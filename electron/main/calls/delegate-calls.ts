@@ -52,8 +52,8 @@ export async function askDelegate(
       connect: async (value) => (await ask(name, value)) as ConnectionView,
     });
   }
-  const complete = await withPaths(ports, name, request);
-  if (complete === null) return null;
+  const completedRequest = await withPaths(ports, name, request);
+  if (completedRequest === null) return null;
   const delegate = await delegates.of(profile);
   if (name === 'source.import') {
     const table = await ports.ask(delegate, 'tableOfStretch', request, context);
@@ -66,8 +66,13 @@ export async function askDelegate(
   // A delegate can be replaced by a new one.
   // Its subscription must not pay again for periods that an earlier delegate has bought, and only the vault knows the earlier delegates.
   if (name === 'subscription.add')
-    complete.otherBuyers = await ports.ask(await ports.vaultOf(profile), 'subscription.buyers', { listing: request.listing }, context);
-  const work = () => ports.ask(delegate, name, complete, context);
+    completedRequest.otherBuyers = await ports.ask(
+      await ports.vaultOf(profile),
+      'subscription.buyers',
+      { listing: request.listing },
+      context,
+    );
+  const work = () => ports.ask(delegate, name, completedRequest, context);
   if (funds === undefined) return work();
   return delegates.funded(profile, funds === 'feed' ? priceIn(request) : budgetIn(request), work);
 }
@@ -83,8 +88,8 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
   if (name === 'reconciliation.useFile' || name === 'network.useFile') return { path: ports.fileOf(request.file as string).path };
   const { saveAs } = contract[name];
   if (saveAs !== undefined) {
-    const ending = typeof request.format === 'string' ? `.${request.format.replace(/-.*/, '')}` : '';
-    const path = await ports.askWhereToSave(saveAs + ending);
+    const extension = typeof request.format === 'string' ? `.${request.format.replace(/-.*/, '')}` : '';
+    const path = await ports.askWhereToSave(saveAs + extension);
     return path === null ? null : { ...request, path };
   }
   const { into, bucket, ...rest } = request;

@@ -163,7 +163,7 @@ function linkHandlers(parts: HandlerParts): MainHandlers {
   return {
     'app.links': async () => {
       const waiting = Object.groupBy(lock.state === 'locked' ? [] : await links.all(), ({ kind }) => kind);
-      const { link = [], invitation = [], 'network-invitation': toNetworks = [], 'fleet-invitation': toFleets = [] } = waiting;
+      const { link = [], invitation = [], 'network-invitation': networkLinks = [], 'fleet-invitation': fleetLinks = [] } = waiting;
       const { activeProfile } = installation.state;
       const roles = activeProfile === null ? [] : installation.profile(activeProfile).roles;
       return {
@@ -172,8 +172,8 @@ function linkHandlers(parts: HandlerParts): MainHandlers {
           return 'invitation' in target ? [] : { id, target };
         }),
         invitations: await Promise.all(invitation.map((each) => invitations.shareViewOf(each))),
-        networkInvitations: await Promise.all(toNetworks.map((each) => invitations.viewOf(each))),
-        fleetInvitations: await Promise.all(toFleets.map((each) => invitations.fleetViewOf(each))),
+        networkInvitations: await Promise.all(networkLinks.map((each) => invitations.viewOf(each))),
+        fleetInvitations: await Promise.all(fleetLinks.map((each) => invitations.fleetViewOf(each))),
       };
     },
     'app.discardLink': async ({ id }) => {
@@ -259,7 +259,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
 
 function fileHandlers(parts: HandlerParts): MainHandlers {
   const { files, dialogs, networkText, services, profiles, delegates } = parts;
-  const deliveredInto = async (profile: string) => {
+  const deliveryDestinations = async (profile: string) => {
     if (!delegates.has(profile)) return [];
     const delegate = await delegates.of(profile);
     const subscriptions = await services.call<SubscriptionView[]>(delegate, 'subscription.list', { withoutFleets: true });
@@ -281,7 +281,7 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
     },
     'file.show': async ({ path }) => {
       await dialogs.showInFolder(path, async () =>
-        parts.installation.state.activeProfile === null ? [] : deliveredInto(profiles.activeId()),
+        parts.installation.state.activeProfile === null ? [] : deliveryDestinations(profiles.activeId()),
       );
     },
     'file.savePicture': async ({ name, png }) => {

@@ -98,9 +98,9 @@ async function sendShare(homes: SellingHomes, { plan, admits: _, with: partner, 
  */
 async function sendListing(homes: SellingHomes, queued: QueuedListing, isRepeated: boolean): Promise<SaleOutcome> {
   const { replaces, ...request } = queued;
-  const running = (await ownListings(homes, { datasetId: request.datasetId })).items[0]?.priced;
-  if (isRepeated && isListed(queued, running)) return { state: 'done' };
-  requireSameListing(replaces, running);
+  const currentListing = (await ownListings(homes, { datasetId: request.datasetId })).items[0]?.priced;
+  if (isRepeated && isListed(queued, currentListing)) return { state: 'done' };
+  requireSameListing(replaces, currentListing);
   await addListing(homes, request);
   return { state: 'done' };
 }

@@ -254,19 +254,19 @@ async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>)
   );
   const { parts, ...own } = await copies.delete(profile, idsToDelete, deleteOwn);
   await delegates.release(profile);
-  const [whole = own, ...ofParts] = await withCopies(homes, [own, ...parts]);
-  return { ...whole, parts: ofParts };
+  const [whole = own, ...partDeletions] = await withCopies(homes, [own, ...parts]);
+  return { ...whole, parts: partDeletions };
 }
 
 /** Merges the deletion progress of the delegate's copies into that of the original datasets. */
 async function withCopies({ ask, delegates, profile, context }: Homes, own: readonly DeletionView[]): Promise<DeletionView[]> {
   const all = (await ask(await delegates.of(profile), 'copyDeletions', {}, context)) as DeletionView[];
-  const ofCopies = Map.groupBy(all, ({ datasetId }) => datasetId);
-  return own.map((view) => (ofCopies.get(view.datasetId) ?? []).reduce(joinedDeletion, view));
+  const copyDeletionsById = Map.groupBy(all, ({ datasetId }) => datasetId);
+  return own.map((view) => (copyDeletionsById.get(view.datasetId) ?? []).reduce(mergeDeletions, view));
 }
 
 /** Merges the deletion progress of a dataset with that of its copy. A storage node counts as done only when it has deleted both. */
-function joinedDeletion(own: DeletionView, copy: DeletionView): DeletionView {
+function mergeDeletions(own: DeletionView, copy: DeletionView): DeletionView {
   const nodes = new Map(own.nodes.map((node) => [`${node.number} ${node.url}`, node]));
   for (const node of copy.nodes) {
     const key = `${node.number} ${node.url}`;

@@ -129,8 +129,8 @@ export class Installation {
   constructor(store: InstallationStore, changed: () => void) {
     this.#store = store;
     this.#changed = changed;
-    const kept = installationSchema.safeParse(store.read());
-    this.#state = kept.success ? kept.data : emptyInstallation;
+    const stored = installationSchema.safeParse(store.read());
+    this.#state = stored.success ? stored.data : emptyInstallation;
   }
 
   get state(): Readonly<InstallationState> {

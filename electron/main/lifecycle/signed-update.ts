@@ -46,7 +46,7 @@ export function signRelease(info: unknown, platform: string, privateKey: KeyObje
  * Verifies the publisher's signature in the parsed content of a `latest.yml`, and returns the release.
  * @throws AppError `UPDATE_NOT_SIGNED`
  */
-export function signedRelease(info: unknown, trust: UpdateTrust): Release {
+export function verifyRelease(info: unknown, trust: UpdateTrust): Release {
   const release = signedShape.safeParse(info).data;
   if (release === undefined) throw notSigned();
   const key = createPublicKey({ key: Buffer.from(trust.key, 'base64'), format: 'der', type: 'spki' });
@@ -64,16 +64,16 @@ export async function fetchSignedUpdate(updater: AppUpdater, trust: UpdateTrust)
   updater.allowDowngrade = false;
   updater.autoDownload = false;
   updater.disableWebInstaller = true;
-  const found = await updater.checkForUpdates().catch(failed);
+  const found = await updater.checkForUpdates().catch(throwUpdateError);
   if (!found?.isUpdateAvailable) return null;
-  const { version, files } = signedRelease(found.updateInfo, trust);
+  const { version, files } = verifyRelease(found.updateInfo, trust);
   updater.autoInstallOnAppQuit = false;
-  const [path] = await updater.downloadUpdate().catch(failed);
-  const sha512 = path === undefined ? null : await sha512Of(path).catch(failed);
+  const [path] = await updater.downloadUpdate().catch(throwUpdateError);
+  const sha512 = path === undefined ? null : await sha512Of(path).catch(throwUpdateError);
   if (!files.some((file) => file.sha512 === sha512)) throw notSigned();
   // The updater schedules the installation only at the end of a download. This second call finds the verified file in its cache.
   updater.autoInstallOnAppQuit = true;
-  await updater.downloadUpdate().catch(failed);
+  await updater.downloadUpdate().catch(throwUpdateError);
   return version;
 }
 
@@ -83,7 +83,7 @@ export async function sha512Of(path: string): Promise<string> {
   return hash.digest('base64');
 }
 
-function failed(cause: NodeJS.ErrnoException): never {
+function throwUpdateError(cause: NodeJS.ErrnoException): never {
   if (cause.code === 'ERR_CHECKSUM_MISMATCH' || cause.code === 'ERR_UPDATER_INVALID_SIGNATURE') throw notSigned(cause);
   throw new AppError(
     'UPDATE_UNREACHABLE',

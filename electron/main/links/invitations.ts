@@ -241,11 +241,11 @@ export class Invitations {
 
   async #profilesIn(networkFile: string): Promise<string[]> {
     const { installation, appFolders, log } = this.#ports;
-    const wanted = await networkIdentity(networkFile);
+    const invitedNetwork = await networkIdentity(networkFile);
     const found: string[] = [];
     for (const { id } of installation.state.profiles) {
       try {
-        if ((await networkIdentity(await readNetworkText(join(appFolders.profile(id), 'network.json')))) === wanted) found.push(id);
+        if ((await networkIdentity(await readNetworkText(join(appFolders.profile(id), 'network.json')))) === invitedNetwork) found.push(id);
       } catch (error) {
         if (!isAppError(error)) throw error;
         log(`a damaged profile cannot take the invitation: ${error.code}`);

@@ -39,8 +39,8 @@ export interface LockPorts {
 }
 
 /** The number of wrong passphrases in a row before a delay starts. Each further failure doubles the delay. */
-const quickTries = 3;
-const slowTryMs = { first: 1000, max: 30_000 } as const;
+const attemptsWithoutDelay = 3;
+const retryDelayMs = { first: 1000, max: 30_000 } as const;
 
 export class Lock {
   readonly #installation: Installation;
@@ -254,7 +254,7 @@ export class Lock {
         if (isAppError(error, 'SEALED_WRONG_PASSPHRASE')) {
           this.#wrong++;
           const problem = say`This is not the passphrase. Check capital letters and the keyboard layout, and try again.`;
-          return this.#wrong > quickTries ? say`${problem} Each further wrong attempt increases the waiting time.` : problem;
+          return this.#wrong > attemptsWithoutDelay ? say`${problem} Each further wrong attempt increases the waiting time.` : problem;
         }
         failure = error;
       }
@@ -333,7 +333,7 @@ function notEmpty(): AppError {
 
 /** Returns the delay before the next passphrase is checked, after `wrong` failures. */
 export function tryDelayMs(wrong: number): number {
-  return wrong < quickTries ? 0 : Math.min(slowTryMs.max, slowTryMs.first * 2 ** (wrong - quickTries));
+  return wrong < attemptsWithoutDelay ? 0 : Math.min(retryDelayMs.max, retryDelayMs.first * 2 ** (wrong - attemptsWithoutDelay));
 }
 
 function promptCancelled(): DOMException {

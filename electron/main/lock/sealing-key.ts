@@ -70,9 +70,9 @@ export async function openKey(
   passphrase: string | null,
 ): Promise<Uint8Array> {
   const sealed = Buffer.from(record.sealed, 'base64');
-  if (record.mode === 'keychain') return keyOf(await openBySystem(system, sealed));
+  if (record.mode === 'keychain') return parseKey(await decryptWithKeychain(system, sealed));
   if (passphrase === null) throw new TypeError('this mode needs a passphrase');
-  const document = record.mode === 'passphrase' ? sealed : bytesOf(await openBySystem(system, sealed));
+  const document = record.mode === 'passphrase' ? sealed : parseHex(await decryptWithKeychain(system, sealed));
   try {
     return await sealing.open(passphrase, document);
   } catch (error) {
@@ -85,10 +85,10 @@ export async function openKey(
  * @throws AppError `KEYCHAIN_RESET`, `KEYCHAIN_UNAVAILABLE`
  */
 export async function requireSystemOpens(system: SystemKeychain, record: KeychainRecord): Promise<void> {
-  if (record.mode === 'keychain-and-passphrase') await openBySystem(system, Buffer.from(record.sealed, 'base64'));
+  if (record.mode === 'keychain-and-passphrase') await decryptWithKeychain(system, Buffer.from(record.sealed, 'base64'));
 }
 
-async function openBySystem(system: SystemKeychain, sealed: Uint8Array): Promise<string> {
+async function decryptWithKeychain(system: SystemKeychain, sealed: Uint8Array): Promise<string> {
   if (!system.available) throw keychainUnavailable(system);
   try {
     return await system.open(sealed);
@@ -122,13 +122,13 @@ function keychainReset(cause?: unknown): AppError {
   );
 }
 
-function keyOf(text: string): Uint8Array {
-  const key = bytesOf(text);
+function parseKey(text: string): Uint8Array {
+  const key = parseHex(text);
   if (key.length !== 32) throw keychainReset();
   return key;
 }
 
-function bytesOf(text: string): Uint8Array {
+function parseHex(text: string): Uint8Array {
   if (!isHex(text)) throw keychainReset();
   return fromHex(text);
 }

@@ -19,7 +19,7 @@ import { networkOf, viewOfValidatorFile } from './network-files.ts';
 import type { NetworkPorts, Networks } from './networks.ts';
 
 /** The interval for polling a validator's block height. */
-const followMs = 500;
+const heightPollMs = 500;
 
 export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'key' | 'onUpgraded' | 'changed' | 'log'> {
   readonly networks: Networks;
@@ -47,8 +47,9 @@ export class JoinedValidators {
       installation.state.validators.map(async ({ wanted: _, ...validator }) => {
         const service = services.views().find(({ id }) => id === serviceId(validator.id));
         const state = service?.state ?? 'stopped';
-        const asked = state === 'running' ? services.call<JoinedValidatorView['standing']>(serviceId(validator.id), 'standing', {}) : null;
-        const standing = await asked?.catch(() => null); // the validator may have stopped meanwhile
+        const statusCall =
+          state === 'running' ? services.call<JoinedValidatorView['standing']>(serviceId(validator.id), 'standing', {}) : null;
+        const standing = await statusCall?.catch(() => null); // the validator may have stopped meanwhile
         return { ...validator, state, error: service?.error ?? null, standing: standing ?? null };
       }),
     );
@@ -87,7 +88,7 @@ export class JoinedValidators {
       onProgress({ step: 'follow-chain', fraction: reached / height });
       return undefined;
     };
-    await poll(hasCaughtUp, { everyMs: followMs, signal });
+    await poll(hasCaughtUp, { everyMs: heightPollMs, signal });
     return { url: (await services.call<{ url: string }>(serviceId(validatorId), 'status', {})).url };
   }
 

@@ -15,11 +15,11 @@ import type { Network } from '../../../core/sharing/network/network-file.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
 import { unreadable } from '../calls/file-tokens.ts';
 
-const reader = () => import('../../../core/sharing/network/network-file.ts');
+const loadNetworkFileModule = () => import('../../../core/sharing/network/network-file.ts');
 
 /** Verifies a network file and returns the network and its signer. @throws AppError `NETWORK_FILE_*` */
 export async function networkOf(text: string) {
-  return (await reader()).readNetworkFile(text);
+  return (await loadNetworkFileModule()).readNetworkFile(text);
 }
 
 /**
@@ -36,7 +36,7 @@ export async function networkIdentity(text: string): Promise<string> {
  * @throws AppError `FILE_UNREADABLE`
  */
 export async function readNetworkText(path: string): Promise<string> {
-  const { NETWORK_FILE_BYTES_MAX } = await reader();
+  const { NETWORK_FILE_BYTES_MAX } = await loadNetworkFileModule();
   const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
     throw unreadable(basename(path), error);
   });

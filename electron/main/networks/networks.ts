@@ -53,8 +53,8 @@ export interface NetworkPorts {
 type OperatorStep = (operator: string) => Promise<unknown>;
 
 const savedBackup = z.object({ savedAtMs: z.int() });
-const upgraded = ownNetworkView.pick({ proxies: true });
-const created = ownNetworkView.pick({ name: true, development: true, groups: true, proxies: true, threshold: true });
+const upgradeResponse = ownNetworkView.pick({ proxies: true });
+const creationResponse = ownNetworkView.pick({ name: true, development: true, groups: true, proxies: true, threshold: true });
 
 export class Networks {
   readonly #ports: NetworkPorts;
@@ -132,7 +132,7 @@ export class Networks {
         this.#builds.delete(id);
         this.#ports.changed();
       }
-      this.#register({ id, ...created.parse(network), stage: 'ready' });
+      this.#register({ id, ...creationResponse.parse(network), stage: 'ready' });
     };
     const building = this.#builds.get(id) ?? build();
     this.#builds.set(id, building);
@@ -238,7 +238,7 @@ export class Networks {
     onProgress({ step: 'start-validator', fraction: 0 });
     await startAll(servers.filter(startsFirst), () => undefined);
     // Upgrade the network before the PKG and the proxies start, because they read the network file at startup.
-    const isNew = await this.#upgrade(id).catch((error: unknown) => {
+    const wasUpgraded = await this.#upgrade(id).catch((error: unknown) => {
       failures.push(error);
       return false;
     });
@@ -250,7 +250,7 @@ export class Networks {
       started++;
       reportProgress('proxy');
     });
-    if (isNew) this.#ports.onUpgraded(id);
+    if (wasUpgraded) this.#ports.onUpgraded(id);
     this.#catchUp(id);
     void this.followSchedule(id).catch(() => undefined); // the service's state shows the error
     if (failures.length > 0) throw failures[0];
@@ -313,7 +313,7 @@ export class Networks {
     if ((await networkOf(await this.networkFile(id))).network.markets.length > 0) return false;
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
-    const { proxies } = upgraded.parse(await services.call(operator, 'ownNetwork.upgrade', {}));
+    const { proxies } = upgradeResponse.parse(await services.call(operator, 'ownNetwork.upgrade', {}));
     // The operator process must restart to see the new network file and the new number of proxies.
     await services.stop(operator);
     installation.updateNetwork(id, { proxies });
@@ -400,10 +400,10 @@ export class Networks {
     if (this.#isNode(id)) return false;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
     const { authority } = (await networkOf(await this.networkFile(id))).network;
-    const standings = await Promise.all(
+    const groupHeights = await Promise.all(
       running.map(async (plan) => ({ plan, ...(await services.call<{ readonly height: number }>(plan.id, 'standing', { authority })) })),
     );
-    const [highest] = standings.sort((one, other) => other.height - one.height);
+    const [highest] = groupHeights.sort((one, other) => other.height - one.height);
     if (highest === undefined) return false;
     await services.call(highest.plan.id, 'copyLedger', { folder });
     return true;
@@ -431,14 +431,14 @@ export class Networks {
     };
     // Some profiles of this network may have been restored before the network. Link those profiles to the network by setting `networkId`.
     const identity = await networkIdentity(text);
-    const onIt = new Set<string>();
+    const profilesInNetwork = new Set<string>();
     for (const profile of installation.state.profiles) {
       const own = await readNetworkText(join(appFolders.profile(profile.id), 'network.json')).then(networkIdentity, () => null); // a damaged profile must not block the restore
-      if (own === identity) onIt.add(profile.id);
+      if (own === identity) profilesInNetwork.add(profile.id);
     }
     installation.update({
       networks: [...installation.state.networks, record],
-      profiles: installation.state.profiles.map((profile) => (onIt.has(profile.id) ? { ...profile, networkId: id } : profile)),
+      profiles: installation.state.profiles.map((profile) => (profilesInNetwork.has(profile.id) ? { ...profile, networkId: id } : profile)),
     });
   }
 

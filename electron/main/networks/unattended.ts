@@ -93,11 +93,13 @@ async function recordDowntime(ports: WatchPorts, network: NetworkRecord): Promis
 
 async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Sentence[]> {
   const parts = partsOf(ports, network);
-  const nodes = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
+  const storageServices = parts.filter(({ part, state }) => part.kind === 'proxy' && state === 'running');
   const home = ports.appFolders.network(network.id);
   // If the services are bundled as a node, all storage nodes run in one process, so ask that process about each of them by index.
   const requests = holdsNode(home) ? storageNumbersIn(home).map((index) => ({ index })) : [{}];
-  const full = await Promise.all(nodes.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))));
+  const full = await Promise.all(
+    storageServices.flatMap(({ service }) => requests.map((request) => isNearlyFull(ports.services, service, request))),
+  );
   const schedule = await scheduleView(home, Date.now()).catch((error: unknown) => ({
     failure: error,
     isOverdue: false,
@@ -113,7 +115,7 @@ async function warningsOf(ports: WatchPorts, network: NetworkRecord): Promise<Se
 }
 
 async function isNearlyFull(services: Services, proxy: string, request: { index?: number }): Promise<boolean> {
-  const asked = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', request).catch(() => null); // its state shows it
-  const storage = (await Promise.race([asked, wait(timeoutMs, null)]))?.storage;
+  const statusCall = services.call<{ readonly storage: ProxyStorage | null }>(proxy, 'status', request).catch(() => null); // its state shows it
+  const storage = (await Promise.race([statusCall, wait(timeoutMs, null)]))?.storage;
   return storage != null && nearlyUsedQuotas(storage).length > 0;
 }

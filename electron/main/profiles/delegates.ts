@@ -77,13 +77,13 @@ export class Delegates {
     return this.#making(async () => {
       const { delegate } = installation.profile(profile);
       if (delegate === null) return;
-      const own = await this.#viewOf(profile);
-      if (own?.state !== 'ended') throw notEnded();
+      const delegateView = await this.#viewOf(profile);
+      if (delegateView?.state !== 'ended') throw notEnded();
       await this.#ports.beforeReplacing?.(profile);
       installation.updateProfile(profile, { delegate: null });
       await this.stop(profile);
       const home = delegateHome(appFolders.profile(profile));
-      if (existsSync(home)) await renameDurably(home, `${home}-ended-${own.number}`);
+      if (existsSync(home)) await renameDurably(home, `${home}-ended-${delegateView.number}`);
     });
   }
 
@@ -156,20 +156,20 @@ export class Delegates {
     const { services, profiles } = this.#ports;
     const delegate = await this.of(profile);
     const vault = await profiles.startVault(profile);
-    const own = await this.#viewOf(profile);
+    const delegateView = await this.#viewOf(profile);
     // A delegate that has ended gets no coins. No error is needed here, because the delegate itself reports why it cannot trade.
-    if (own?.state !== 'working') return;
+    if (delegateView?.state !== 'working') return;
     const starting = [...this.#startingSales].filter((sale) => sale.profile === profile).map(({ price }) => price);
-    const now = {
+    const commitments = {
       sales: [...starting, ...(await services.call<string[]>(delegate, 'salePrices', {})).map(BigInt)],
       feeds: await this.#ask(delegate, 'feed.list', {}),
       subscriptions: await this.#ask(delegate, 'subscription.list', { brief: true }),
     };
-    const current = BigInt(own.workingBalance);
-    const wanted = workingBalanceFor(current, now, entered, await this.#reserve(vault, current));
-    if (entered === null && wanted === current) return;
-    await this.#ask(vault, 'delegate.change', { number: own.number, workingBalance: String(wanted) });
-    await services.call(delegate, 'keepOnly', String(wanted));
+    const current = BigInt(delegateView.workingBalance);
+    const targetBalance = workingBalanceFor(current, commitments, entered, await this.#reserve(vault, current));
+    if (entered === null && targetBalance === current) return;
+    await this.#ask(vault, 'delegate.change', { number: delegateView.number, workingBalance: String(targetBalance) });
+    await services.call(delegate, 'keepOnly', String(targetBalance));
   }
 
   #ask<Name extends OperationName>(service: string, name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
@@ -207,8 +207,9 @@ export class Delegates {
       const names = await this.#ask(vault, 'naming.list', {});
       const name = names.find(({ pseudonymIndex, state }) => pseudonymIndex === 0 && state !== 'refused')?.name;
       if (name === undefined || names.some((named) => named.address === delegate && named.name === name)) return;
-      const own = await this.#viewOf(profile);
-      if (own?.state === 'working') await this.#ask(vault, 'naming.request', { name, pseudonyms: [], delegates: [own.number] });
+      const delegateView = await this.#viewOf(profile);
+      if (delegateView?.state === 'working')
+        await this.#ask(vault, 'naming.request', { name, pseudonyms: [], delegates: [delegateView.number] });
     } catch (error) {
       log(`the delegate got no name: ${viewOfError(error).code}`);
     }

@@ -29,7 +29,7 @@ import type { Acceptance } from '../windows/secret-window.ts';
 /** A new profile gets 100 coins if this installation runs the profile's network. */
 const welcomeWei = (100n * 10n ** 18n).toString();
 
-const knownResponse = z.strictObject({ name: z.string(), roles: z.array(roleName) }).nullable();
+const knownMemberResponse = z.strictObject({ name: z.string(), roles: z.array(roleName) }).nullable();
 const phraseResponse = z.strictObject({ phrase: z.string() });
 /** A vault's summary of its profile. */
 export const summaryResponse = z.object({
@@ -131,7 +131,7 @@ export class Profiles {
     if (services.stateOf(vaultId(id)) === 'running') return vaultId(id);
     services.start(proverPlan).catch(() => undefined); // the next proof reports the error
     await services.start(dataPlan);
-    let making = create;
+    let pendingCreation = create;
     await services.start({
       id: vaultId(id),
       kind: 'vault',
@@ -141,10 +141,10 @@ export class Profiles {
           home: appFolders.profile(id),
           key: this.#ports.key(),
           artifactFolder: appFolders.artifacts,
-          ...(making === undefined ? {} : { create: making }),
+          ...(pendingCreation === undefined ? {} : { create: pendingCreation }),
         };
         // Only the vault's first start creates the home. After a restart, the vault opens the existing home.
-        making = undefined;
+        pendingCreation = undefined;
         return configuration;
       },
       peers: [
@@ -266,7 +266,7 @@ export class Profiles {
    */
   async #resume(vault: string, profile: NewProfile | KnownProfile): Promise<Pick<NewProfile, 'name' | 'roles'>> {
     const { services } = this.#ports;
-    const known = knownResponse.parse(await services.call(vault, 'resumeApplication', {}));
+    const known = knownMemberResponse.parse(await services.call(vault, 'resumeApplication', {}));
     // A profile's name has at most 80 UTF-16 units. The cut must not split a character.
     const shortened = (name: string) =>
       name
@@ -306,8 +306,8 @@ export class Profiles {
     const { id, networkId } = installation.profile(this.activeId());
     const vault = await this.startVault(id);
     const ask = (again: boolean) => services.call<RoleRequestView>(vault, 'identity.addRole', { role, again }, context);
-    const asked = await ask(true);
-    if (networkId === null || asked.undecided.length === 0) return asked;
+    const roleRequest = await ask(true);
+    if (networkId === null || roleRequest.undecided.length === 0) return roleRequest;
     const { applicationId } = summaryResponse.parse(await services.call(vault, 'summary', {}));
     const decision = { networkId, applicationId, role, outcome: 'approve', reason: '' };
     await services.call(await networks.operatorOf(networkId), 'ownNetwork.decideRole', decision);
@@ -328,12 +328,12 @@ export class Profiles {
    */
   async removeWithNetwork(networkId: string): Promise<void> {
     const { installation, services, networks, appFolders } = this.#ports;
-    const isOnIt = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
+    const isInNetwork = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
     const { profiles, activeProfile } = installation.state;
     // Switch to another profile first. Otherwise a call from the window would restart the vault of the profile that is being removed.
-    if (profiles.some((profile) => profile.id === activeProfile && isOnIt(profile)))
-      installation.update({ activeProfile: profiles.find((profile) => !isOnIt(profile))?.id ?? null });
-    for (const { id } of profiles.filter(isOnIt)) {
+    if (profiles.some((profile) => profile.id === activeProfile && isInNetwork(profile)))
+      installation.update({ activeProfile: profiles.find((profile) => !isInNetwork(profile))?.id ?? null });
+    for (const { id } of profiles.filter(isInNetwork)) {
       await Promise.all([services.stop(vaultId(id)), this.#ports.stopDelegate(id)]);
       await whileForgetting(appFolders.profile(id), () =>
         installation.update({ profiles: installation.state.profiles.filter((known) => known.id !== id) }),

@@ -39,7 +39,7 @@ export async function trySample(ports: SamplePorts, context: CallContext): Promi
   const network = await ports.networks.create({ name: sampleNetworkName, ...networkDefaults }, scaled(context, 0, 0.5));
   ports.installation.update({ unfinishedSample: network });
   try {
-    const people = await makePeople(ports, network, context);
+    const people = await createSampleProfiles(ports, network, context);
     ports.installation.update({ unfinishedSample: null });
     return people;
   } catch (error) {
@@ -68,7 +68,7 @@ export function forgetUnfinishedSample({ installation, appFolders }: Pick<Sample
 }
 
 /** Creates the buyer Carl and the owner Ada, and imports Ada's readings. */
-async function makePeople(ports: SamplePorts, network: string, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
+async function createSampleProfiles(ports: SamplePorts, network: string, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
   const { services, installation, networks, profiles, appFolders } = ports;
   const networkFile = await networks.networkFile(network);
   const person = { networkFile, ownNetwork: network, phrase: 'unseen', contact: 'sample' } as const;
@@ -76,7 +76,7 @@ async function makePeople(ports: SamplePorts, network: string, context: CallCont
   const owner = await profiles.make({ ...person, name: 'Ada', realName: 'Ada', roles: ['owner'] }, scaled(context, 0.7, 0.9));
   context.onProgress({ step: 'import', fraction: 0.9 });
   await nameOwner(ports, network, owner);
-  const path = await firstRows(appFolders.sample);
+  const path = await writeSampleCsv(appFolders.sample);
   await services.call(
     await profiles.startVault(owner),
     'dataset.import',
@@ -121,7 +121,7 @@ export async function showNamesOf(
  * Writes the sample's first rows to a new CSV file with descriptive column titles, and returns its path.
  * @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
-async function firstRows(folder: string): Promise<string> {
+async function writeSampleCsv(folder: string): Promise<string> {
   const lines: string[] = [];
   const input = createReadStream(sampleFile);
   for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {

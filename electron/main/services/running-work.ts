@@ -55,7 +55,7 @@ export class Collecting {
     const { installation } = this.#ports;
     const { waiting } = installation.state;
     const counts = tradeCounts.safeParse(value).data;
-    if (counts === undefined || isDeepStrictEqual(counts, waiting[profile] ?? tradesIn([]))) return;
+    if (counts === undefined || isDeepStrictEqual(counts, waiting[profile] ?? sumTradeCounts([]))) return;
     installation.update({ waiting: { ...waiting, [profile]: counts } });
   }
 
@@ -83,8 +83,8 @@ export class Collecting {
 
   get #waiting(): TradeCounts {
     const { profiles, waiting } = this.#ports.installation.state;
-    const ofVaults = tradesIn(profiles.flatMap(({ id }) => waiting[id] ?? []));
-    return { ...ofVaults, approvals: ofVaults.approvals + tradesIn(this.#reportsOf('running')).approvals };
+    const vaultTotals = sumTradeCounts(profiles.flatMap(({ id }) => waiting[id] ?? []));
+    return { ...vaultTotals, approvals: vaultTotals.approvals + sumTradeCounts(this.#reportsOf('running')).approvals };
   }
 
   get #profiles(): string[] {
@@ -95,14 +95,12 @@ export class Collecting {
     return ['stopped', 'failing'].includes(this.#ports.services.stateOf(delegateId(profile)));
   }
 
-  #reportsOf(wanted: 'running' | 'stopped'): CollectingReport[] {
-    return this.#profiles
-      .filter((profile) => this.#isDown(profile) === (wanted === 'stopped'))
-      .flatMap((id) => this.#reports.get(id) ?? []);
+  #reportsOf(state: 'running' | 'stopped'): CollectingReport[] {
+    return this.#profiles.filter((profile) => this.#isDown(profile) === (state === 'stopped')).flatMap((id) => this.#reports.get(id) ?? []);
   }
 }
 
-function tradesIn(reports: readonly TradeCounts[]): TradeCounts {
+function sumTradeCounts(reports: readonly TradeCounts[]): TradeCounts {
   const total = (field: keyof TradeCounts) => reports.reduce((sum, report) => sum + report[field], 0);
   return { listings: total('listings'), shares: total('shares'), orders: total('orders'), approvals: total('approvals') };
 }
@@ -111,7 +109,7 @@ function tradesIn(reports: readonly TradeCounts[]): TradeCounts {
 function sumOf(reports: readonly CollectingCounts[]): CollectingCounts | null {
   const total = (field: keyof CollectingCounts) => reports.reduce((sum, report) => sum + report[field], 0);
   const sums = {
-    ...tradesIn(reports),
+    ...sumTradeCounts(reports),
     sources: total('sources'),
     feeds: total('feeds'),
     subscriptions: total('subscriptions'),

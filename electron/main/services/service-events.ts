@@ -39,11 +39,11 @@ export function createEventDispatcher(listeners: Listeners) {
   // Limits notifications about members' requests to one a minute.
   // When a company becomes one of a network's operators, it receives all members' requests for confirmed names at once.
   const requestNotices = new RateLimiter({ burst: 1, perSecond: 1 / 60 }, systemClock);
-  const notifyOperator = (pkg: string, title: LocalizedText, limiter?: RateLimiter): void => {
-    const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
+  const notifyOperator = (keyServiceId: string, title: LocalizedText, limiter?: RateLimiter): void => {
+    const network = installation.state.networks.find(({ id }) => keyServiceId === `pkg-${id}`);
     // If the user is setting up a profile, a new membership application probably comes from that profile. So show no notification.
-    const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
-    if (network === undefined || isOwn || (limiter?.take(pkg) ?? 0) > 0) return;
+    const isSettingUpProfile = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
+    if (network === undefined || isSettingUpProfile || (limiter?.take(keyServiceId) ?? 0) > 0) return;
     // A notification can appear on a locked screen, so this notification omits the applicant's name.
     // The notification appears even if the window has the focus, because the current screen may not list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
@@ -52,8 +52,8 @@ export function createEventDispatcher(listeners: Listeners) {
       body: say`An application to ${network.name} waits for your decision.`,
     });
   };
-  const announceProposal = (pkg: string): void => {
-    const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
+  const announceProposal = (keyServiceId: string): void => {
+    const network = installation.state.networks.find(({ id }) => keyServiceId === `pkg-${id}`);
     if (network === undefined) return;
     showNotice(notices, null, {
       about: { kind: 'proposal', id: network.id, side: 'owner' },
@@ -63,10 +63,10 @@ export function createEventDispatcher(listeners: Listeners) {
   };
   return (service: string, event: string, value: unknown): void => {
     const profile = installation.state.profiles.find(({ id }) => vaultId(id) === service)?.id;
-    const delegateOf = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
+    const delegateProfile = installation.state.profiles.find(({ id }) => delegateId(id) === service)?.id;
     if (event === 'ended') tasks.forgetWork(service);
-    if (delegateOf !== undefined) {
-      handleDelegateEvent(listeners, notices, delegateOf, { event, value });
+    if (delegateProfile !== undefined) {
+      handleDelegateEvent(listeners, notices, delegateProfile, { event, value });
       return;
     }
     if (event === 'work') tasks.noteWork(service, value, (id) => void services.call(service, 'cancelWork', { id }).catch(() => undefined)); // the vault may have stopped
@@ -113,20 +113,20 @@ function handleDelegateEvent(
   { event, value }: { readonly event: string; readonly value: unknown },
 ): void {
   const service = delegateId(profile);
-  const shown = aboutDelegate.safeParse(value).data;
+  const openableEvent = aboutDelegate.safeParse(value).data;
   if (event === 'renewed') tasks.forgetWork(service);
   if (event === 'collecting') onCollecting(profile, value);
   if (event === 'work' && !isLocked()) {
     const cancel = (id: string) => void services.call(service, 'cancelWork', { id }).catch(() => undefined); // it may have stopped
-    tasks.noteWork(service, shown ?? { ...(value as object), about: null }, cancel);
+    tasks.noteWork(service, openableEvent ?? { ...(value as object), about: null }, cancel);
   }
   if (event === 'notice') {
     const sale = aboutSale.safeParse(value).data;
-    const about = (sale ?? shown)?.about ?? { kind: 'membership', id: profile, side: 'owner' };
+    const about = (sale ?? openableEvent)?.about ?? { kind: 'membership', id: profile, side: 'owner' };
     // A locked app shows no names, prices or reasons.
     const title = sale ? say`The state of a listing or share has changed` : say`The state of a source, feed or subscription has changed`;
-    const hidden = { title, body: say`Unlock Vouchsafe to see why.` };
-    showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && hidden) });
+    const lockedText = { title, body: say`Unlock Vouchsafe to see why.` };
+    showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && lockedText) });
   }
   if (isLocked() || profile !== installation.state.activeProfile) return;
   // After a crash, make the window reload, so it stops showing the health that the dead process last reported.

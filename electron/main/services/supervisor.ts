@@ -193,9 +193,9 @@ export class Services {
     service.isReopening = true;
     this.#changed();
 
-    const late = Promise.withResolvers<void>();
-    const timer = setTimeout(late.resolve, finishMsMax);
-    await Promise.race([Promise.allSettled(service.openCalls), late.promise]);
+    const timeout = Promise.withResolvers<void>();
+    const timer = setTimeout(timeout.resolve, finishMsMax);
+    await Promise.race([Promise.allSettled(service.openCalls), timeout.promise]);
     clearTimeout(timer);
     // When the process exits, `#ended` starts the new one. If the process has crashed during the wait, that has already happened.
     if (service.process === child) await this.#endProcess(service);
@@ -256,10 +256,10 @@ export class Services {
     if (child === undefined) return;
     if (service.ended !== undefined) return service.ended.promise;
     service.ended = Promise.withResolvers<void>();
-    const force = setTimeout(() => child.kill(), stopMsMax);
+    const killTimer = setTimeout(() => child.kill(), stopMsMax);
     service.link?.call('stop', {}).catch(() => undefined); // the process may exit or be killed before it answers
     await service.ended.promise;
-    clearTimeout(force);
+    clearTimeout(killTimer);
   }
 
   #launch(service: Service, isAutomatic = false): void {
@@ -325,7 +325,7 @@ export class Services {
   #ended(service: Service, child: ServiceProcess, code: number): void {
     if (service.process !== child) return;
     service.process = undefined;
-    service.link?.close(ended(service.plan.kind));
+    service.link?.close(serviceEndedError(service.plan.kind));
     service.link = undefined;
     service.plan.onEvent?.('ended', null);
     service.ended?.resolve();
@@ -345,7 +345,7 @@ export class Services {
     if (service.state === 'running') service.ready = newReady();
     service.state = 'restarting';
     const { failures } = service.restarter;
-    if (failures >= crashesMax) this.#showFailure(service, failing(service.plan.kind, failures, service.error));
+    if (failures >= crashesMax) this.#showFailure(service, serviceFailingError(service.plan.kind, failures, service.error));
     else this.#changed();
   }
 
@@ -371,7 +371,7 @@ function newReady(): PromiseWithResolvers<Link> {
   return ready;
 }
 
-function ended(kind: ServiceKind): AppError {
+function serviceEndedError(kind: ServiceKind): AppError {
   return new AppError('SERVICE_ENDED', {
     what: say`A background service of Vouchsafe (${serviceLabel(kind)}) ended unexpectedly and is being started again.`,
     consequence: 'This step was interrupted. Your saved data is safe.',
@@ -379,7 +379,7 @@ function ended(kind: ServiceKind): AppError {
   });
 }
 
-function failing(kind: ServiceKind, crashes: number, reason: ErrorView | null): AppError {
+function serviceFailingError(kind: ServiceKind, crashes: number, reason: ErrorView | null): AppError {
   return new AppError(
     'SERVICE_FAILING',
     {

@@ -72,8 +72,16 @@ export class Tasks {
   ): Promise<Result> {
     const id = newLocalId();
     const controller = new AbortController();
-    const begun: TaskView = { id, ...about, state: 'running', progress: null, error: null, startedAtMs: this.#nowMs(), endedAtMs: null };
-    const task: Task = { view: begun, vault: null, cancel: () => controller.abort(cancelled()) };
+    const initialView: TaskView = {
+      id,
+      ...about,
+      state: 'running',
+      progress: null,
+      error: null,
+      startedAtMs: this.#nowMs(),
+      endedAtMs: null,
+    };
+    const task: Task = { view: initialView, vault: null, cancel: () => controller.abort(cancelled()) };
     this.#tasks.set(id, task);
     this.#forgetOldest();
     this.#listener.changed();
@@ -84,10 +92,10 @@ export class Tasks {
     const onProgress = (value: unknown) => {
       const progress = progressView.safeParse(value).data;
       if (progress === undefined || task.view.endedAtMs !== null) return;
-      const isFirst = task.view.progress?.step !== progress.step;
+      const isNewStep = task.view.progress?.step !== progress.step;
       task.view = { ...task.view, progress };
       this.#listener.progress(id, progress);
-      if (isFirst) this.#listener.changed();
+      if (isNewStep) this.#listener.changed();
     };
     try {
       const result = await work({ id, signal: controller.signal, onProgress });
@@ -142,8 +150,8 @@ export class Tasks {
    * A vault's tasks are not cancelled. They stop when the vault stops, and resume when it starts again.
    */
   cancelOfMain(): void {
-    const ofMain = (kind: string) => Object.hasOwn(contract, kind) && contract[kind as ChannelName].runsIn === 'main';
-    for (const [id, { view, vault }] of this.#tasks) if (vault === null && ofMain(view.kind)) this.cancel(id);
+    const runsInMain = (kind: string) => Object.hasOwn(contract, kind) && contract[kind as ChannelName].runsIn === 'main';
+    for (const [id, { view, vault }] of this.#tasks) if (vault === null && runsInMain(view.kind)) this.cancel(id);
   }
 
   /** Drops a vault's unfinished tasks after the vault's process exits. The restarted vault reports these tasks again. */

@@ -128,12 +128,12 @@ function heightFor(kind: SecretPurpose['kind']): number {
   return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 640 : 500;
 }
 
-let prepared: Electron.Session | undefined;
+let cachedSession: Electron.Session | undefined;
 function secretSession(): Electron.Session {
-  if (prepared === undefined) {
-    prepared = session.fromPartition('secret');
-    applySessionRules(prepared);
-    serveApp(prepared, rendererFolder);
+  if (cachedSession === undefined) {
+    cachedSession = session.fromPartition('secret');
+    applySessionRules(cachedSession);
+    serveApp(cachedSession, rendererFolder);
   }
-  return prepared;
+  return cachedSession;
 }

@@ -44,7 +44,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
   const trySample = sampleTrials(SAMPLES_MAX);
   const files = new FileWorker({ hash, closeTables: (home) => viewers.close(home) });
   const readings = new PendingReadingProofs(hash, () => peer('prover'), log);
-  const stepOf = (step: string, { onProgress }: CallContext) =>
+  const progressForStep = (step: string, { onProgress }: CallContext) =>
     new ProgressPace((done, total) =>
       onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) } satisfies ProgressView),
     );
@@ -54,7 +54,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       const { path, morePaths: more = [], answers } = windowShapes['file.inspect'].parse(value);
       return inspectionOf(
         path,
-        await inspectTable([path, ...more], { signal: context.signal, onProgress: stepOf('read', context).report }, answers),
+        await inspectTable([path, ...more], { signal: context.signal, onProgress: progressForStep('read', context).report }, answers),
       );
     },
     'file.try': (value: unknown) => {
@@ -69,7 +69,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       const { verifyEvidence } = await import('../../../core/adapters/evidence/verify.ts');
       return verifyEvidence(windowShapes['evidence.verify'].parse(value), {
         signal: context.signal,
-        onProgress: stepOf('check', context).report,
+        onProgress: progressForStep('check', context).report,
       });
     },
   } satisfies Handlers;
@@ -80,9 +80,11 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       ...files.handlers,
       'tables.view': (value: unknown, { signal, onProgress }: CallContext) => {
         const { folder, method, request } = viewShape.parse(value);
-        const asked = viewerOperations[`viewer.${method}`].request.parse(request);
+        const viewerRequest = viewerOperations[`viewer.${method}`].request.parse(request);
         const { report } = new ProgressPace((done, total) => onProgress({ done, total }));
-        return viewers.use(folder, (viewer) => viewer[method](asked as never, { signal, onProgress: report, patienceMs: PATIENCE_MS }));
+        return viewers.use(folder, (viewer) =>
+          viewer[method](viewerRequest as never, { signal, onProgress: report, patienceMs: PATIENCE_MS }),
+        );
       },
       'readings.prove': async (value) => {
         // When the app locks, this call gives unfinished proofs to this process, which then keeps running.

@@ -56,11 +56,11 @@ export function withProfileIds(program: ReopeningProgram, call: Call): Call {
 }
 
 /** Replaces the ids of copies with the ids of their originals. `response` is one item, an array of items, or a page of items. */
-function withOriginalIds(response: unknown, sources: ReadonlyMap<unknown, string>): unknown {
+function withOriginalIds(response: unknown, originalIds: ReadonlyMap<unknown, string>): unknown {
   if (typeof response !== 'object' || response === null) return response;
-  if (Array.isArray(response)) return response.map((view) => withOriginalIds(view, sources));
-  if ('items' in response) return { ...response, items: withOriginalIds(response.items, sources) };
-  return 'datasetId' in response ? { ...response, datasetId: sources.get(response.datasetId) ?? response.datasetId } : response;
+  if (Array.isArray(response)) return response.map((view) => withOriginalIds(view, originalIds));
+  if ('items' in response) return { ...response, items: withOriginalIds(response.items, originalIds) };
+  return 'datasetId' in response ? { ...response, datasetId: originalIds.get(response.datasetId) ?? response.datasetId } : response;
 }
 
 /**

@@ -88,18 +88,18 @@ export class SampleMachine {
     const { token, address, lastMs } = await this.#call('source.renewToken', { name });
     const rows = (await readFile(this.#file, 'utf8')).trim().split(/\r?\n/).slice(1);
     const lineOf = (step: number) => `machine temperature=${Number(rows[step % rows.length]?.split(',')[1]).toFixed(2)} ${step * stepMs}`;
-    let sent = Math.floor((lastMs ?? 0) / stepMs);
+    let lastSentStep = Math.floor((lastMs ?? 0) / stepMs);
     for (let failures = 0; ; ) {
-      const now = Math.floor(Date.now() / stepMs);
+      const currentStep = Math.floor(Date.now() / stepMs);
       const periodMs = periodSeconds * 1000;
-      const first = Math.max(sent + 1, (Math.floor((now * stepMs - historyMs) / periodMs) * periodMs) / stepMs);
-      const lines = Array.from({ length: Math.max(0, now - first + 1) }, (_, index) => lineOf(first + index));
+      const firstStep = Math.max(lastSentStep + 1, (Math.floor((currentStep * stepMs - historyMs) / periodMs) * periodMs) / stepMs);
+      const lines = Array.from({ length: Math.max(0, currentStep - firstStep + 1) }, (_, index) => lineOf(firstStep + index));
       const status = lines.length === 0 ? 204 : await write(address, token, lines, signal);
       if (status === 204) {
-        sent = Math.max(sent, now);
+        lastSentStep = Math.max(lastSentStep, currentStep);
         failures = 0;
         this.#hasWritten.resolve();
-      } else if (++failures > 60) throw notTaken(status);
+      } else if (++failures > 60) throw readingsRefused(status);
       await wait(status === 204 ? stepMs : 500, undefined, { signal });
     }
   }
@@ -117,7 +117,7 @@ async function write(address: string, token: string | null, lines: readonly stri
   }
 }
 
-function notTaken(status: number): AppError {
+function readingsRefused(status: number): AppError {
   return new AppError('SAMPLE_MACHINE_STOPPED', {
     what: say`The source does not take the readings of the sample machine (status ${status}).`,
     consequence: 'Your saved data is safe.',

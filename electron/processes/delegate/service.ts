@@ -115,8 +115,8 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, machine: 
     },
     tableOfStretch: async (value: unknown) => {
       const request = operations['source.import'].request.parse(value);
-      const { fitForMessage, tableOfStretch } = await import('../../../core/services/member/selling/feeds/source-import.ts');
-      return reopening.use(async ({ journalOf }) => fitForMessage(await tableOfStretch(await journalOf(request.name), request)));
+      const { requireFitInMessage, tableOfStretch } = await import('../../../core/services/member/selling/feeds/source-import.ts');
+      return reopening.use(async ({ journalOf }) => requireFitInMessage(await tableOfStretch(await journalOf(request.name), request)));
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {
       await machine?.setUp({ price: wei.parse(price), pseudonymIndex }, signal);

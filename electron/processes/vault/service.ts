@@ -127,25 +127,25 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
  * In the result, `left` is true if the vault handed over any such work.
  */
 async function handOverProofs(openHome: OpenHome, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
-  const open = await readingsBeingProved(openHome, agenda);
-  const files = open.length === 0 ? undefined : await openHome.filesForReadings();
+  const unfinished = await readingsBeingProved(openHome, agenda);
+  const files = unfinished.length === 0 ? undefined : await openHome.filesForReadings();
   if (files === undefined) return { left: false };
-  const facts = open.map(({ dataset: { datasetId, seed }, ...columns }) => ({
+  const datasetsToProve = unfinished.map(({ dataset: { datasetId, seed }, ...columns }) => ({
     datasetId,
     seed,
     key: openHome.folders.ownFiles(datasetId).key,
     ...columns,
   }));
-  await (await data()).call('readings.prove', { home: openHome.home, datasets: facts, files });
+  await (await data()).call('readings.prove', { home: openHome.home, datasets: datasetsToProve, files });
   return { left: true };
 }
 
 /** Returns the connection to a peer process. If the peer is restarting, waits up to PEER_WAIT_MS. @throws AppError `SERVICE_ENDED` */
 async function waitForPeer({ peer }: Surroundings, kind: 'data' | 'prover'): Promise<Link> {
-  const late = Promise.withResolvers<never>();
-  const timer = setResponseTimeout(() => late.reject(notStarted(kind)), PEER_WAIT_MS);
+  const timeout = Promise.withResolvers<never>();
+  const timer = setResponseTimeout(() => timeout.reject(notStarted(kind)), PEER_WAIT_MS);
   try {
-    return await Promise.race([peer(kind), late.promise]);
+    return await Promise.race([peer(kind), timeout.promise]);
   } finally {
     clearTimeout(timer);
   }

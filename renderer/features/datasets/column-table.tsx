@@ -1,7 +1,7 @@
 /** The table in the import form where the user selects and renames columns, and sets their types and units. */
 import { memo, startTransition, useCallback, useEffect, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import { isSameUnit, readUnit, sureSpelling } from '../../../core/dataset/units/spelling.ts';
+import { isSameUnit, readUnit, unambiguousSpelling } from '../../../core/dataset/units/spelling.ts';
 import { withoutFraction } from '../../../core/dataset/units/titles.ts';
 import { unitLengthMax } from '../../../core/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
@@ -208,7 +208,7 @@ function unitHelp(t: ReturnType<typeof useTexts>, title: string, spelling: strin
   const { recorded, meanings } = readUnit(unit, title);
   const own = readUnit(withoutFraction(inFile).unit, title);
   const isFromFile = inFile === '' || spelling.includes(inFile) || own.meanings.some((code) => isSameUnit(code, recorded));
-  const choices = meanings.map((code) => sureSpelling(code, title)).join(', ');
+  const choices = meanings.map((code) => unambiguousSpelling(code, title)).join(', ');
   const notes = [
     meanings.length > 1 && t('unit.several', { choices }),
     (meanings.length === 0 || unit.startsWith('{')) && t('unit.unconverted'),

@@ -12,7 +12,7 @@ import {
   type FeedChoice,
   type FeedPlanView,
   type FeedSettings,
-  settingsUnder,
+  settingsForTemplate,
   templateChoice,
 } from '../../../core/operations/feeds.ts';
 import type { Admitted } from '../../../core/operations/listings.ts';
@@ -104,7 +104,7 @@ export function emptyFeed(source: string): FeedDraft {
   };
 }
 
-export const settingsOf = (draft: FeedDraft) => settingsUnder(draft.template, draft.settings);
+export const settingsOf = (draft: FeedDraft) => settingsForTemplate(draft.template, draft.settings);
 
 export const hasDeadline = (draft: FeedDraft) => (draft.template ?? draft).recordWithinSeconds !== null;
 

@@ -3,7 +3,7 @@
  * The owner can approve the buyers who ask for access, and can refuse any buyer.
  */
 import { useMutation } from '@tanstack/react-query';
-import { type Admitted, type ListingBuyerView, refusalEffect } from '../../../core/operations/listings.ts';
+import { type Admitted, describeRefusalEffect, type ListingBuyerView } from '../../../core/operations/listings.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Badge, Button, ErrorPanel, formatCoins, Notice, Stack, Text } from '../../ui/index.ts';
 import { Party } from '../names/party.tsx';
@@ -52,7 +52,9 @@ export function Buyers({ buyers, admits, newest = 0, onDecide }: BuyersProps) {
           </li>
         ))}
       </ul>
-      {admits !== undefined && buyers.some(({ state }) => state === 'refused') && <Notice>{translate(refusalEffect(admits))}</Notice>}
+      {admits !== undefined && buyers.some(({ state }) => state === 'refused') && (
+        <Notice>{translate(describeRefusalEffect(admits))}</Notice>
+      )}
     </Stack>
   );
 }

@@ -7,7 +7,7 @@ import { DAY_SECONDS } from '../../../core/base/durations.ts';
 import { roleByName } from '../../../core/dataset/column-role.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import { sureSpelling } from '../../../core/dataset/units/spelling.ts';
+import { unambiguousSpelling } from '../../../core/dataset/units/spelling.ts';
 import type { ListedView, ListingView } from '../../../core/operations/catalogue.ts';
 import type { RequirementDescriptionView, TermsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
@@ -73,7 +73,7 @@ export function startFromRequest(
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const draft: RequestDraft = {
-    ...withNumbers(numbers.map(({ title: name, unit }) => ({ name, unit: sureSpelling(unit, name), gapsAllowed: true }))),
+    ...withNumbers(numbers.map(({ title: name, unit }) => ({ name, unit: unambiguousSpelling(unit, name), gapsAllowed: true }))),
     ...(period === null ? {} : { timeUsed: true, from: period[0], to: period[1] }),
     title,
     minRows: String(Math.ceil(rows / 2)),
@@ -97,7 +97,7 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
         const hasRange = least !== greatest && roleByName({ title: name, unit: unit ?? '' }) !== 'counter';
         return {
           name,
-          unit: sureSpelling(unit, name),
+          unit: unambiguousSpelling(unit, name),
           low: hasRange ? rounded(least, 'floor', mark) : '',
           high: hasRange ? rounded(greatest, 'ceil', mark) : '',
           gapsAllowed: missing > 0,
@@ -145,7 +145,7 @@ function toColumnDraft(slot: Slot, key: number, mark: DecimalMark): ColumnDraft 
     name,
     // A buyer corrects a request whose unit was misinterpreted by copying the request.
     // So such a unit goes into the form as ordinary text, which is then interpreted again.
-    unit: misreadUnit(slot) === null ? sureSpelling(slot.unit, name) : unitForPeople(slot.unit),
+    unit: misreadUnit(slot) === null ? unambiguousSpelling(slot.unit, name) : unitForPeople(slot.unit),
     low: typed('least', 'atLeast'),
     high: typed('greatest', 'atMost'),
     meanUsed: meanLow !== '' || meanHigh !== '',

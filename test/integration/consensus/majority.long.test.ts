@@ -47,7 +47,7 @@ import { networkIn, renewedNetwork, renewNetworkFile } from '../../../core/servi
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
 import { changeNodes, listNodes } from '../../../core/services/operator/changes/chain-node-change.ts';
 import { publishCheckpoint } from '../../../core/services/operator/changes/checkpoint-change.ts';
-import { changeProxies, servicesBehind } from '../../../core/services/operator/changes/proxies.ts';
+import { changeProxies, waitForServiceUpdates } from '../../../core/services/operator/changes/proxies.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import { chainAt, createValidator } from '../../../core/services/validator/creation.ts';
@@ -185,7 +185,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     for (const home of [birch, cedar]) await decide(home, 'Cedar');
     await expect.poll(() => hasJoined(birch) && hasJoined(cedar), patient).toBe(true);
     ({ network } = await renewedNetwork(alder));
-    await expect.poll(() => servicesBehind(network), patient).toEqual([]);
+    await expect.poll(() => waitForServiceUpdates(network), patient).toEqual([]);
   });
 
   test('make a payment once two companies have approved, although the third company refuses', async () => {
@@ -291,7 +291,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     const command = `Open a new market, in which a delivery needs 2 of 3 storage nodes. Remove the storage node at ${url}/.`;
     expect(await decide(cedar, 'new market')).toMatchObject({ words: command, state: 'done' });
     const { network: next, isNew } = await retire();
-    expect([isNew, next.proxies.length, await servicesBehind(next)]).toEqual([false, 3, []]);
+    expect([isNew, next.proxies.length, await waitForServiceUpdates(next)]).toEqual([false, 3, []]);
 
     const config = { home: join(folder, 'late'), lock };
     const { openHome } = await createMemberHome({ ...config, networkFile: firstFile });
@@ -376,7 +376,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await decide(birch, `Add the chain node at ${url}/.`);
     await expect.poll(async () => (await listNodes(cedar)).chain.rpcUrls, patient).toEqual([url]);
     const { network: next, isNew } = await move();
-    expect([isNew, await servicesBehind(next), (await listNodes(alder)).chain.rpcUrls]).toEqual([false, [], [url]]);
+    expect([isNew, await waitForServiceUpdates(next), (await listNodes(alder)).chain.rpcUrls]).toEqual([false, [], [url]]);
     // Alder's authority must read the chain before it signs. So its signature shows that it switched to the new node without a restart.
     expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
     expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });

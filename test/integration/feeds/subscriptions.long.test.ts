@@ -12,7 +12,7 @@ import { type MemberProgram, openProgram } from '../../../core/services/member/p
 import { openSelling, type Selling } from '../../../core/services/member/selling/listings/listings.ts';
 import type { ListingDraft } from '../../../core/services/member/selling/listings/own-listings.ts';
 import type { Notice } from '../../../core/services/member/work/member-context.ts';
-import { changeProxies, servicesBehind } from '../../../core/services/operator/changes/proxies.ts';
+import { changeProxies, waitForServiceUpdates } from '../../../core/services/operator/changes/proxies.ts';
 import { columnsHash, deliveryOf } from '../../../core/sharing/listings/delivery.ts';
 import { periodRange } from '../../../core/sharing/listings/periods.ts';
 import { wakeOnBlocks } from '../../kit/networks/block-wake.ts';
@@ -209,7 +209,7 @@ test('a buyer who was offline for two months publishes a new request', async () 
 test('the subscription moves to a new market', async () => {
   await close('buyer', 'owner');
   const { network } = await changeProxies(join(net.folder, 'network'), net.lock, { join: [], retire: [net.network.proxies[3]?.url ?? ''] });
-  await servicesBehind(network);
+  await waitForServiceUpdates(network);
   for (const name of ['owner', 'buyer']) {
     const openHome = await net.reopen(name);
     await openHome.renewNetwork(true);

@@ -14,7 +14,7 @@ import { networkFolders, smallestGroups } from '../../../core/services/network/f
 import { type HeldNetwork, networkIn, renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { asOperator } from '../../../core/services/operator/as-operator.ts';
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
-import { servicesBehind } from '../../../core/services/operator/changes/proxies.ts';
+import { waitForServiceUpdates } from '../../../core/services/operator/changes/proxies.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import { entityRoles } from '../../../core/sharing/chain/chain-reader.ts';
@@ -97,7 +97,7 @@ test('with three authorities, everybody switches after the second approval, whil
   expect(await codeOf(changeAuthorities(alder, lock, { add, remove: [] }))).toBe('AUTHORITIES_WAITING');
   for (const home of [birch, cedar]) await approve(home, 'Cedar');
   await expect.poll(() => hasJoined(birch) && hasJoined(cedar), patient).toBe(true);
-  await expect.poll(async () => servicesBehind((await renewedNetwork(alder)).network), patient).toEqual([]);
+  await expect.poll(async () => waitForServiceUpdates((await renewedNetwork(alder)).network), patient).toEqual([]);
   const before = (await networkIn(alder)).network;
   expect(JSON.stringify(await renew(birch))).toContain('No service in this folder');
 

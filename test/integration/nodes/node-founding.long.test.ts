@@ -16,7 +16,7 @@ import { genesisHash } from '../../../core/ledger/genesis.ts';
 import { encodeMembershipOrder } from '../../../core/ledger/system-transactions.ts';
 import { plannedNetwork } from '../../../core/services/authority/founding/planned-network.ts';
 import { openAuthorityKeys } from '../../../core/services/authority/keys.ts';
-import { passValidators } from '../../../core/services/founding/hand-over.ts';
+import { transferValidatorControl } from '../../../core/services/founding/hand-over.ts';
 import { changeResponseSchema } from '../../../core/sharing/authorities/changes/document.ts';
 import { draft, jsonCli, memberAt, sell } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -114,6 +114,6 @@ test('a founder takes no step that the approved plan does not cover', async () =
   const key = toHex(account.privateKey);
   const validators = genesis.validators.with(3, [...birch.card.validators.slice(3, 5), ...cedar.card.validators.slice(0, 1)]);
   await sendOrder(provider, key, encodeMembershipOrder({ genesisHash: genesisHash(genesis), epoch: 0, validators }));
-  await passValidators(provider, key, proposal.network, proposal.contract);
+  await transferValidatorControl(provider, key, proposal.network, proposal.contract);
   await expect(beginRounds()).rejects.toThrow('has not handed over');
 });

@@ -26,7 +26,7 @@ import { previewHandlers } from '../../../core/services/member/market/previews/h
 import { claimOf, levelsSent } from '../../../core/services/member/market/previews/previews.ts';
 import { openProgram } from '../../../core/services/member/program/program.ts';
 import { type RestoreProgress, type RestoreReport, restoreHome } from '../../../core/services/member/recovery/restore/restore.ts';
-import { requireFree } from '../../../core/services/member/selling/offers/exclusive-offers.ts';
+import { requireNoExclusiveConflict } from '../../../core/services/member/selling/offers/exclusive-offers.ts';
 import { advanceSale, draftSale, sales, takeBack } from '../../../core/services/member/selling/offers/offers.ts';
 import type { MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member-context.ts';
 import { datasetDocument } from '../../../core/sharing/datasets/dataset-record.ts';
@@ -267,9 +267,9 @@ describe('restoring a lost home', () => {
       expect(twice).toMatchObject([{ name: '10.csv' }, { name: '10.csv' }]);
       expect(await datasets(openHome)).toHaveLength(2);
       const data = { datasetId: named, footprint: await lineageOf(openHome, named) };
-      const offerExclusively = () => requireFree(program.member.openHome, { exclusiveUntil: 2n ** 40n }, data, true);
+      const offerExclusively = () => requireNoExclusiveConflict(program.member.openHome, { exclusiveUntil: 2n ** 40n }, data, true);
       await expect(offerExclusively()).rejects.toMatchObject({ code: 'RESTORE_UNFINISHED' });
-      await requireFree(openHome, { exclusiveUntil: 0n }, data, false);
+      await requireNoExclusiveConflict(openHome, { exclusiveUntil: 0n }, data, false);
       await program.call('watch.begin', { path: net.folder });
 
       await program.close();

@@ -12,7 +12,7 @@ import { createMemberHome, unlockMemberHome } from '../../../core/services/membe
 import { networkFolders, smallestGroups } from '../../../core/services/network/folders.ts';
 import { networkIn, renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../../core/services/operator/changes/authorities.ts';
-import { servicesBehind } from '../../../core/services/operator/changes/proxies.ts';
+import { waitForServiceUpdates } from '../../../core/services/operator/changes/proxies.ts';
 import { changeRate } from '../../../core/services/operator/changes/rate-change.ts';
 import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
@@ -100,7 +100,7 @@ test('with three authorities, a rate needs the approval of a second company', { 
   expect(await codeOf(changeAuthorities(alder, lock, { add, remove: [] }))).toBe('AUTHORITIES_WAITING');
   for (const home of [birch, cedar]) await approve(home, 'Cedar');
   await expect.poll(() => hasJoined(birch) && hasJoined(cedar), patient).toBe(true);
-  await expect.poll(async () => servicesBehind((await renewedNetwork(alder)).network), patient).toEqual([]);
+  await expect.poll(async () => waitForServiceUpdates((await renewedNetwork(alder)).network), patient).toEqual([]);
 
   const change = { from: april.from, to: { value: april.value, currency: 'EUR' } };
   expect(await codeOf(changeRate(birch, lock, change))).toBe('AUTHORITIES_WAITING');

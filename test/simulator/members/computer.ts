@@ -12,7 +12,7 @@ import { openForBackup, restoreBackup, saveBackup } from '../../../core/services
 import { createMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import type { OpenHomeConfig } from '../../../core/services/member/home/open-home.ts';
 import { createDelegateHome, type DelegateGrant } from '../../../core/services/member/membership/delegates/grant.ts';
-import { ReopeningProgram, restored } from '../../../core/services/member/program/reopening-program.ts';
+import { ReopeningProgram, restoreAndClose } from '../../../core/services/member/program/reopening-program.ts';
 import { runEnded } from '../../../core/services/member/program/run/messages.ts';
 import type { Call, MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member-context.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
@@ -149,7 +149,7 @@ export class Computer {
     await this.#loseHome();
     await (await this.#createHome()).close();
     this.hasLostData = true;
-    await restored(this.#config);
+    await restoreAndClose(this.#config);
     await this.start();
   }
 

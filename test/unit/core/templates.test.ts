@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import type { JournalReader, Series } from '../../../core/dataset/readings/readings.ts';
 import { takes } from '../../../core/dataset/table/cut-choice.ts';
-import { type FeedChoice, settingsUnder, templateChoice, unpromisedChoice } from '../../../core/operations/feeds.ts';
+import { type FeedChoice, settingsForTemplate, templateChoice, unpromisedChoice } from '../../../core/operations/feeds.ts';
 import { listedTakes } from '../../../core/services/member/selling/feeds/listing.ts';
 import { planFeed } from '../../../core/services/member/selling/feeds/plan.ts';
 import { absentColumns } from '../../../core/sharing/listings/listing.ts';
@@ -50,7 +50,7 @@ const columnsWith = (first: Partial<FeedChoice['columns'][number]> = {}) => [
 
 async function listingOf(template: Template, changes: Partial<FeedChoice> = {}, journal = machine()): Promise<Shaped> {
   const own = { name: 'press', source: 'plant', price: '1', admits: 'link', pseudonymIndex: 0 } as const;
-  const choice = { ...own, columns: columnsWith(), ...templateChoice(template), ...settingsUnder(template, {}), ...changes };
+  const choice = { ...own, columns: columnsWith(), ...templateChoice(template), ...settingsForTemplate(template, {}), ...changes };
   const plan = await planFeed(journal, choice, NOW_MS);
   const { cadence, firstPeriod } = plan;
   const { recordWithinSeconds } = choice;

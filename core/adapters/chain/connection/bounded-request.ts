@@ -43,7 +43,7 @@ export async function boundedRequest(request: FetchRequest, agent: Agent, token?
   try {
     const { response, bytes } = await exchange(outgoing, body ?? new Uint8Array(0), timeout);
     const { statusCode = 0 } = response;
-    const content = response.headers['content-encoding'] === 'gzip' && bytes.length > 0 ? unpacked(bytes) : bytes;
+    const content = response.headers['content-encoding'] === 'gzip' && bytes.length > 0 ? decompress(bytes) : bytes;
     if (hasTooManyValues(content)) throw makeError('the answer has too many values', 'BAD_DATA');
     return {
       statusCode,
@@ -89,7 +89,7 @@ function hasTooManyValues(json: Buffer): boolean {
   return values > valuesMax;
 }
 
-function unpacked(bytes: Buffer): Buffer {
+function decompress(bytes: Buffer): Buffer {
   try {
     return gunzipSync(bytes, { maxOutputLength: responseBytesMax });
   } catch (error) {

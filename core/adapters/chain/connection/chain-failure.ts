@@ -15,7 +15,7 @@ export class NodeBehind extends Error {
 export const retryRemedy = say`Check this computer's connection and that the network runs, then try again.`;
 
 /** Appends advice for the case that the network has moved to another address, where retrying cannot help. */
-export function orMoved(remedy: Sentence): Sentence {
+export function withMovedNetworkAdvice(remedy: Sentence): Sentence {
   const moved = say`If the network has moved, members open its new network file under Settings, Connection, or run \`vouchsafe network use FILE\`.`;
   return listed([remedy, moved], ' ');
 }
@@ -27,7 +27,7 @@ export function orMoved(remedy: Sentence): Sentence {
 export function chainFailure(error: unknown): unknown {
   if (error instanceof AppError) return error;
   const accessError = accessErrorIn(error);
-  if (accessError !== undefined) return withoutAccess(accessError);
+  if (accessError !== undefined) return noAccessError(accessError);
   if (error instanceof NodeBusyError)
     return new AppError(
       'CHAIN_UNREACHABLE',
@@ -52,7 +52,7 @@ export function chainFailure(error: unknown): unknown {
             ? 'The chain does not answer.'
             : say`The chain node sent an invalid answer (${String((error as { code?: unknown }).code)}).`,
       consequence: 'Transactions that are waiting to be sent are kept. Vouchsafe sends them when the chain answers again.',
-      remedy: orMoved(fault?.remedy ?? retryRemedy),
+      remedy: withMovedNetworkAdvice(fault?.remedy ?? retryRemedy),
     },
     { cause: error },
   );
@@ -62,7 +62,7 @@ export function chainFailure(error: unknown): unknown {
  * Returns the error for a network that requires an access token, when this program got none.
  * The error has the same code as an outage, so callers wait and retry as they do when offline.
  */
-function withoutAccess(reason: AppError): AppError {
+function noAccessError(reason: AppError): AppError {
   const isRefused = isRefusedReader(reason);
   const { what, remedy } = reason.sentences;
   return new AppError(
@@ -77,7 +77,7 @@ export function namingSilentNodes(error: unknown, urls: readonly string[]): unkn
   if (!isAppError(error, 'CHAIN_UNREACHABLE') || error.data.halted || !isSilent(error.cause)) return error;
   if (connectionFault((error.cause as Error).cause) !== null) return error;
   const what = say`The chain does not answer at ${hostsAndPorts(urls).join(', ')}.`;
-  const remedy = orMoved(firewallRemedy);
+  const remedy = withMovedNetworkAdvice(firewallRemedy);
   return new AppError(error.code, { ...error.sentences, what, remedy }, { data: { isSilent: true }, cause: error.cause });
 }
 

@@ -37,7 +37,7 @@ const resetsMax = 2;
 export const closed = (): Error => makeError('the connection to the chain is closed', 'CANCELLED');
 
 /** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
-function stayingAtOrigin(agent: Agent, token: string | undefined): FetchGetUrlFunc {
+function sameOriginTransport(agent: Agent, token: string | undefined): FetchGetUrlFunc {
   return async (request) => {
     for (let redirects = 0; ; redirects++) {
       const response = await boundedRequest(request, agent, token);
@@ -73,7 +73,7 @@ export class ChainNode {
     for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
       if (signal.aborted) throw closed();
       const begunMs = performance.now();
-      let askedMs: number | undefined = 0;
+      let retryAfterMs: number | undefined = 0;
       try {
         const replies = await this.#post(unanswered, timeoutMs);
         if (!replies.some(isBusyResponse)) return [...responses, ...replies];
@@ -81,14 +81,14 @@ export class ChainNode {
         if (Array.isArray(unanswered)) unanswered = unanswered.filter((call) => !responses.some((response) => response?.id === call.id));
       } catch (error) {
         const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
-        askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
+        retryAfterMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
         // If the caller has left this node, rethrow a connection reset instead of reporting "busy".
         // We may have caused the reset ourselves: when one request times out, we disconnect, which resets all other requests to the node.
-        if (askedMs === undefined || (isReset && isAbandoned())) throw error;
+        if (retryAfterMs === undefined || (isReset && isAbandoned())) throw error;
       }
       if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
       // Add jitter, so clients that were refused at the same time do not retry at the same time.
-      const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
+      const pauseMs = Math.max(retryAfterMs, backoffMs * (0.5 + Math.random() / 2));
       pausedMs += pauseMs;
       if (pausedMs > busyPauses.totalMs || isAbandoned()) throw new NodeBusyError('the node stays busy');
       await delay(pauseMs, undefined, { signal }).catch(() => {
@@ -142,7 +142,7 @@ export class ChainNode {
   #send(payload: Payload, timeoutMs: number, token: string | undefined): Promise<FetchResponse> {
     this.#agent ??= newAgent(this.#destination);
     const request = new FetchRequest(this.url);
-    request.getUrlFunc = stayingAtOrigin(this.#agent, token);
+    request.getUrlFunc = sameOriginTransport(this.#agent, token);
     // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
     request.retryFunc = async () => false;
     request.timeout = timeoutMs;

@@ -35,7 +35,7 @@ export function decodeCall<Contract extends Name>(contract: Contract, method: Me
   const called = abi.getFunction(method);
   assert(called !== null, 'the types list only functions of the ABI');
   try {
-    return fields(called.inputs, abi.decodeFunctionData(called, data));
+    return toPlainFields(called.inputs, abi.decodeFunctionData(called, data));
   } catch {
     return null; // ethers throws several kinds of errors for malformed data, some only when a field is read
   }
@@ -56,7 +56,7 @@ export function contractReader<Contract extends Name>(
       await provider.call({ to: address, data: encodeCall(contract, method, values), blockTag }),
     );
     const [only, second] = called.outputs;
-    return (only !== undefined && second === undefined ? plain(only, result, 0) : fields(called.outputs, result)) as never;
+    return (only !== undefined && second === undefined ? toPlainValue(only, result, 0) : toPlainFields(called.outputs, result)) as never;
   };
 }
 
@@ -71,7 +71,7 @@ export function decodeEvent<Contract extends Name>(contract: Contract, log: Enco
   if (event === undefined) return null;
   return {
     event: event.name,
-    args: decodeSimpleEvent(event, log) ?? fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
+    args: decodeSimpleEvent(event, log) ?? toPlainFields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
   } as EventOf<Contract>;
 }
 
@@ -128,12 +128,12 @@ function eventsOf(contract: Name): ReadonlyMap<string, EventFragment> {
 }
 
 /** Converts decoded values to a plain object, or to a list if the fields have no names. */
-function fields(types: readonly ParamType[], values: Result): unknown {
-  const entries = types.map((type, index) => [type.name, plain(type, values, index)] as const);
+function toPlainFields(types: readonly ParamType[], values: Result): unknown {
+  const entries = types.map((type, index) => [type.name, toPlainValue(type, values, index)] as const);
   return entries.some(([name]) => name === '') ? entries.map(([, value]) => value) : Object.fromEntries(entries);
 }
 
-function plain(type: ParamType, values: Result, index: number): unknown {
+function toPlainValue(type: ParamType, values: Result, index: number): unknown {
   if (type.type === 'string') {
     try {
       return values[index];
@@ -142,7 +142,7 @@ function plain(type: ParamType, values: Result, index: number): unknown {
     }
   }
   const value = values[index];
-  if (type.isArray()) return Array.from({ length: value.length }, (_, position) => plain(type.arrayChildren, value, position));
-  if (type.isTuple()) return fields(type.components, value);
+  if (type.isArray()) return Array.from({ length: value.length }, (_, position) => toPlainValue(type.arrayChildren, value, position));
+  if (type.isTuple()) return toPlainFields(type.components, value);
   return type.type === 'address' ? value.toLowerCase() : value;
 }

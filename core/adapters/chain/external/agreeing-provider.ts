@@ -141,11 +141,11 @@ export class AgreeingProvider extends ChainProvider {
 
   async #poll<Value>(query: RpcQuery<Value>, isUsable?: (replies: readonly Reply<Value>[]) => boolean): Promise<Poll<Value>> {
     const ended = new AbortController();
-    const asked = new Map(this.links().map((node) => [node.url, this.#ask(node, query, ended.signal)]));
-    const poll = await pollNodes([...asked.values()], this.agreement, isUsable);
+    const pending = new Map(this.links().map((node) => [node.url, this.#ask(node, query, ended.signal)]));
+    const poll = await pollNodes([...pending.values()], this.agreement, isUsable);
     ended.abort();
     const mustBeEqual = isUsable === undefined && !query.params.includes('pending');
-    if (mustBeEqual && poll.agreed !== undefined) for (const [url, reply] of asked) void this.#noteDissent(url, reply, poll.agreed);
+    if (mustBeEqual && poll.agreed !== undefined) for (const [url, reply] of pending) void this.#noteDissent(url, reply, poll.agreed);
     return poll;
   }
 
@@ -164,8 +164,8 @@ export class AgreeingProvider extends ChainProvider {
   /**
    * Records a node whose result contradicts the agreed one. Empty results are ignored, because an honest node returns them while it lags.
    */
-  async #noteDissent(url: string, asked: Promise<unknown>, agreed: Reply<unknown>): Promise<void> {
-    const [reply] = await Promise.allSettled([asked]);
+  async #noteDissent(url: string, pending: Promise<unknown>, agreed: Reply<unknown>): Promise<void> {
+    const [reply] = await Promise.allSettled([pending]);
     if (reply.status === 'rejected' || agreed.status === 'rejected') return;
     const answers = [answerOf(reply), answerOf(agreed)];
     if (answers[0] !== answers[1] && !answers.includes('null') && !answers.includes('[]')) this.#dissentMs.set(url, systemClock.nowMs());

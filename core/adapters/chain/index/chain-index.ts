@@ -93,7 +93,7 @@ export interface ChainDependent {
   noteRead(head: BlockMark, accounts: readonly Hex[] | 'all'): Promise<void>;
 }
 
-interface Holder {
+interface NetworkHolder {
   readonly network: IndexedNetwork;
   /**
    * Whether the member may have traded before. If not, a long first build fetches blocks without their transactions.
@@ -115,7 +115,7 @@ interface OwnBlock {
 
 export class ChainIndex {
   readonly provider: ChainProvider;
-  readonly #held: Holder;
+  readonly #held: NetworkHolder;
   readonly #clock: Clock;
   #path: string | null;
   readonly #chain: EventSource;
@@ -142,7 +142,7 @@ export class ChainIndex {
    * @param held The index reads `held.network` at each use, because a running service can get a newer network file.
    * @param home The folder of the index's file. If it is null, the index is kept in memory.
    */
-  constructor(provider: ChainProvider, held: Holder, home: string | null, clock = systemClock, dependent?: ChainDependent) {
+  constructor(provider: ChainProvider, held: NetworkHolder, home: string | null, clock = systemClock, dependent?: ChainDependent) {
     // Report lost blocks only if the provider verifies blocks, because otherwise a loss cannot be proved.
     this.#dependent = provider.follower === null ? undefined : dependent;
     this.#clock = clock;
@@ -456,15 +456,15 @@ export class ChainIndex {
     const store = this.#store;
     const network = this.network;
     const own = this.#own;
-    const relied = this.#dependent?.blocks ?? [];
+    const reliedOnBlocks = this.#dependent?.blocks ?? [];
     const head = await this.#chain.head(network.chain.confirmations);
     const checkedAtMs = this.#clock.nowMs();
     if (head.number < own.number && checkedAtMs < own.untilMs) throw new NodeBehind();
     const { cursor } = store.progress;
-    const unchecked = relied.filter(({ number }) => number > (cursor?.number ?? -1));
+    const unchecked = reliedOnBlocks.filter(({ number }) => number > (cursor?.number ?? -1));
     if (!mayGoBack && [cursor, ...unchecked].some((block) => block !== null && head.number < block.number)) throw new NodeBehind();
-    const kept = cursor === null || (await this.#isOnChain(cursor, head)) ? cursor : await this.#lastCommonBlock(store, head);
-    let hasLost = kept !== cursor;
+    const lastValidBlock = cursor === null || (await this.#isOnChain(cursor, head)) ? cursor : await this.#lastCommonBlock(store, head);
+    let hasLost = lastValidBlock !== cursor;
     for (const block of unchecked) hasLost ||= !(await this.#isOnChain(block, head));
     // A reader may replace the store, or the network file may change, while this method waits for the node.
     if (store !== this.#store) return this.#follow(mayGoBack);
@@ -476,15 +476,15 @@ export class ChainIndex {
     }
     if (hasLost) await this.#dependent?.noteLoss(cursor?.seconds ?? 0);
     if (store !== this.#store) return this.#follow(mayGoBack);
-    if (kept !== cursor) store.rewind(kept);
+    if (lastValidBlock !== cursor) store.rewind(lastValidBlock);
     await this.#addMarkets(store, network);
     const isNew = store.progress.checkedAtMs === null;
-    const first = kept === null ? this.provider.firstBlock : kept.number + 1;
+    const first = lastValidBlock === null ? this.provider.firstBlock : lastValidBlock.number + 1;
     const contracts = contractsOf(network);
     const authorities = network.authorities?.contract;
     const addresses = [...contracts.keys(), ...(authorities ? [authorities] : [])];
     const building = new BuildProgress(isNew ? this.provider.firstBlock : first, head.number, this.#clock);
-    const maySkip = kept === null && building.isLong && this.provider.follower !== null && !(await this.#held.hasHistory?.());
+    const maySkip = lastValidBlock === null && building.isLong && this.provider.follower !== null && !(await this.#held.hasHistory?.());
     if (store !== this.#store) return this.#follow(mayGoBack);
     if (maySkip) store.skipUpTo(head.number);
     const { skipsUpTo = 0 } = store.progress;

@@ -21,7 +21,7 @@ type EventOf<Contract> = Extract<StoredEvent, { contract: Contract }>;
 
 /** Applies an event to the tables. Returns the event's subjects, followed by the offers that the event changed indirectly. */
 export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] {
-  const subjects = effectOf(tables, event);
+  const subjects = applyContractEvent(tables, event);
   const { offerId, requestId, datasetId, owner, buyer } = subjects;
   for (const subject of [offerId, owner, buyer]) if (subject !== undefined) tables.addConcern(subject, event);
   // An offer's events are not linked to its request and dataset.
@@ -37,9 +37,9 @@ export function applyEvent(tables: IndexTables, event: StoredEvent): Subjects[] 
   return [subjects, ...open];
 }
 
-function effectOf(tables: IndexTables, event: StoredEvent): Subjects {
-  if (event.contract === 'tradeMarket') return marketEffect(tables, event);
-  if (event.contract === 'sharingMarket') return firstMarketEffect(tables, event);
+function applyContractEvent(tables: IndexTables, event: StoredEvent): Subjects {
+  if (event.contract === 'tradeMarket') return applyMarketEvent(tables, event);
+  if (event.contract === 'sharingMarket') return applyVersion1MarketEvent(tables, event);
   if (event.event === 'DataRecorded') return { datasetId: event.args.datasetId, owner: event.args.owner };
   if (event.event === 'Enrolled') {
     const { pseudonym, requestKey, messageKey, roles, expiry } = event.args;
@@ -52,7 +52,7 @@ function effectOf(tables: IndexTables, event: StoredEvent): Subjects {
   return { owner: event.args.pseudonym };
 }
 
-function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subjects {
+function applyMarketEvent(tables: IndexTables, event: EventOf<'tradeMarket'>): Subjects {
   const { address: market, position } = event;
   const { number: blockNumber, seconds: atSeconds } = event.block;
   const changeUse = (datasetId: Hex, change: (use: DatasetUse) => Partial<DatasetUse>) => {
@@ -107,7 +107,7 @@ function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subje
  * Applies an event of the older, version 1 market.
  * The index keeps only its parties and payments, and the states are read from the contract.
  */
-function firstMarketEffect(tables: IndexTables, event: EventOf<'sharingMarket'>): Subjects {
+function applyVersion1MarketEvent(tables: IndexTables, event: EventOf<'sharingMarket'>): Subjects {
   if (event.event === 'RequirementPublished') tables.putItem('firstPublisher', event.args.requestId, event.args.publisher);
   if (event.event === 'OfferMade') {
     const { offerId, requestId, datasetId, owner } = event.args;

@@ -60,7 +60,7 @@ export function encodeRow(row: unknown, texts: SharedTexts): Uint8Array {
     else if (typeof value === 'string') writeHead(tags.text, texts.add(value));
     else if (field === 'summaries') {
       writeHead(tags.constant, SHARED_LIST);
-      write(packed(value as bigint[]));
+      write(packNumbers(value as bigint[]));
     } else if (Array.isArray(value)) {
       writeHead(tags.list, value.length);
       for (const item of value) write(item);
@@ -97,7 +97,7 @@ export function decodeRow(stored: unknown, texts: SharedTexts): unknown {
       byte = bytes.readUInt8(offset++);
       number += weight * (byte % 128);
     }
-    if (tag === tags.constant) return number === SHARED_LIST ? unpacked(read() as Hex) : constants[number];
+    if (tag === tags.constant) return number === SHARED_LIST ? unpackNumbers(read() as Hex) : constants[number];
     if (tag === tags.number) return number;
     if (tag === tags.bigint) return BigInt(readHex(number));
     if (tag === tags.hash) return readHex(number);
@@ -113,11 +113,11 @@ export function decodeRow(stored: unknown, texts: SharedTexts): unknown {
 }
 
 /** Writes the list's length in one byte, and then 32 bytes for each number. Zeros at the end are left out. */
-function packed(numbers: readonly bigint[]): Hex {
+function packNumbers(numbers: readonly bigint[]): Hex {
   const used = numbers.slice(0, numbers.findLastIndex((number) => number !== 0n) + 1);
   return `0x${numbers.length.toString(16).padStart(2, '0')}${used.map((number) => subjectOf(number).slice(2)).join('')}`;
 }
 
-function unpacked(text: Hex): bigint[] {
+function unpackNumbers(text: Hex): bigint[] {
   return Array.from({ length: Number(text.slice(0, 4)) }, (_, index) => BigInt(`0x0${text.slice(4 + 64 * index, 68 + 64 * index)}`));
 }

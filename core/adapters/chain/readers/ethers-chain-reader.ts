@@ -8,7 +8,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { addressOf, type ContractAddresses, noContract } from '../../../sharing/chain/chain.ts';
 import { type ChainReader, offerStates } from '../../../sharing/chain/chain-reader.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
-import { orMoved, retryRemedy } from '../connection/chain-failure.ts';
+import { retryRemedy, withMovedNetworkAdvice } from '../connection/chain-failure.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { contractReader } from '../contracts/contract-calls.ts';
 import { withChainErrors } from '../contracts/contract-events.ts';
@@ -72,6 +72,6 @@ function chainSilent(): AppError {
   return new AppError('CHAIN_UNREACHABLE', {
     what: 'The chain does not answer.',
     consequence: 'Nothing was changed. You can repeat the request.',
-    remedy: orMoved(retryRemedy),
+    remedy: withMovedNetworkAdvice(retryRemedy),
   });
 }

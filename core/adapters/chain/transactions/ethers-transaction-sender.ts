@@ -91,8 +91,8 @@ export class EthersTransactionSender implements TransactionSender {
 
   carries(transaction: SignedTransaction, call: ChainCall): boolean {
     const { to, data, value } = Transaction.from(transaction.raw);
-    const asked = this.#encoded(call);
-    return to?.toLowerCase() === asked.to && data === asked.data && value === asked.value;
+    const expected = this.#encoded(call);
+    return to?.toLowerCase() === expected.to && data === expected.data && value === expected.value;
   }
 
   #encoded(call: ChainCall) {

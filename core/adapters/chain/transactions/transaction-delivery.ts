@@ -25,7 +25,7 @@ import { broadcast, isRefusedTransaction, type Reach, type Reception } from './t
  */
 export const receiptPace = { everyMs: 50, mostMs: 3_200 };
 /** We send the transaction at the first attempt, after about 3 seconds, and then about every 10 seconds. */
-const sendsAt = (attempt: number): boolean => attempt === 0 || (attempt >= 6 && attempt % 3 === 0);
+const isSendingAttempt = (attempt: number): boolean => attempt === 0 || (attempt >= 6 && attempt % 3 === 0);
 /** From this attempt on, each sending goes to the next node, because the current one may be cut off from the other nodes. */
 const NEXT_NODE_ATTEMPT = 9;
 /** Until this attempt, we wait for the end of another program's transaction that has our nonce. */
@@ -77,7 +77,7 @@ export async function finalReceipt(
     if ((await provider.getTransactionCount(from, 'latest')) <= nonce) {
       misses = 0;
       minedIn = 0;
-      if (sendsAt(attempts)) transaction = await send(provider, transaction, attempts, delivery);
+      if (isSendingAttempt(attempts)) transaction = await send(provider, transaction, attempts, delivery);
       attempts++;
       return undefined;
     }
@@ -90,7 +90,7 @@ export async function finalReceipt(
     }
     if (++misses < MISSES_MAX) return undefined;
     if ((await provider.getTransactionCount(from, await finalStateTag(provider, confirmations))) <= nonce) return undefined;
-    for (let asked = 0; asked < provider.nodeCount; asked++) {
+    for (let nodesTried = 0; nodesTried < provider.nodeCount; nodesTried++) {
       const outcome = await outcomeInBlocks(provider, transaction, signal);
       if (outcome !== null) {
         minedIn = outcome.block;
@@ -230,7 +230,8 @@ function outcomeUnknown(hash: Hex): AppError {
     'CHAIN_OUTCOME_UNKNOWN',
     {
       what: say`The chain node does not say what became of the transaction ${hash}.`,
-      consequence: 'The transaction may have taken effect. Vouchsafe keeps it as pending, and does not send a second transaction for the same step.',
+      consequence:
+        'The transaction may have taken effect. Vouchsafe keeps it as pending, and does not send a second transaction for the same step.',
       remedy: 'Repeat the step later. If this continues, ask the network operator for a chain node that keeps all blocks and receipts.',
     },
     { data: { hash } },

@@ -11,7 +11,13 @@ import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { type BlockCertificate, blockHeaderBytes, certificateBytesMax, decodeBlock, headerBytesMax } from '../../../ledger/block.ts';
-import { type CertifiedBytes, decoded, type StoredBlock, type StoredReceipts, VerificationError } from '../../../ledger/chain-verifier.ts';
+import {
+  type CertifiedBytes,
+  decodeUntrusted,
+  type StoredBlock,
+  type StoredReceipts,
+  VerificationError,
+} from '../../../ledger/chain-verifier.ts';
 import type { BlockSource } from '../../../ledger/chain-walk.ts';
 import { quantity } from '../../../ledger/ethereum-json.ts';
 import { type GenesisDocument, parseGenesisDocument } from '../../../ledger/genesis.ts';
@@ -129,7 +135,8 @@ export class BlockClient implements BlockSource {
 
   async headers(from: number, to: number): Promise<Uint8Array[]> {
     const headers = await this.#callIfOffered('vouchsafe_headers', [from, to], headersSchema);
-    if (headers === undefined) return (await this.#certifiedBlocks(from, to)).map(({ block }) => decoded(() => blockHeaderBytes(block)));
+    if (headers === undefined)
+      return (await this.#certifiedBlocks(from, to)).map(({ block }) => decodeUntrusted(() => blockHeaderBytes(block)));
     if (headers.length > to - from + 1) throw malformed('vouchsafe_headers');
     return headers;
   }
@@ -150,7 +157,7 @@ export class BlockClient implements BlockSource {
     });
     if (batch === undefined) return this.blocks(from, to).then((whole) => whole && { ...whole, earlier: [] });
     if (batch === null) return null;
-    const earlier = decoded(() => unpackReceipts(batch.earlier));
+    const earlier = decodeUntrusted(() => unpackReceipts(batch.earlier));
     if (earlier.length > to - from) throw malformed('vouchsafe_receipts');
     return { earlier, blocks: [batch.last], certificate: batch.certificate };
   }
@@ -217,7 +224,7 @@ function firstBatchOf(certified: readonly CertifiedBytes[]): CertifiedBytes[] {
   let bytes = 0;
   let transactions = 0;
   for (const next of certified) {
-    const block = decoded(() => decodeBlock(next.block));
+    const block = decodeUntrusted(() => decodeBlock(next.block));
     bytes += next.block.length;
     transactions += block.transactions.length;
     if (batch.length > 0 && (bytes > batchBytesMax || transactions > blockTransactionsMax)) break;

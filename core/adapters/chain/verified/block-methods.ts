@@ -36,10 +36,10 @@ export function blockMethods({ follower, chainId }: MethodContext): MethodTable 
   return {
     eth_chainId: () => quantity(chainId),
     eth_blockNumber: async () => quantity((await follower.head()).height),
-    eth_getBlockByNumber: async ([tag, whole]) => {
+    eth_getBlockByNumber: async ([tag, withTransactions]) => {
       const linked = await blockAt(tag);
       if (linked === null) return null;
-      if (whole === true) return blockJson(await withSenders(linked), true);
+      if (withTransactions === true) return blockJson(await withSenders(linked), true);
       const { keccak256 } = await follower.verifier();
       return { ...headerJson(linked), transactions: linked.block.transactions.map((raw) => transactionHashOf(raw, keccak256)) };
     },
@@ -48,12 +48,12 @@ export function blockMethods({ follower, chainId }: MethodContext): MethodTable 
       return linked && Promise.all(linked.receipts.map((_, index) => receiptAt(linked, index)));
     },
     eth_getLogs: ([query]) => allLogs(follower, logQuery.parse(query)),
-    eth_getTransactionReceipt: async ([wanted]) => {
-      const location = await follower.placeOf(hash.parse(wanted));
+    eth_getTransactionReceipt: async ([transactionHash]) => {
+      const location = await follower.placeOf(hash.parse(transactionHash));
       return location && receiptAt(location.block, location.index);
     },
-    eth_getTransactionByHash: async ([wanted]) => {
-      const location = await follower.locate(hash.parse(wanted));
+    eth_getTransactionByHash: async ([transactionHash]) => {
+      const location = await follower.locate(hash.parse(transactionHash));
       if (location === null) return null;
       const final = await withSenders(location.block);
       return transactionJson(final.transactions[location.index] as SignedTransaction, { final, index: location.index });

@@ -310,10 +310,10 @@ export class Follower {
   async #makeTransfer(): Promise<Anchor> {
     const { chainId, clock, random } = this.#options;
     const atMs = clock.nowMs();
-    const holder = await makeNewBlock(await this.#ready(), this.#nodes, chainId, random);
+    const chainWithTransfer = await makeNewBlock(await this.#ready(), this.#nodes, chainId, random);
     const { chain } = await this.#open();
     // A checkpoint or a reset may have replaced the chain meanwhile.
-    if (chain !== holder) return this.#makeTransfer();
+    if (chain !== chainWithTransfer) return this.#makeTransfer();
     this.#transferred = { atMs, chain };
     return chain.anchor;
   }

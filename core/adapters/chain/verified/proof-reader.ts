@@ -9,7 +9,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { blockHash, decodeHeader } from '../../../ledger/block.ts';
-import { decoded, VerificationError } from '../../../ledger/chain-verifier.ts';
+import { decodeUntrusted, VerificationError } from '../../../ledger/chain-verifier.ts';
 import { quantity } from '../../../ledger/ethereum-json.ts';
 import { rpcErrorCodes } from '../../../ledger/json-rpc.ts';
 import { proofBytesMax, provedState, type StateProof, type TrieState } from '../../../ledger/state-proof.ts';
@@ -131,5 +131,5 @@ function paramsOf({ call = null, accounts = [], seconds = 0 }: ProofQuery): unkn
 function parseProof(response: unknown): StateProof {
   const { data } = proofSchema.safeParse(response);
   if (data === undefined) throw new VerificationError(say`its proof of the state is malformed`);
-  return { ...data, header: decoded(() => decodeHeader(data.header)) };
+  return { ...data, header: decodeUntrusted(() => decodeHeader(data.header)) };
 }

@@ -24,7 +24,7 @@ import { stateMethods } from './state-methods.ts';
 import type { TrustStore } from './trust-store.ts';
 
 /** These methods are forwarded to a node without verification, because no decision depends on their results (rule R13). */
-const hints = new Set(['eth_sendRawTransaction', 'vouchsafe_status', 'vouchsafe_pace']);
+const unverifiedMethods = new Set(['eth_sendRawTransaction', 'vouchsafe_status', 'vouchsafe_pace']);
 
 export interface VerifiedOptions {
   /** The only node to ask. */
@@ -95,7 +95,7 @@ export class VerifiedProvider extends ChainProvider {
 
   override async send(method: string, params: unknown[]): Promise<unknown> {
     if (this.destroyed) throw closed();
-    if (hints.has(method)) return this.#hint(method, params);
+    if (unverifiedMethods.has(method)) return this.#hint(method, params);
     const handler = this.#methods[method];
     if (handler === undefined) throw makeError(`${method} cannot be verified`, 'UNSUPPORTED_OPERATION', { operation: method });
     try {

@@ -26,7 +26,7 @@ import type { StoredFile, TableStore } from './store.ts';
  * The socket timeout for each of the client's three attempts.
  * It is short, because the subscription buys no new data while it waits for the bucket.
  */
-const SILENCE_MS = 15_000;
+const SOCKET_TIMEOUT_MS = 15_000;
 
 /** On failure, every method throws AppError `TABLE_BUCKET_FAILED`. */
 export class BucketStore implements TableStore {
@@ -39,7 +39,7 @@ export class BucketStore implements TableStore {
   constructor(address: string, access: BucketAccess, signal?: AbortSignal) {
     const { name, prefix } = parseBucketAddress(address);
     this.location = address;
-    this.#client = newBucketClient({ ...access, virtualHosted: access.virtualHosted ?? false }, SILENCE_MS);
+    this.#client = newBucketClient({ ...access, virtualHosted: access.virtualHosted ?? false }, SOCKET_TIMEOUT_MS);
     this.#bucket = name;
     this.#prefix = prefix;
     this.#options = signal === undefined ? {} : { abortSignal: signal };
@@ -56,13 +56,13 @@ export class BucketStore implements TableStore {
   async lookUpPage(names: readonly string[]): Promise<(StoredFile | undefined)[]> {
     const [first = ''] = names;
     const otherFolder = names.findIndex((name) => posix.dirname(name) !== posix.dirname(first));
-    const wanted = otherFolder < 0 ? names : names.slice(0, otherFolder);
+    const namesInFolder = otherFolder < 0 ? names : names.slice(0, otherFolder);
     const characters = [...first].slice(0, -1);
     const after = characters.join('');
-    while (!wanted.at(-1)?.startsWith(characters.join(''))) characters.pop();
+    while (!namesInFolder.at(-1)?.startsWith(characters.join(''))) characters.pop();
     const start = characters.join('');
     for await (const { files, until } of this.#pages(start, after === start ? undefined : after)) {
-      const covered = wanted.filter((name) => until === null || name <= until);
+      const covered = namesInFolder.filter((name) => until === null || name <= until);
       if (covered.length > 0) return covered.map((name) => files.get(name));
     }
     return this.#fail({ name: 'IncompleteListing' });

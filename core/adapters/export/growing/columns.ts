@@ -10,7 +10,7 @@ import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import { type BlockTable, blocksOf, type Cells } from '../../../dataset/table/exported.ts';
 import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
-import { isSilent } from '../../../sharing/listings/delivery.ts';
+import { isColumnEmpty } from '../../../sharing/listings/delivery.ts';
 import { tooManyColumns } from './refusals.ts';
 import { type GrowingTarget, type ListedSeries, requiredColumns, type Series, seriesShape, type WrittenCheck } from './shapes.ts';
 
@@ -46,10 +46,10 @@ const withPositions = (series: readonly Series[]) =>
  * Returns the table's `existing` columns, plus the columns that the feed advertises (`listed`), and any other columns in which the delivery
  * has values. Other columns that are empty are not added, because their kind and unit are unknown.
  */
-export async function widened(held: readonly HeldColumn[], listed: readonly Series[], table: Table): Promise<HeldColumn[]> {
-  const columns = new Map([...held, ...withPositions(listed)].map((column) => [keyOf(column), column]));
+export async function widenColumns(existing: readonly HeldColumn[], listed: readonly Series[], table: Table): Promise<HeldColumn[]> {
+  const columns = new Map([...existing, ...withPositions(listed)].map((column) => [keyOf(column), column]));
   for (const column of withPositions(table.columns))
-    if (!columns.has(keyOf(column)) && !(await isSilent(table, column.position))) columns.set(keyOf(column), column);
+    if (!columns.has(keyOf(column)) && !(await isColumnEmpty(table, column.position))) columns.set(keyOf(column), column);
   if (columns.size >= COLUMNS_MAX) throw tooManyColumns();
   return [...columns.values()];
 }
@@ -64,7 +64,8 @@ export async function misfitColumn(listed: readonly ListedSeries[], table: Table
     const { position, title } = column;
     const found = table.columns[position];
     if (found === undefined && position > required) break;
-    if (found?.title !== title || (keyOf({ ...found, position }) !== keyOf(column) && !(await isSilent(table, position)))) return title;
+    if (found?.title !== title || (keyOf({ ...found, position }) !== keyOf(column) && !(await isColumnEmpty(table, position))))
+      return title;
   }
   return null;
 }
@@ -73,9 +74,9 @@ export async function misfitColumn(listed: readonly ListedSeries[], table: Table
  * Returns the `existing` columns, plus the fleet's columns that are missing from them.
  * In a fleet's table, the columns do not depend on the deliveries.
  */
-export function fleetColumns(held: readonly HeldColumn[], fleet: Pick<GrowingTarget, 'checkColumns'> & Listed): HeldColumn[] {
-  const wanted = [MACHINE_COLUMN, ...withPositions(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
-  return [...new Map([...held, ...wanted].map((column) => [keyOf(column), column])).values()];
+export function fleetColumns(existing: readonly HeldColumn[], fleet: Pick<GrowingTarget, 'checkColumns'> & Listed): HeldColumn[] {
+  const neededColumns = [MACHINE_COLUMN, ...withPositions(fleet.columns), ...(fleet.checkColumns ? [RESULT_COLUMN, REASON_COLUMN] : [])];
+  return [...new Map([...existing, ...neededColumns].map((column) => [keyOf(column), column])).values()];
 }
 
 /**
@@ -88,7 +89,7 @@ export async function assertFits({ columns }: Listed, machine: string | undefine
 }
 
 /** Returns a delivery with its time in microseconds of UTC, followed by `columns`. A column that the delivery lacks is empty. */
-export function fitted(table: Table, columns: readonly HeldColumn[], { machine, check }: Labels = {}): BlockTable {
+export function fitToColumns(table: Table, columns: readonly HeldColumn[], { machine, check }: Labels = {}): BlockTable {
   const labels = { [MACHINE_COLUMN.title]: machine, [RESULT_COLUMN.title]: check?.result, [REASON_COLUMN.title]: check?.reason };
   const delivered = new Set(withPositions(table.columns).map(keyOf));
   const sources = columns.map((column) => (delivered.has(keyOf(column)) ? column.position : -1));

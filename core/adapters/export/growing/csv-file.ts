@@ -14,7 +14,7 @@ import { csvOf, quoted } from '../../../dataset/table/csv.ts';
 import { nameWithCode, plainText, uniqueNames } from '../../../dataset/table/exported.ts';
 import { sha256OfFile } from '../../proving/artifact-store.ts';
 import { behindLinks, renameDurably, unlessMissing } from '../../system/atomic-file.ts';
-import { fitted, type HeldColumn, heldColumn, TIME_NAME, widened } from './columns.ts';
+import { fitToColumns, type HeldColumn, heldColumn, TIME_NAME, widenColumns } from './columns.ts';
 import { jsonLines, partialIn, writeFlushed } from './files.ts';
 import { changedByOthers, fileLocked, holdsOtherData } from './refusals.ts';
 import { type GrowingTable, type GrowingTarget, periodList } from './shapes.ts';
@@ -64,11 +64,11 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
     },
     async add(deliveries, withReceived) {
       let { columns, bytes } = before;
-      for (const { offerId } of deliveries) columns = await withReceived(offerId, (table) => widened(columns, target.columns, table));
+      for (const { offerId } of deliveries) columns = await withReceived(offerId, (table) => widenColumns(columns, target.columns, table));
       try {
-        await unlessLocked(path, beginCopy(path, partial, before, columns));
+        await explainLockErrors(path, beginCopy(path, partial, before, columns));
         for (const { offerId } of deliveries)
-          bytes = await withReceived(offerId, (table) => writeFlushed(partial, 'a', withoutFirst(csvOf(fitted(table, columns)))));
+          bytes = await withReceived(offerId, (table) => writeFlushed(partial, 'a', withoutTitleRow(csvOf(fitToColumns(table, columns)))));
         const after = {
           bytes,
           columns,
@@ -80,7 +80,7 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
         await writeFlushed(`${notePath}.partial`, 'w', [utf8(JSON.stringify(note))]);
         await maintain();
         await renameDurably(`${notePath}.partial`, notePath);
-        await unlessLocked(path, renameDurably(partial, path));
+        await explainLockErrors(path, renameDurably(partial, path));
       } finally {
         await rm(partial, { force: true });
       }
@@ -96,7 +96,7 @@ async function contentOf({ path, listingId }: GrowingTarget, notePath: string): 
   if (note?.listing !== listingId) throw holdsOtherData(path);
   const content = note.contents.findLast(({ bytes }) => bytes === file.size) ?? null;
   if (content?.sha256 === undefined || content.modifiedMs === file.mtimeMs) return content;
-  return content.sha256 === (await unlessLocked(path, sha256OfFile(path))) ? content : null;
+  return content.sha256 === (await explainLockErrors(path, sha256OfFile(path))) ? content : null;
 }
 
 /** Renames a changed file instead of overwriting it, because the change may be the user's work. */
@@ -104,10 +104,10 @@ async function setAside(path: string): Promise<void> {
   const names = Array.from({ length: CHANGED_COPIES_MAX }, (_, index) => `${path}.changed-${index + 1}`);
   const free = names.find((name) => !existsSync(name));
   if (free === undefined) throw changedByOthers(path);
-  await unlessLocked(path, renameDurably(path, free));
+  await explainLockErrors(path, renameDurably(path, free));
 }
 
-function unlessLocked<Result>(path: string, step: Promise<Result>): Promise<Result> {
+function explainLockErrors<Result>(path: string, step: Promise<Result>): Promise<Result> {
   return step.catch((error: NodeJS.ErrnoException) => {
     const { code = '' } = error;
     throw ['EBUSY', 'EPERM', 'EACCES'].includes(code) ? fileLocked(path, code) : error;
@@ -145,7 +145,7 @@ async function* paddedRows(path: string, added: number): AsyncGenerator<Uint8Arr
 }
 
 /** The first piece of `csvOf` is the row of titles. */
-async function* withoutFirst(pieces: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* withoutTitleRow(pieces: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
   await pieces.next();
   yield* pieces;
 }

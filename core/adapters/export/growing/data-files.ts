@@ -138,13 +138,13 @@ export async function* rowsOf(
   periods: FilePeriods,
 ): AsyncGenerator<Block> {
   const periodOf = periodFinder(target);
-  const wanted = new MachinePeriods().add(periods.values());
-  for (const { stored, sha256, periods: held } of sources) {
+  const selectedPeriods = new MachinePeriods().add(periods.values());
+  for (const { stored, sha256, periods: periodsInFile } of sources) {
     if (sha256 !== null && sha256 !== (await hashOf(store, stored))) throw new DamagedFile(stored);
-    const isWhole = held.values().every((period) => wanted.has(period));
+    const isWhole = periodsInFile.values().every((period) => selectedPeriods.has(period));
     for await (const block of readBlocks(store, stored, columns)) {
       signal?.throwIfAborted();
-      yield isWhole ? block : block.map((values) => values.filter((_, row) => wanted.has(periodOf(block, row))));
+      yield isWhole ? block : block.map((values) => values.filter((_, row) => selectedPeriods.has(periodOf(block, row))));
     }
   }
 }

@@ -46,7 +46,7 @@ export async function withDeltaTable<Result>(
     try {
       let table = opened.get(key);
       if (table !== undefined) await requireCurrent(store, table, purpose);
-      table ??= await read(access);
+      table ??= await readTableState(access);
       opened.set(key, table);
       if ('refusal' in table) throw table.refusal;
       return await work(new DeltaTable(access, table));
@@ -66,20 +66,20 @@ async function requireCurrent(store: TableStore, table: TableState | Refused, pu
   if (purpose === 'check') await table.inventory.checkPage(store);
 }
 
-async function read(access: TableAccess): Promise<TableState | Refused> {
+async function readTableState(access: TableAccess): Promise<TableState | Refused> {
   const { store, target } = access;
   // Read the log before listing the folder.
   // A file is written before its commit, so the listing then includes every file that the log names.
   const log = await DeltaLog.read(store);
-  const listing = new Map<string, StoredFile>();
-  for await (const file of store.list('')) listing.set(file.name, file);
-  if (listing.has(STAGED)) {
-    await finishStaged(store, (name) => listing.has(name));
-    return read(access);
+  const storedFiles = new Map<string, StoredFile>();
+  for await (const file of store.list('')) storedFiles.set(file.name, file);
+  if (storedFiles.has(STAGED)) {
+    await finishStaged(store, (name) => storedFiles.has(name));
+    return readTableState(access);
   }
   const { note: anyNote, isIntact } = await readNote(store);
   const note = anyNote?.listing === contentIdOf(target) ? anyNote : undefined;
-  const isEmpty = log.version < 0 && listing.keys().every(isIncidental);
+  const isEmpty = log.version < 0 && storedFiles.keys().every(isIncidental);
   if (!isEmpty && (log.lastOwn?.fleet ?? (log.lastOwn ?? note)?.listing) !== contentIdOf(target))
     return { log, refusal: holdsOtherData(store.location) };
 
@@ -93,8 +93,8 @@ async function read(access: TableAccess): Promise<TableState | Refused> {
     return { log, refusal: changedByOthers(store.location) };
   if (log.version < 0 ? !isEmpty : !log.isComplete && log.damaged.size === 0) log.damaged.add(LOG);
   const inSubfolders = log.files.keys().filter((name) => name.includes('/'));
-  for (const [name, file] of await lookUp(store, inSubfolders)) listing.set(name, file);
-  const inventory = await Inventory.take(access, { log, listing, note, columns });
+  for (const [name, file] of await lookUp(store, inSubfolders)) storedFiles.set(name, file);
+  const inventory = await Inventory.take(access, { log, listing: storedFiles, note, columns });
   inventory.isNoteOutdated ||= !isIntact;
   const replaced = new ReplacedFiles(log, inventory);
   const origins = await Origins.read(store, log);

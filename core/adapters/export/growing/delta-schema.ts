@@ -19,7 +19,7 @@ const WRITER_VERSION_MAX = 4;
 
 const fieldShape = z.object({ name: z.string(), type: z.unknown(), nullable: z.boolean(), metadata: z.record(z.string(), z.unknown()) });
 const schemaShape = z.object({ fields: z.array(fieldShape) });
-const fieldsIn = ({ schemaString }: MetaData) => schemaShape.safeParse(jsonLines(schemaString)[0]).data?.fields ?? [];
+const parseSchemaFields = ({ schemaString }: MetaData) => schemaShape.safeParse(jsonLines(schemaString)[0]).data?.fields ?? [];
 
 /**
  * Derives column names from the titles. Spark refuses spaces and most punctuation in names, and it ignores case.
@@ -30,7 +30,7 @@ export function namesOf(columns: readonly HeldColumn[]): string[] {
   return uniqueNames([TIME_NAME, ...names], '_', (name) => name.toLowerCase());
 }
 
-function fieldsOf(columns: readonly HeldColumn[]) {
+function buildSchemaFields(columns: readonly HeldColumn[]) {
   const names = namesOf(columns);
   return [
     { type: 'timestamp', metadata: {} },
@@ -48,9 +48,9 @@ export function emptyMetaData(createdTime: number): MetaData {
 
 /** Adds the columns that the schema lacks, and keeps what other programs have set. Returns `metaData` itself if none is lacking. */
 export function withColumns(metaData: MetaData, columns: readonly HeldColumn[]): MetaData {
-  const fields = fieldsIn(metaData);
+  const fields = parseSchemaFields(metaData);
   const names = new Set(fields.map(({ name }) => name));
-  const added = fieldsOf(columns).filter(({ name }) => !names.has(name));
+  const added = buildSchemaFields(columns).filter(({ name }) => !names.has(name));
   return added.length === 0 ? metaData : { ...metaData, schemaString: JSON.stringify({ type: 'struct', fields: [...fields, ...added] }) };
 }
 
@@ -59,12 +59,12 @@ export function acceptsFiles({ protocol, metaData }: Pick<Action, 'protocol' | '
   if (protocol && (protocol.minReaderVersion > PROTOCOL.minReaderVersion || protocol.minWriterVersion > WRITER_VERSION_MAX)) return false;
   if (!metaData) return true;
   const hasRule = (settings: object) => Object.keys(settings).some((key) => /^delta\.(constraints|invariants|generation)/.test(key));
-  const own = new Map(fieldsOf(columns).map((field) => [field.name.toLowerCase(), field]));
+  const own = new Map(buildSchemaFields(columns).map((field) => [field.name.toLowerCase(), field]));
   const fits = (field: z.infer<typeof fieldShape>) => {
     const { name, type } = own.get(field.name.toLowerCase()) ?? field;
     return field.nullable && !hasRule(field.metadata) && field.name === name && field.type === type;
   };
-  return metaData.partitionColumns.length === 0 && !hasRule(metaData.configuration) && fieldsIn(metaData).every(fits);
+  return metaData.partitionColumns.length === 0 && !hasRule(metaData.configuration) && parseSchemaFields(metaData).every(fits);
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Table } from '../../../dataset/table/table.ts';
 import type { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { valuesOf } from '../parquet.ts';
-import { assertFits, fitted, fleetColumns, type HeldColumn, widened } from './columns.ts';
+import { assertFits, fitToColumns, fleetColumns, type HeldColumn, widenColumns } from './columns.ts';
 import { filesToMerge } from './compaction.ts';
 import { type Block, DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
 import type { Action } from './delta-actions.ts';
@@ -177,13 +177,15 @@ export class DeltaTable implements GrowingTable {
     const { log } = this.#state;
     const machine = target.fleet?.machine ?? undefined;
     if (target.fleet) await assertFits(target, machine, table);
-    const columns = target.fleet ? fleetColumns(this.#state.columns, target) : await widened(this.#state.columns, target.columns, table);
+    const columns = target.fleet
+      ? fleetColumns(this.#state.columns, target)
+      : await widenColumns(this.#state.columns, target.columns, table);
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
     this.#state.columns = columns;
     if (machine !== undefined) await this.#noteListing(machine, period);
     // Save the note before the data file, because a lost log is rebuilt with the help of the note.
     if (this.#isNoteOutdated()) await this.#saveNote();
-    const blocks = valuesOf({ ...fitted(table, columns, { machine, check }), long: [] }, { doubles: true });
+    const blocks = valuesOf({ ...fitToColumns(table, columns, { machine, check }), long: [] }, { doubles: true });
     const file = await this.#write(periodFileName(period, this.#machine), this.#own([period]), blocks);
     const info = {
       operation: 'WRITE',
@@ -283,16 +285,16 @@ export class DeltaTable implements GrowingTable {
     const actions: Action[] = [{ commitInfo: { timestamp, ...info, engineInfo: 'Vouchsafe', ...owner, vouchsafe } }];
     if (!log.protocol) actions.push({ protocol: PROTOCOL });
     if (metaData !== log.metaData) actions.push({ metaData });
-    const leaving = removed.flatMap((name) => log.files.get(name) ?? []);
-    const coming = added.map(({ add }) => ({ ...add, dataChange }));
-    actions.push(log.rowCountAfter(leaving, coming));
+    const removedEntries = removed.flatMap((name) => log.files.get(name) ?? []);
+    const addedEntries = added.map(({ add }) => ({ ...add, dataChange }));
+    actions.push(log.rowCountAfter(removedEntries, addedEntries));
     // Write the removals before the additions, so a truncated commit cannot duplicate rows.
-    for (const { path, size, partitionValues } of leaving) {
+    for (const { path, size, partitionValues } of removedEntries) {
       // Readers of Delta's change data feed need the size.
       const remove = { path, deletionTimestamp: timestamp, dataChange, extendedFileMetadata: true, partitionValues, size };
       actions.push({ remove });
     }
-    for (const add of coming) actions.push({ add });
+    for (const add of addedEntries) actions.push({ add });
     await log.commit(store, actions);
     for (const name of removed) inventory.exclude(name);
     for (const file of added) inventory.include(file);
@@ -300,8 +302,8 @@ export class DeltaTable implements GrowingTable {
 
   async #checkpointAfter(commits: number): Promise<void> {
     const { log, inventory } = this.#state;
-    const forSize = Math.min(CHECKPOINT_COMMITS.max, (log.files.size + log.tombstones.size) / CHECKPOINT_FILES);
-    if (log.version - log.checkpointVersion < Math.max(commits, forSize)) return;
+    const commitsForTableSize = Math.min(CHECKPOINT_COMMITS.max, (log.files.size + log.tombstones.size) / CHECKPOINT_FILES);
+    if (log.version - log.checkpointVersion < Math.max(commits, commitsForTableSize)) return;
     await this.#saveNote();
     await log.checkpoint(this.#access.store, inventory.listing);
   }

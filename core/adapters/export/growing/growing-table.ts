@@ -18,7 +18,7 @@ import type { CompactChoice, GrowingTable, GrowingTarget, Holdings, PaidDelivery
  * Returns that setting.
  */
 export function chooseTable(target: GrowingTarget, compact: CompactChoice, signal?: AbortSignal): Promise<boolean> {
-  return withGrowing(target, 'choose', signal, async (table) => {
+  return withOpenTable(target, 'choose', signal, async (table) => {
     await table.choose(compact);
     return table.compact;
   });
@@ -29,12 +29,12 @@ export function chooseTable(target: GrowingTarget, compact: CompactChoice, signa
  * It neither creates nor repairs the table.
  */
 export function checkTable(target: GrowingTarget, signal?: AbortSignal): Promise<TableStatus> {
-  return withGrowing(target, 'check', signal, async (table) => statusOf(table));
+  return withOpenTable(target, 'check', signal, async (table) => statusOf(table));
 }
 
 /** Reports which of `periods` the table lacks, without creating or repairing it. The periods of a damaged file count as missing. */
 export function deliveriesHeld(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
-  return withGrowing(target, 'read', signal, async (table) => {
+  return withOpenTable(target, 'read', signal, async (table) => {
     const isHeld = (period: number) => table.periods.has(period) && !table.isFromOtherListing(period);
     await table.verify(periods.filter(isHeld));
     const missing = periods.filter((period) => !isHeld(period));
@@ -46,7 +46,7 @@ export function deliveriesHeld(target: GrowingTarget, periods: readonly number[]
 
 /** Returns the names of existing files with the rows of a period. There are none if the table lacks it. */
 export function deliveryFiles(target: GrowingTarget, period: number, signal?: AbortSignal): Promise<string[]> {
-  return withGrowing(target, 'read', signal, async (table) => (table.periods.has(period) ? table.filesOf(period) : []));
+  return withOpenTable(target, 'read', signal, async (table) => (table.periods.has(period) ? table.filesOf(period) : []));
 }
 
 /**
@@ -59,7 +59,7 @@ export function addDeliveries(
   withReceived: WithReceived,
   signal?: AbortSignal,
 ): Promise<void> {
-  return withGrowing(target, 'write', signal, async (table) => {
+  return withOpenTable(target, 'write', signal, async (table) => {
     await table.verify(deliveries.map(({ period }) => period).filter((period) => table.periods.has(period)));
     const lacking = new Map(deliveries.filter(({ period }) => !table.periods.has(period)).map((delivery) => [delivery.period, delivery]));
     if (lacking.size === 0) return;
@@ -72,7 +72,7 @@ export function addDeliveries(
 
 /** Takes damaged files out of the table, and does one step of its compaction and clean-up. */
 export function maintainTable(target: GrowingTarget, signal?: AbortSignal): Promise<void> {
-  return withGrowing(target, 'write', signal, (table) => table.maintain());
+  return withOpenTable(target, 'write', signal, (table) => table.maintain());
 }
 
 function statusOf(table: GrowingTable): TableStatus {
@@ -80,7 +80,7 @@ function statusOf(table: GrowingTable): TableStatus {
   return { snapshotId, damaged, compact, needsUpkeep: table.needsUpkeep() };
 }
 
-async function withGrowing<Result>(
+async function withOpenTable<Result>(
   target: GrowingTarget,
   purpose: Purpose,
   signal: AbortSignal | undefined,

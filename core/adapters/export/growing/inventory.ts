@@ -18,8 +18,8 @@ import { PAGE_FILES, requireUnchanged, type StoredFile, type TableAccess, type T
  * Cached results of checking files, by name. A result is valid while the file has the same `stamp`, which changes with each modification.
  * `content` is null for a damaged file.
  */
-type Verdicts = Map<string, { readonly stamp: string; readonly content: Content | null }>;
-const verdictsOfTables = new Map<string, Verdicts>();
+type CheckResults = Map<string, { readonly stamp: string; readonly content: Content | null }>;
+const checkResultsByTable = new Map<string, CheckResults>();
 
 interface FoundTable {
   readonly log: DeltaLog;
@@ -46,7 +46,7 @@ export class Inventory {
   readonly #columns: readonly HeldColumn[];
   readonly #noted: ReadonlyMap<string, Content>;
   readonly #notedMs: number;
-  readonly #verdicts: Verdicts;
+  readonly #verdicts: CheckResults;
   /** The names of the files that `checkPage` still has to check in this round, in ascending order. */
   #unchecked: string[] = [];
 
@@ -57,8 +57,8 @@ export class Inventory {
     this.#columns = columns;
     this.#noted = notedContents(note);
     this.#notedMs = this.checkedMs;
-    this.#verdicts = verdictsOfTables.get(location) ?? new Map();
-    verdictsOfTables.set(location, this.#verdicts);
+    this.#verdicts = checkResultsByTable.get(location) ?? new Map();
+    checkResultsByTable.set(location, this.#verdicts);
     for (const name of this.#verdicts.keys()) if (!listing.has(name)) this.#verdicts.delete(name);
   }
 

@@ -219,23 +219,26 @@ export class PkgClient {
     pseudonyms: readonly { readonly keys: PseudonymKeys; readonly roles: number }[],
     { expiry, signal }: { readonly expiry?: number | undefined; readonly signal?: AbortSignal } = {},
   ): Promise<SignedEnrolment[]> {
-    const wanted = await Promise.all(pseudonyms.map(({ keys, roles }) => this.#proven(applicant, keys, roles)));
+    const requestedPseudonyms = await Promise.all(pseudonyms.map(({ keys, roles }) => this.#proven(applicant, keys, roles)));
     const { enrolments } = await this.#connection.requestJson(
       {
         method: 'POST',
         path: '/v1/enrolments',
-        value: { version: pkgMessagesVersion, applicationId, pseudonyms: wanted, expiry },
+        value: { version: pkgMessagesVersion, applicationId, pseudonyms: requestedPseudonyms, expiry },
         signal,
         signer: applicant,
       },
       enrolmentsResponseSchema,
     );
-    const good = enrolments.length === wanted.length && enrolments.every((entry, position) => this.#isEnrolmentOf(entry, wanted[position]));
+    const good =
+      enrolments.length === requestedPseudonyms.length &&
+      enrolments.every((entry, position) => this.#isEnrolmentOf(entry, requestedPseudonyms[position]));
     if (good) return enrolments;
     throw new AppError('PKG_ENROLMENT_INVALID', {
       what: "The network's key service (PKG) sent an invalid registration. The registration does not match the requested account (pseudonym), or lacks the network's signature.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy: 'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
+      remedy:
+        'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -260,7 +263,8 @@ export class PkgClient {
     throw new AppError('PKG_REVOCATION_INVALID', {
       what: "The network's key service (PKG) sent a revocation with an invalid signature.",
       consequence: 'It was not used and not sent to the chain.',
-      remedy: 'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
+      remedy:
+        'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
@@ -268,24 +272,25 @@ export class PkgClient {
    * Asks the authority to confirm the member's name. If it returns a signature, checks that this authority has signed `digest`.
    * @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*`
    */
-  async name(applicant: RequestSigner, wanted: NameRequest, digest: Hex, signal?: AbortSignal): Promise<NameStatus> {
-    const request = { method: 'POST', path: '/v3/names', value: { version: 3, ...wanted }, signer: applicant, signal };
+  async name(applicant: RequestSigner, nameRequest: NameRequest, digest: Hex, signal?: AbortSignal): Promise<NameStatus> {
+    const request = { method: 'POST', path: '/v3/names', value: { version: 3, ...nameRequest }, signer: applicant, signal };
     const status = await this.#connection.requestJson(request, nameStatusSchema).catch((error: unknown) => {
       throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
     });
     // Drop a signature that we did not ask for. Otherwise a single authority could make the member's program treat the name as final.
-    if (wanted.step !== 'sign' || status.signature === null) return { ...status, signature: null };
+    if (nameRequest.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
     throw new AppError('PKG_NAME_INVALID', {
       what: "The network's key service (PKG) sent an invalid signature for the name.",
       consequence: 'Nothing was published.',
-      remedy: 'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
+      remedy:
+        'Check that your network file and this key service (PKG) belong to the same network. If they do, tell the operator of the network.',
     });
   }
 
   /** Asks for a further role, and returns the decision so far. @throws AppError `ROLES_UNSUPPORTED`, `PKG_*` */
-  async role(applicant: RequestSigner, wanted: RoleRequest, signal?: AbortSignal): Promise<RoleStatus> {
-    const request = { method: 'POST', path: '/v3/roles', value: { version: 3, ...wanted }, signer: applicant, signal };
+  async role(applicant: RequestSigner, roleRequest: RoleRequest, signal?: AbortSignal): Promise<RoleStatus> {
+    const request = { method: 'POST', path: '/v3/roles', value: { version: 3, ...roleRequest }, signer: applicant, signal };
     return this.#connection.requestJson(request, roleStatusSchema).catch((error: unknown) => {
       throw isAppError(error, 'NOT_FOUND') ? rolesUnsupported() : error;
     });

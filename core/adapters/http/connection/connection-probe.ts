@@ -47,9 +47,9 @@ const outdatedCertificate = /^CERT_(?:NOT_YET_VALID|HAS_EXPIRED)$/;
 /** Returns the problem with the connection, or null if there is none. */
 export async function probeConnection(host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault | null> {
   const response = await sendProbe(host, options);
-  if (response instanceof Error) return faultOfError(response, host, options);
+  if (response instanceof Error) return diagnoseError(response, host, options);
   if (!host.isService) return null;
-  return response.isJson ? clockFault(response, options.clock) : faultOfForeignResponse(response, host);
+  return response.isJson ? clockFault(response, options.clock) : diagnoseForeignResponse(response, host);
 }
 
 /** Sends the probe over a new connection, because a firewall may block new connections while existing ones still work. */
@@ -78,9 +78,9 @@ function issuerAt(socket: TLSSocket): string {
   return visibleLine(String(issuer?.CN ?? issuer?.O ?? '?').slice(0, 64));
 }
 
-async function faultOfError(error: NodeJS.ErrnoException, host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault> {
+async function diagnoseError(error: NodeJS.ErrnoException, host: ProbedHost, options: ProbeOptions): Promise<ConnectionFault> {
   const fault = connectionFault(error);
-  if (fault === null) return faultOfSilence(error, new URL(host.url), options);
+  if (fault === null) return diagnoseNoResponse(error, new URL(host.url), options);
   if (!isUnknownIssuer(error) && !outdatedCertificate.test(error.code ?? '')) return fault;
   const unchecked = await sendProbe({ url: host.url, acceptsAnyCertificate: true }, options);
   if (unchecked instanceof Error) return fault;
@@ -93,7 +93,7 @@ async function faultOfError(error: NodeJS.ErrnoException, host: ProbedHost, opti
   };
 }
 
-async function faultOfSilence({ code }: NodeJS.ErrnoException, url: URL, { timeoutMs }: ProbeOptions): Promise<ConnectionFault> {
+async function diagnoseNoResponse({ code }: NodeJS.ErrnoException, url: URL, { timeoutMs }: ProbeOptions): Promise<ConnectionFault> {
   const name = bareHost(url.hostname);
   const blocked = (reason: Sentence): ConnectionFault => ({ cause: 'blocked-port', reason, remedy: firewallRemedy });
   // This address is local, because only a network that runs on a single computer has addresses without TLS.
@@ -121,7 +121,7 @@ function isKnownName(name: string, signal: AbortSignal): Promise<boolean> {
 }
 
 /** Explains a response that has a trusted certificate, but does not come from one of our services. */
-function faultOfForeignResponse(response: ProbeResponse, { url, authority }: ProbedHost): ConnectionFault {
+function diagnoseForeignResponse(response: ProbeResponse, { url, authority }: ProbedHost): ConnectionFault {
   const { status, issuer } = response;
   // A network can issue its own TLS certificates, with the certificate authority in `authority`.
   // Another issuer then points to a proxy that inspects TLS. Such a proxy refuses the network's certificate, and sends its own error page.

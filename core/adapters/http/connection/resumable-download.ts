@@ -40,7 +40,7 @@ interface FileDownload {
 export async function downloadFile(connection: ServiceConnection, download: FileDownload): Promise<void> {
   const lock = await lockFolder(dirname(download.destination), download.signal);
   try {
-    await downloadAlone(connection, download);
+    await downloadWhileLocked(connection, download);
   } finally {
     lock.release();
   }
@@ -58,16 +58,16 @@ async function lockFolder(folder: string, signal: AbortSignal | undefined): Prom
   return poll(tryLock, { everyMs: lockRetryMs, signal });
 }
 
-async function downloadAlone(connection: ServiceConnection, download: FileDownload): Promise<void> {
+async function downloadWhileLocked(connection: ServiceConnection, download: FileDownload): Promise<void> {
   const { destination, bytes, sha256 } = download;
   const partial = `${destination}.download`;
   // Another process may have downloaded the file while this one waited for the lock.
   if (existsSync(destination) && (await sha256Of(destination)) === sha256) return;
   const file = await writing(destination, () => open(partial, 'a'));
-  let kept: number;
+  let resumedBytes: number;
   try {
-    kept = (await file.stat()).size;
-    for (let offset = kept; offset < bytes; ) {
+    resumedBytes = (await file.stat()).size;
+    for (let offset = resumedBytes; offset < bytes; ) {
       const part = await readRange(connection, download, offset, Math.min(offset + rangeBytes, bytes) - 1);
       await writing(destination, () => file.appendFile(part));
       offset += part.length;
@@ -81,7 +81,7 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
     await rm(partial, { force: true });
     // The bytes from an earlier attempt may have come from a different server, or a power cut may have damaged them.
     // So download the whole file again before reporting this server as faulty.
-    if (kept > 0) return downloadAlone(connection, download);
+    if (resumedBytes > 0) return downloadWhileLocked(connection, download);
     throw new AppError(
       'DOWNLOAD_HASH_MISMATCH',
       {

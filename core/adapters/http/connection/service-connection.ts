@@ -143,12 +143,12 @@ export class ServiceConnection {
     };
     // Count timer ticks instead of reading the clock, so a stall of our own process does not count against the service.
     let waitedMs = 0;
-    const isKnown = performance.now() < (silentSince.get(this.#base) ?? Number.NEGATIVE_INFINITY) + silenceMs.remembered;
+    const wasRecentlySilent = performance.now() < (silentSince.get(this.#base) ?? Number.NEGATIVE_INFINITY) + silenceMs.remembered;
     const timer = setInterval(() => {
       if (waitedMs === 0) this.#exchangeWithoutPause({ method: 'GET', path: '/v1/info', signal: ended.signal }).then(end, end);
       waitedMs += silenceMs.step;
-      if (waitedMs < (isKnown ? silenceMs.again : silenceMs.first)) return;
-      if (!isKnown) silentSince.set(this.#base, performance.now());
+      if (waitedMs < (wasRecentlySilent ? silenceMs.again : silenceMs.first)) return;
+      if (!wasRecentlySilent) silentSince.set(this.#base, performance.now());
       for (const timeOut of this.#running) timeOut();
       end();
     }, silenceMs.step);
@@ -176,18 +176,18 @@ export class ServiceConnection {
     const timeOut = () => stop.abort(new DOMException('the request timed out', 'TimeoutError'));
     request.signal?.addEventListener('abort', cancel);
     this.#running.add(timeOut);
-    const slow = setResponseTimeout(
+    const slowNoticeTimer = setResponseTimeout(
       () => notifySlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`),
       slowMs,
     );
     const responseTimeoutMs = request.isSlow || body.length > quickBodyBytesMax ? timeoutMs : timeoutMsMax;
-    const giveUp = setResponseTimeout(timeOut, responseTimeoutMs);
-    const limit = setResponseTimeout(timeOut, timeoutMs);
+    const responseStartTimer = setResponseTimeout(timeOut, responseTimeoutMs);
+    const overallTimer = setResponseTimeout(timeOut, timeoutMs);
     try {
       const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
       const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {
-        clearTimeout(slow);
-        clearTimeout(giveUp);
+        clearTimeout(slowNoticeTimer);
+        clearTimeout(responseStartTimer);
         this.#running.delete(timeOut);
       });
       silentSince.delete(this.#base);
@@ -199,7 +199,7 @@ export class ServiceConnection {
     } catch (error) {
       throw signal.aborted ? signal.reason : error;
     } finally {
-      clearTimeout(limit);
+      clearTimeout(overallTimer);
       request.signal?.removeEventListener('abort', cancel);
     }
   }

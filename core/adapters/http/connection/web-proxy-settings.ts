@@ -28,10 +28,10 @@ interface System {
 /** Runs the system's proxy script for a URL. The result has the form `PROXY gate:3128;DIRECT`. */
 type ScriptRunner = (url: string) => Promise<string>;
 
-const none: WebProxySettings = { address: '', exceptions: [] };
+const noProxy: WebProxySettings = { address: '', exceptions: [] };
 /** We read the system's settings again after this time, because a laptop can move to another network while the app runs. */
 const rereadMs = 60_000;
-const found = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim() ?? '';
+const firstCapture = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim() ?? '';
 const listOf = (text = '') => text.match(/[^\s,;']+/g) ?? [];
 
 /** For each operating system, the command that prints its proxy settings and a parser for the output. */
@@ -44,11 +44,11 @@ export const systems: Partial<Record<NodeJS.Platform, System>> = {
     ],
     script: /AutoConfigURL +REG_SZ +\S/,
     read: (text) => {
-      if (!/ProxyEnable\s+REG_DWORD\s+0x1/.test(text)) return none;
-      const servers = found(/ProxyServer\s+REG_SZ(.*)/, text);
+      if (!/ProxyEnable\s+REG_DWORD\s+0x1/.test(text)) return noProxy;
+      const servers = firstCapture(/ProxyServer\s+REG_SZ(.*)/, text);
       return {
-        address: servers.includes('=') ? found(/https=([^;]*)/, servers) : servers,
-        exceptions: listOf(found(/ProxyOverride\s+REG_SZ(.*)/, text)),
+        address: servers.includes('=') ? firstCapture(/https=([^;]*)/, servers) : servers,
+        exceptions: listOf(firstCapture(/ProxyOverride\s+REG_SZ(.*)/, text)),
       };
     },
   },
@@ -56,24 +56,30 @@ export const systems: Partial<Record<NodeJS.Platform, System>> = {
     command: ['/usr/sbin/scutil', '--proxy'],
     script: /ProxyAuto(?:Config|Discovery)Enable : 1/,
     read: (text) => {
-      if (found(/HTTPSEnable : (.*)/, text) !== '1') return none;
-      const listed = listOf(found(/ExceptionsList : <array> \{([^}]*)/, text).replace(/\d+ : /g, ''));
+      if (firstCapture(/HTTPSEnable : (.*)/, text) !== '1') return noProxy;
+      const listed = listOf(firstCapture(/ExceptionsList : <array> \{([^}]*)/, text).replace(/\d+ : /g, ''));
       const simple = /ExcludeSimpleHostnames : 1/.test(text) ? ['<local>'] : [];
-      return { address: `${found(/HTTPSProxy : (.*)/, text)}:${found(/HTTPSPort : (.*)/, text)}`, exceptions: [...listed, ...simple] };
+      return {
+        address: `${firstCapture(/HTTPSProxy : (.*)/, text)}:${firstCapture(/HTTPSPort : (.*)/, text)}`,
+        exceptions: [...listed, ...simple],
+      };
     },
   },
   linux: {
     command: ['gsettings', 'list-recursively', 'org.gnome.system.proxy'],
     script: / mode 'auto'/,
     read: (text) => {
-      const host = found(/https host '(.*)'/, text);
-      if (!/ mode 'manual'/.test(text) || host === '') return none;
-      return { address: `${host}:${found(/https port (.*)/, text)}`, exceptions: listOf(found(/ignore-hosts \[(.*)\]/, text)) };
+      const host = firstCapture(/https host '(.*)'/, text);
+      if (!/ mode 'manual'/.test(text) || host === '') return noProxy;
+      return {
+        address: `${host}:${firstCapture(/https port (.*)/, text)}`,
+        exceptions: listOf(firstCapture(/ignore-hosts \[(.*)\]/, text)),
+      };
     },
   },
 };
 
-let last: { readonly atMs: number; readonly settings: Promise<WebProxySettings> } | undefined;
+let cachedSettings: { readonly atMs: number; readonly settings: Promise<WebProxySettings> } | undefined;
 let runScript: ScriptRunner | undefined;
 let skippedScript = false;
 
@@ -92,16 +98,19 @@ export function skippedProxyScript(): boolean {
 
 function systemSettings(): Promise<WebProxySettings> {
   const system = systems[process.platform];
-  if (system === undefined) return Promise.resolve(none);
-  if (last === undefined || Math.abs(systemClock.nowMs() - last.atMs) > rereadMs) {
+  if (system === undefined) return Promise.resolve(noProxy);
+  if (cachedSettings === undefined || Math.abs(systemClock.nowMs() - cachedSettings.atMs) > rereadMs) {
     const [program, ...args] = system.command;
     // We ignore errors. If the command is not installed, the output is empty, and we treat empty output as "no proxy".
     const printed = new Promise<string>((resolve) =>
       execFile(program, args, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
     );
-    last = { atMs: systemClock.nowMs(), settings: printed.then((text) => ({ ...system.read(text), hasScript: system.script.test(text) })) };
+    cachedSettings = {
+      atMs: systemClock.nowMs(),
+      settings: printed.then((text) => ({ ...system.read(text), hasScript: system.script.test(text) })),
+    };
   }
-  return last.settings;
+  return cachedSettings.settings;
 }
 
 /**
@@ -113,8 +122,8 @@ export async function webProxyFor(host: string, port = 443): Promise<string | nu
   const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY } = process.env;
   const isAmong = (exceptions: readonly string[]) => exceptions.some((exception) => matches(host, port, exception.toLowerCase()));
   if (isAmong(['localhost', '127.0.0.0/8', '::1', ...listOf(no_proxy || NO_PROXY)])) return null;
-  const named = https_proxy || HTTPS_PROXY;
-  const { address, exceptions, hasScript } = named ? { ...none, address: named } : await systemSettings();
+  const environmentProxy = https_proxy || HTTPS_PROXY;
+  const { address, exceptions, hasScript } = environmentProxy ? { ...noProxy, address: environmentProxy } : await systemSettings();
   if (hasScript && !isThisMachine(host)) {
     if (runScript !== undefined) return firstProxy(await runScript(`https://${urlHost(host)}:${port}/`));
     skippedScript = address === '';

@@ -67,7 +67,7 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
   server.setTimeout(IDLE_MS);
   boundConnections(server, CLIENT_CONNECTIONS_MAX, reverseProxy);
   const sockets = openSockets(server);
-  const isOutside = outsideTest(reverseProxy);
+  const isOutside = createOutsideClientCheck(reverseProxy);
   server.on('request', (request, response) => {
     const upstream = upstreams.find((candidate) => candidate.serves(request));
     const client = clientAddress(request, reverseProxy);
@@ -99,21 +99,21 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
 
 function serverFor({ host, certificates, log }: FrontOptions): Server {
   // A client that dials an IP address names no host, and gets the default certificate.
-  const unnamed = certificates.find((certificate) => isIP(bareHost(certificate.host)) !== 0) ?? certificates[0];
-  if (unnamed === undefined) {
+  const defaultCertificate = certificates.find((certificate) => isIP(bareHost(certificate.host)) !== 0) ?? certificates[0];
+  if (defaultCertificate === undefined) {
     if (host !== '127.0.0.1') throw tlsRequired(say`node`, host);
     return createServer(timeouts);
   }
-  const named = certificates
-    .filter((certificate) => certificate.host !== unnamed.host)
+  const otherContexts = certificates
+    .filter((certificate) => certificate.host !== defaultCertificate.host)
     .map((certificate) => ({ host: certificate.host, context: createSecureContext(readCertificate(certificate.tls)) }));
   const server = createSecureServer({
     ...timeouts,
-    ...readCertificate(unnamed.tls),
+    ...readCertificate(defaultCertificate.tls),
     handshakeTimeout: HANDSHAKE_MS,
-    SNICallback: (name, done) => done(null, named.find((certificate) => certificate.host === name)?.context),
+    SNICallback: (name, done) => done(null, otherContexts.find((certificate) => certificate.host === name)?.context),
   });
-  keepCertificateFresh(server, unnamed.tls, (error) => log({ event: 'certificate-unusable', data: { reason: String(error) } }));
+  keepCertificateFresh(server, defaultCertificate.tls, (error) => log({ event: 'certificate-unusable', data: { reason: String(error) } }));
   return server;
 }
 
@@ -130,13 +130,13 @@ function openSockets(server: Server): ReadonlySet<Socket> {
 function clientAddress({ socket, headers }: IncomingMessage, reverseProxy: string | undefined): string {
   // A reverse proxy appends the client's address to the header.
   // Only that last entry can be trusted, because the client can forge the others.
-  const named = String(headers['x-forwarded-for']).split(',').at(-1)?.trim() ?? '';
-  const isNamed = isSameAddress(socket.remoteAddress, reverseProxy) && isIP(named) !== 0;
-  return canonicalAddress(isNamed ? named : (socket.remoteAddress ?? 'unknown'));
+  const forwardedAddress = String(headers['x-forwarded-for']).split(',').at(-1)?.trim() ?? '';
+  const isForwardedByProxy = isSameAddress(socket.remoteAddress, reverseProxy) && isIP(forwardedAddress) !== 0;
+  return canonicalAddress(isForwardedByProxy ? forwardedAddress : (socket.remoteAddress ?? 'unknown'));
 }
 
 /** Returns a test for clients that are neither this machine nor its reverse proxy. */
-function outsideTest(reverseProxy: string | undefined): (client: string, dialled: URL) => boolean {
+function createOutsideClientCheck(reverseProxy: string | undefined): (client: string, dialled: URL) => boolean {
   let own = { addresses: [] as string[], atMs: Number.NEGATIVE_INFINITY };
   return (client, dialled) => {
     if (isIP(client) === 0 || client.startsWith('127.') || client === '::1' || isSameAddress(client, reverseProxy)) return false;

@@ -194,17 +194,17 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
     app.addContentTypeParser(type, { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
 
   const addressLimiter = new RateLimiter(limits.addressRate, options.clock);
-  const begin = boundRequests(name, limits);
+  const countInFlight = createInFlightLimiter(name, limits);
   const hasLargeBody = (request: FastifyRequest): boolean => (request.routeOptions.bodyLimit ?? 0) > smallBodyBytesMax;
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff');
     refuseForeign(request, baseUrlOf(request) !== undefined);
     const waitSeconds = addressLimiter.take(networkOf(request.ip));
     if (waitSeconds > 0) throw rateLimited(name, waitSeconds);
-    if (hasLargeBody(request)) begin(request, reply);
+    if (hasLargeBody(request)) countInFlight(request, reply);
   });
   app.addHook('preHandler', async (request, reply) => {
-    if (!hasLargeBody(request)) begin(request, reply);
+    if (!hasLargeBody(request)) countInFlight(request, reply);
   });
   app.setNotFoundHandler(() => {
     throw new AppError('NOT_FOUND', {
@@ -221,7 +221,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
  * Returns a hook that counts a request as in flight until the request is answered or its client disconnects.
  * The hook throws `SERVICE_BUSY` if too many requests are in flight.
  */
-function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
+function createInFlightLimiter(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
   let inFlight = 0;
   const slots = new ClientSlots(limits.addressInFlightMax);
   return (request, reply) => {

@@ -45,16 +45,16 @@ const DICTIONARY_HEADER_BYTES = 100;
  * Wraps a decompressor for hyparquet. An empty page is skipped, because the decompressors disagree about its form.
  * The result is copied, because Node's buffers may share memory, and a decoder could then read past the page's end without failing.
  */
-function adapted(decompress: (input: Uint8Array, length: number) => Uint8Array) {
+function adaptDecompressor(decompress: (input: Uint8Array, length: number) => Uint8Array) {
   return (input: Uint8Array, length: number) => new Uint8Array(length === 0 ? [] : decompress(input, length));
 }
 
 export const compressors: Compressors = {
-  GZIP: adapted((input, maxOutputLength) => gunzipSync(input, { maxOutputLength })),
-  BROTLI: adapted((input, maxOutputLength) => brotliDecompressSync(input, { maxOutputLength })),
-  ZSTD: adapted((input, maxOutputLength) => zstdDecompressSync(input, { maxOutputLength })),
-  LZ4: adapted(decompressLz4),
-  LZ4_RAW: adapted(decompressLz4Raw),
+  GZIP: adaptDecompressor((input, maxOutputLength) => gunzipSync(input, { maxOutputLength })),
+  BROTLI: adaptDecompressor((input, maxOutputLength) => brotliDecompressSync(input, { maxOutputLength })),
+  ZSTD: adaptDecompressor((input, maxOutputLength) => zstdDecompressSync(input, { maxOutputLength })),
+  LZ4: adaptDecompressor(decompressLz4),
+  LZ4_RAW: adaptDecompressor(decompressLz4Raw),
 };
 
 export function canDecompress({ codec }: ColumnMetaData): boolean {
@@ -88,7 +88,7 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
     return type.text(value);
   };
   const reader = { view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), offset: 0 };
-  const deepest = getMaxDefinitionLevel(schemaPath);
+  const maxDefinitionLevel = getMaxDefinitionLevel(schemaPath);
   let dictionary: ArrayLike<Stored> = [];
   let texts: string[] = [];
   for (let left = Number(chunk.num_values); left > 0; ) {
@@ -109,12 +109,15 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
     if (count === 0 || !header.type?.startsWith('DATA_PAGE')) continue;
     if (count < 0 || count > left) throw new Error(`a page of the column "${path.join('.')}" has a wrong number of values`);
     left -= count;
-    requireKnownEncoding(header, encoding, deepest);
+    requireKnownEncoding(header, encoding, maxDefinitionLevel);
     // DuckDB encodes the differences of unsigned 32-bit integers with 64 bits, and hyparquet would lose the highest bit.
-    const own = encoding === 'DELTA_BINARY_PACKED' && isUnsigned(field) ? ({ ...decoder, type: 'INT64' } as const) : decoder;
-    const page = header.data_page_header ? readDataPage(unpacked(), header.data_page_header, own) : readDataPageV2(body, header, own);
+    const pageDecoder = encoding === 'DELTA_BINARY_PACKED' && isUnsigned(field) ? ({ ...decoder, type: 'INT64' } as const) : decoder;
+    const page = header.data_page_header
+      ? readDataPage(unpacked(), header.data_page_header, pageDecoder)
+      : readDataPageV2(body, header, pageDecoder);
     const { definitionLevels = [], repetitionLevels, dataPage } = page;
-    if (definitionLevels.some((level) => level > deepest)) throw new Error(`a page of the column "${path.join('.')}" has invalid levels`);
+    if (definitionLevels.some((level) => level > maxDefinitionLevel))
+      throw new Error(`a page of the column "${path.join('.')}" has invalid levels`);
     const lookUp = (value: number): string => {
       const index = dataPage[value] as number;
       texts[index] ??= textOf(dictionary[index]);
@@ -130,9 +133,9 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
   }
 }
 
-function requireKnownEncoding({ data_page_header: first }: PageHeader, encoding: string, deepest: number): void {
+function requireKnownEncoding({ data_page_header: first }: PageHeader, encoding: string, maxDefinitionLevel: number): void {
   // hyparquet would decode levels in the obsolete encoding BIT_PACKED as if they were in RLE.
-  const hasOldLevels = deepest > 0 && first?.definition_level_encoding === 'BIT_PACKED';
+  const hasOldLevels = maxDefinitionLevel > 0 && first?.definition_level_encoding === 'BIT_PACKED';
   if (hasOldLevels || !/^(PLAIN|RLE|DELTA_|BYTE_STREAM_SPLIT)/.test(encoding))
     throw unsupported(say`The Parquet file uses an encoding that Vouchsafe cannot read.`);
 }

@@ -80,7 +80,7 @@ export class CellReader {
     const decimal = power === 0 ? null : parseDecimal(stored, '.');
     const number = decimal === null ? stored : formatDecimal({ ...decimal, exponent: decimal.exponent + power });
     const shown = withMark(number, mark) + (unit === '' ? '' : ` ${unit}`);
-    const isStored = power < 0 && cellValues === 'stored';
+    const usesStoredValue = power < 0 && cellValues === 'stored';
     if (label !== '')
       this.#notes.once(
         `label ${label}`,
@@ -91,12 +91,12 @@ export class CellReader {
     if (power !== 0 && number !== stored) {
       const example = () => say`Cell ${addressOf(cell)} stores ${withMark(stored, mark)}, and its format shows this as ${shown}.`;
       this.#notes.once(`scale ${power} ${unit}`, () =>
-        isStored ? say`${example()} Such cells are read as stored.` : say`${example()} Such cells are read as shown.`,
+        usesStoredValue ? say`${example()} Such cells are read as stored.` : say`${example()} Such cells are read as shown.`,
       );
       if (power < 0 && unit === '' && cellValues === undefined)
         this.#notes.askScale(['scale', addressOf(cell), withMark(stored, mark), shown], example);
     }
-    return isStored ? withMark(stored, mark) : shown;
+    return usesStoredValue ? withMark(stored, mark) : shown;
   }
 
   #isoTime(cell: Cell, format: CellFormat): string {

@@ -63,12 +63,12 @@ export function formatOf(code: string): CellFormat {
     if (token.type === 'BREAK') sections.push([]);
     else sections.at(-1)?.push(token);
   }
-  const valued = sections.filter((tokens) => tokens.some((token) => isDigit(token) || isTime(token)));
-  const first = valued[0]?.find((token) => isDigit(token) || isTime(token));
+  const sectionsWithValue = sections.filter((tokens) => tokens.some((token) => isDigit(token) || isTime(token)));
+  const first = sectionsWithValue[0]?.find((token) => isDigit(token) || isTime(token));
   if (first === undefined) return general;
-  if (isTime(first)) return timeFormat(valued[0] as Token[]);
-  const [main, ...others] = valued.filter((tokens) => tokens.some(isDigit)).map((tokens) => numberFormat(tokens, code));
-  return joined(main as NumberFormat, others);
+  if (isTime(first)) return timeFormat(sectionsWithValue[0] as Token[]);
+  const [main, ...others] = sectionsWithValue.filter((tokens) => tokens.some(isDigit)).map((tokens) => numberFormat(tokens, code));
+  return mergeSections(main as NumberFormat, others);
 }
 
 function isDigit({ type }: Token): boolean {
@@ -148,7 +148,7 @@ function spellingOf(text: string): string {
  * A format has sections for different ranges of numbers, but a column needs one scale and one unit.
  * So we use the sections that divide least: `[>=1000]0.0,"kW";0"W"` gives watts.
  */
-function joined(main: NumberFormat, others: readonly NumberFormat[]): NumberFormat {
+function mergeSections(main: NumberFormat, others: readonly NumberFormat[]): NumberFormat {
   const all = [main, ...others];
   const power = Math.max(...all.map((section) => section.power));
   const kept = all.filter((section) => section.power === power);

@@ -28,7 +28,7 @@ interface Claim {
 }
 
 /** A claim that an existing series holds. */
-interface Held extends Claim {
+interface SeriesClaim extends Claim {
   readonly name: string;
   readonly origin: string;
 }
@@ -36,8 +36,8 @@ interface Held extends Claim {
 export class Claims {
   readonly #register: SeriesRegister;
   readonly #origins: Map<string, string>;
-  readonly #byName = new Map<string, Held>();
-  readonly #byIdentity = new Map<string, Held[]>();
+  readonly #byName = new Map<string, SeriesClaim>();
+  readonly #byIdentity = new Map<string, SeriesClaim[]>();
   readonly #keyLists = new Map<string, readonly string[]>();
 
   constructor(register: SeriesRegister) {
@@ -45,7 +45,7 @@ export class Claims {
     this.#origins = register.origins();
     for (const [name, origin] of this.#origins) {
       if (origin === '') continue;
-      const held: Held = { ...JSON.parse(origin), name, origin };
+      const held: SeriesClaim = { ...JSON.parse(origin), name, origin };
       this.#byName.set(name, held);
       this.#keyLists.set(JSON.stringify(held.keys), held.keys);
       const identity = identityOf(held, held.keys);
@@ -116,10 +116,10 @@ export class Claims {
     return columns.map((each) => ({ ...each, series: { ...each.series, origin: this.#origins.get(each.series.name) ?? '' } }));
   }
 
-  #heldBy(claim: Claim, taken: ReadonlySet<string>): Held | undefined {
+  #heldBy(claim: Claim, taken: ReadonlySet<string>): SeriesClaim | undefined {
     // If file names identify the sensors, such as `TI101`, a generic name like `Value` says nothing.
     // It stays in use only if a feed sells that series.
-    const isOutdated = ({ name }: Held) => claim.keys.includes(FILE) && isValueName(name) && !this.#register.isSold(name);
+    const isOutdated = ({ name }: SeriesClaim) => claim.keys.includes(FILE) && isValueName(name) && !this.#register.isSold(name);
     return [...this.#keyLists.values()]
       .sort((left, right) => right.length - left.length)
       .flatMap((keys) => this.#byIdentity.get(identityOf(claim, keys)) ?? [])
@@ -147,7 +147,7 @@ function identityOf({ column, labels }: Claim, keys: readonly string[]): string 
  * Whether a new claim conflicts with the one that holds a name.
  * A file of another layout may continue a series, unless a key label or the measured quantity differs.
  */
-function contradicts(claim: Claim, held: Held | undefined): boolean {
+function contradicts(claim: Claim, held: SeriesClaim | undefined): boolean {
   if (held === undefined) return false;
   const isQuantity = ({ column, keys }: Claim) => keys.length > 0 && !isValueName(column);
   if (isQuantity(claim) && isQuantity(held) && claim.column !== held.column) return true;

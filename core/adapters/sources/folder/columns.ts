@@ -15,7 +15,7 @@ import { eachFileRow } from '../../../dataset/import/rows/rows.ts';
 import type { Moment } from '../../../dataset/import/time/times.ts';
 import type { ReadingValue, SeriesKind, SeriesName } from '../../../dataset/readings/readings.ts';
 import { EMPTY } from '../../../dataset/table/table.ts';
-import { readUnit, sureSpelling } from '../../../dataset/units/spelling.ts';
+import { readUnit, unambiguousSpelling } from '../../../dataset/units/spelling.ts';
 import { withoutFraction } from '../../../dataset/units/titles.ts';
 import type { SeriesRegister } from '../../journal/series-register.ts';
 
@@ -37,13 +37,13 @@ export interface Column {
  * @throws AppError `DATASET_NO_COLUMN`
  */
 export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | undefined, register: SeriesRegister): Column[] {
-  const isLong = series.size > 0 && plan.series !== null;
-  const all: (readonly [string | null, ColumnRecipe])[] = isLong ? [...series] : columns.map((column) => [null, column]);
+  const hasSensorPerRow = series.size > 0 && plan.series !== null;
+  const all: (readonly [string | null, ColumnRecipe])[] = hasSensorPerRow ? [...series] : columns.map((column) => [null, column]);
   // A sensor may have no row yet, but a missing column means that the file is of another kind.
-  const missing = isLong ? undefined : preset?.columns?.find((name) => columns.every((column) => !isAmong([name], column)));
+  const missing = hasSensorPerRow ? undefined : preset?.columns?.find((name) => columns.every((column) => !isAmong([name], column)));
   if (missing !== undefined) throw noColumn(missing);
   return all
-    .filter(([, { position }]) => isLong || !plan.time?.parts.some(({ column }) => column === position))
+    .filter(([, { position }]) => hasSensorPerRow || !plan.time?.parts.some(({ column }) => column === position))
     .filter(([, column]) => preset?.columns == null || isAmong(preset.columns, column))
     .map(([sensor, recipe]) => {
       const cells = new ColumnCells(recipe, plan);
@@ -56,7 +56,7 @@ export function columnsOf({ plan, series, columns }: Recipe, preset: Preset | un
       // Use the unit as the file records it.
       // The unit that the importer chooses depends on the size of the values, so it can change as the file grows.
       const code = !isText && recipe.unit ? readUnit(withoutFraction(recipe.unit).unit, recipe.name).recorded : '';
-      const unit = code === '' ? null : sureSpelling(code, title);
+      const unit = code === '' ? null : unambiguousSpelling(code, title);
       const { position, isUnitInferred = false } = recipe;
       const valueIn = (whole: readonly string[]) => {
         const row = plan.series?.values === undefined ? whole : ['', whole[position] ?? ''];
@@ -98,21 +98,21 @@ export async function eachValue({ source, plan, series }: Recipe, columns: reado
   const firstLine = Math.min(...columns.map(({ afterLine }) => afterLine));
   const lastLine = Math.max(...columns.map(({ afterLine }) => afterLine));
   const gaps = new Gaps(plan);
-  await eachFileRow(source, { ...plan, qualities: [] }, (written, line, time) => {
+  await eachFileRow(source, { ...plan, qualities: [] }, (rawCells, line, time) => {
     if (line <= firstLine) return;
     visitor.onLine?.(line);
-    const cells = gaps.apply(written);
+    const cells = gaps.apply(rawCells);
     for (const [index, sensor] of sensorsIn(cells).entries()) {
       // The importer lists no series for a machine's column that has only bad values, so the loop below would miss them.
       // We report them here.
       const position = plan.series?.values?.[index];
-      if (position !== undefined && sensor !== null && cells[position] !== written[position] && line > lastLine && !series.has(sensor))
+      if (position !== undefined && sensor !== null && cells[position] !== rawCells[position] && line > lastLine && !series.has(sensor))
         visitor.onBad?.(sensorNames(plan, [sensor]).join());
       for (const column of bySensor.get(sensor) ?? []) {
         if (line <= column.afterLine) continue;
         const value = column.valueIn(cells);
         if (value !== null) visitor.onValue(column.series, time, value);
-        else if (cells[column.position] !== written[column.position]) visitor.onBad?.(column.series.name);
+        else if (cells[column.position] !== rawCells[column.position]) visitor.onBad?.(column.series.name);
       }
     }
   });

@@ -76,8 +76,8 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
 
   const splits = register.answers.filter(({ answer, affects }) => answer === 'split' && affects?.some((name) => names.includes(name)));
   if (splits.length === 0 && names.some((name) => claims.isInherited(name)))
-    return { ...(await asInherited(found, unsplit, register)), names, preset };
-  const steps = knownSteps(found, marks);
+    return { ...(await inspectInherited(found, unsplit, register)), names, preset };
+  const steps = knownCounterColumns(found, marks);
   const attempt = await withKnownKeys(found, claims, steps, register);
   const { recipe } = attempt.reading;
   const labels = await labelsIn(recipe, steps);
@@ -102,8 +102,8 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
  */
 function namesIn(recipe: Recipe, register: SeriesRegister): string[] {
   const all = columnsOf(recipe, undefined, register);
-  const described = new Set([...recipe.plan.labels, ...recipe.plan.qualities].map(({ column }) => column));
-  const measured = all.filter(({ position }) => !described.has(position));
+  const metadataColumns = new Set([...recipe.plan.labels, ...recipe.plan.qualities].map(({ column }) => column));
+  const measured = all.filter(({ position }) => !metadataColumns.has(position));
   return (measured.length > 0 ? measured : all).map(({ series }) => series.name);
 }
 
@@ -185,7 +185,7 @@ async function withKnownCodes(attempt: Attempt, marks: Marks, ownSubject: string
  * Returns the labels that count samples or phases, in this file or an earlier one.
  * They must not become keys, even though Vouchsafe 0.3.0 treated them as keys and may have recorded them so.
  */
-function knownSteps({ reading, nameOf }: Attempt, marks: Marks): string[] {
+function knownCounterColumns({ reading, nameOf }: Attempt, marks: Marks): string[] {
   const { plan } = reading.recipe;
   const wasStep = (name: string) => marks.latest(({ steps = [] }) => steps.includes(name)) !== undefined;
   return [
@@ -214,7 +214,7 @@ async function withKnownKeys(attempt: Attempt, claims: Claims, steps: readonly s
   return added.length + open.length === 0 ? attempt : attempt.with({ split: [...kept, ...added] });
 }
 
-async function asInherited(found: Attempt, unsplit: Attempt, register: SeriesRegister): Promise<Omit<Inspection, 'names' | 'preset'>> {
+async function inspectInherited(found: Attempt, unsplit: Attempt, register: SeriesRegister): Promise<Omit<Inspection, 'names' | 'preset'>> {
   // Unknown quality codes do not block this file, because the importer's default answers keep every plausible value.
   const unknown = [...new Set(unsplit.openSubjects('quality-code').map(([code = '']) => code))];
   unsplit.requireSettled('quality-code');
@@ -245,6 +245,6 @@ async function asInherited(found: Attempt, unsplit: Attempt, register: SeriesReg
  */
 function columnQuestions(doubtful: readonly string[], { suspects }: FileLabels, register: SeriesRegister): FileQuestion[] {
   const open = (names: Iterable<string>) => [...names].filter((name) => !register.isAccepted('unclear-column', name));
-  const asked = open(doubtful).length > 0 ? open(doubtful) : open(suspects.keys()).slice(0, 1);
-  return asked.map((series) => ({ code: 'unclear-column', series, example: suspects.get(series) }));
+  const columnsToAskAbout = open(doubtful).length > 0 ? open(doubtful) : open(suspects.keys()).slice(0, 1);
+  return columnsToAskAbout.map((series) => ({ code: 'unclear-column', series, example: suspects.get(series) }));
 }

@@ -21,7 +21,7 @@ import { Newcomers } from './newcomers.ts';
 const LABELS_MAX = 8;
 const LABEL_LENGTH_MAX = 200;
 const STEPS_MIN = 3;
-const YOUNG_ROWS = 60;
+const FEW_ROWS = 60;
 
 export interface FileLabels {
   /** The columns that certainly name a machine or a tag. */
@@ -89,7 +89,7 @@ export async function labelsIn(recipe: Recipe, steps: readonly string[] = []): P
  * recurring values, which a file with few rows lacks. For such a file, we add the columns of whole numbers that could be labels.
  */
 export function faintIn({ faint, labels, layout, time }: Plan): readonly number[] {
-  if (layout.sample.length >= YOUNG_ROWS) return faint;
+  if (layout.sample.length >= FEW_ROWS) return faint;
   const taken = new Set([...faint, ...[...labels, ...(time?.parts ?? [])].map(({ column }) => column)]);
   const mayName = (column: number) => mayLabel(layout, column) && layout.sample.every((row) => /^\d+$/.test(row[column]?.trim() ?? ''));
   return [...faint, ...[...layout.names.keys()].filter((column) => !taken.has(column) && mayName(column))];
@@ -98,8 +98,10 @@ export function faintIn({ faint, labels, layout, time }: Plan): readonly number[
 /** Returns the columns of the file that hold measurements. */
 export function measuredIn(recipe: Recipe): number[] {
   const { labels, qualities } = recipe.plan;
-  const described = new Set([...labels.filter(({ strength }) => strength !== 'unnamed'), ...qualities].map(({ column }) => column));
-  return [...new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' && !described.has(position) ? position : [])))];
+  const metadataColumns = new Set([...labels.filter(({ strength }) => strength !== 'unnamed'), ...qualities].map(({ column }) => column));
+  return [
+    ...new Set(choosableOf(recipe).flatMap(({ kind, position }) => (kind === 'number' && !metadataColumns.has(position) ? position : []))),
+  ];
 }
 
 /**

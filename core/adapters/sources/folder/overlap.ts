@@ -14,7 +14,7 @@ import type { Stretch } from './marks.ts';
  * A row counts as overlapping if it is closer to another file's rows than this fraction of their interval.
  * A second machine's first row may come just after the first machine's last row, but sooner than the next one is due.
  */
-const DUE_SHARE = 0.9;
+const OVERLAP_INTERVAL_FRACTION = 0.9;
 const ASSUMED_STEP_MS = 60_000;
 
 interface Compared {
@@ -30,7 +30,7 @@ export function overlaps(own: Stretch, other: Stretch): boolean {
   // Files with the same subject, such as those of consecutive days, may share the row at midnight. That is no overlap.
   if (own.subject === other.subject) return false;
   if (other.fromMs === other.toMs && own.fromMs === other.fromMs) return true;
-  const dueMs = DUE_SHARE * stepOf(other, own);
+  const dueMs = OVERLAP_INTERVAL_FRACTION * stepOf(other, own);
   return own.fromMs > other.fromMs - dueMs && own.toMs < other.toMs + dueMs;
 }
 
@@ -65,7 +65,7 @@ export async function compare(
     throw error;
   }
   const stored = new Map(shared.map((name, index) => [name, read[index]]));
-  const dueNs = BigInt(Math.floor(DUE_SHARE * stepMs * 1e6));
+  const dueNs = BigInt(Math.floor(OVERLAP_INTERVAL_FRACTION * stepMs * 1e6));
   const counts = { same: 0, other: 0, between: 0, outside: 0 };
   await eachValue(recipe, columns, {
     onValue({ name }, time, value) {

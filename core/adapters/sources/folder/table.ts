@@ -101,12 +101,12 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
   // Resolving them by a split would end the inherited series.
   const matters = (series: string) => !isInherited || inspection.names.includes(series) || context.journal.series.isSold(series);
   const own = new Set(stretch.series.filter(matters));
-  const rivals = marks
+  const overlappingFiles = marks
     .filesWith((other) => overlaps(stretch, other) && other.series.some((series) => own.has(series)))
     .filter((other) => other.name !== name && !(before !== undefined && answerAbout(context.journal, other.name) === 'replace'));
   // Vouchsafe 0.2.0 and earlier did not record the time ranges of the files that they read.
   // For inherited series, we therefore compare a table from an archive with the journal over the table's whole range.
-  const others = isInherited && name.includes('/') ? [...rivals, stretch] : rivals;
+  const others = isInherited && name.includes('/') ? [...overlappingFiles, stretch] : overlappingFiles;
   const journal: Pick<JournalReader, 'read'> = {
     read: (series, fromMs, toMs) =>
       reader.read(
@@ -117,7 +117,7 @@ async function assignSeries({ context, marks, reader }: Folder, table: Table, in
   };
   const compared = { recipe, columns: isUnchecked(table) ? all : columns, stretch, isStored: isInherited && isUnchecked(table) };
   const outcome = others.length === 0 ? 'fits' : await compare(journal, compared, others);
-  return { columns, stretch, outcome, rival: rivals[0]?.name, newlyBad: added };
+  return { columns, stretch, outcome, rival: overlappingFiles[0]?.name, newlyBad: added };
 }
 
 /** Whether Vouchsafe 0.2.0 or earlier has read rows of the table, without today's checks. */

@@ -47,7 +47,7 @@ export class PointQuality {
   readonly sinkFor = (point: PointReader, count: number): Pick<ReadingSink, 'add'> => {
     if (point.key === null || count === 0) return this.#batch;
     const sender = this.#senders.get(point.key) ?? this.#senderOf(point.key);
-    const hasMark = sender.tags.length > 0 || point.fields.some(({ field }, at) => at < count && mayMark(field, sender.rule));
+    const hasMark = sender.tags.length > 0 || point.fields.some(({ field }, at) => at < count && mayStateQuality(field, sender.rule));
     return hasMark ? this.#judged(point, count, sender) : this.#trusting;
   };
 
@@ -60,7 +60,7 @@ export class PointQuality {
     const chosen = this.#rules.find(({ match }) => match === '#' || `${match}.`.startsWith(`${measurement}.`));
     const rule = { ...chosen, match: measurement };
     const isCounted = (name: string, value: string) => /^(?:status|code|error)$/.test(keyOf(name).quality ?? '') && /^\d{1,3}$/.test(value);
-    const tags = key.tags.filter(([name, value]) => name === rule.quality || (mayMark(name, rule) && !isCounted(name, value)));
+    const tags = key.tags.filter(([name, value]) => name === rule.quality || (mayStateQuality(name, rule) && !isCounted(name, value)));
     this.#senders.set(key, { rule, tags });
     return { rule, tags };
   }
@@ -86,7 +86,7 @@ export class PointQuality {
   }
 }
 
-function mayMark(name: string, rule: Rule): boolean {
+function mayStateQuality(name: string, rule: Rule): boolean {
   const { quality, suffix } = keyOf(name);
   return name === rule.quality || quality !== null || (suffix !== null && suffix !== 'unit' && suffix !== 'time');
 }

@@ -50,7 +50,7 @@ export const source: SourceKind = {
   },
 
   async start(context) {
-    const writes = new Writes(context);
+    const writes = new WriteHandler(context);
     const server = await listen(context.settings(), (request, response) => {
       writes.handle(request).then(
         (reply) => send(response, reply),
@@ -135,7 +135,7 @@ function send(response: ServerResponse, { status, body }: Reply): void {
   response.end(body && JSON.stringify(body));
 }
 
-class Writes {
+class WriteHandler {
   readonly #context: SourceContext;
   readonly #refused: RefusedWrites;
   readonly #qualities = new Qualities();
@@ -154,12 +154,12 @@ class Writes {
     if (path === '/ping') return { status: 204 };
     if (path === '/health') return { status: 200, body: { name: 'influxdb', status: 'pass', checks: [], version: VERSION } };
     if (path === '/query' || path === '/api/v2/query') return refusal(403, 'this source only takes writes');
-    const usualPrecision = routes.get(path ?? '');
-    if (url === null || usualPrecision === undefined) return refusal(404, 'write to /api/v3/write_lp, /api/v2/write or /write');
+    const defaultPrecision = routes.get(path ?? '');
+    if (url === null || defaultPrecision === undefined) return refusal(404, 'write to /api/v3/write_lp, /api/v2/write or /write');
     if (request.method !== 'POST') return refusal(405, 'use POST');
     const sender = canonicalAddress(request.socket.remoteAddress ?? '');
     if (this.#isAllowed(request.headers.authorization ?? '', url.searchParams.get('p')))
-      return this.#write(request, sender, url.searchParams.get('precision') || usualPrecision);
+      return this.#write(request, sender, url.searchParams.get('precision') || defaultPrecision);
     await this.#refused.wrongToken(sender);
     // Telegraf's output for version 1 discards its batch after every status from 400 to 499, so it gets 503 instead of 401.
     const wouldDiscard = path === '/write' && /^telegraf/i.test(request.headers['user-agent'] ?? '');
@@ -205,9 +205,9 @@ class Writes {
   /** Checks the request's token. Version 1 clients send it as the password, with any user name. */
   #isAllowed(authorization: string, password: string | null): boolean {
     const [, scheme = '', value = password ?? ''] = /^(Token|Bearer|Basic) +(\S+)$/i.exec(authorization) ?? [];
-    const shown = scheme.toLowerCase() === 'basic' ? Buffer.from(value, 'base64').toString() : value;
+    const credentials = scheme.toLowerCase() === 'basic' ? Buffer.from(value, 'base64').toString() : value;
     const { tokenHash } = this.#context.settings();
-    const token = shown.slice(shown.lastIndexOf(':') + 1);
+    const token = credentials.slice(credentials.lastIndexOf(':') + 1);
     return tokenHash !== null && timingSafeEqual(hash('sha256', token, 'buffer'), Buffer.from(tokenHash, 'hex'));
   }
 

@@ -184,11 +184,12 @@ class Attempt implements Connection {
     if (protocolVersion === 5) this.sessionSeconds = properties?.sessionExpiryInterval ?? SESSION_SECONDS;
     this.#receiver.loggedIn(sessionPresent);
     // A new subscription identifier lets us recognise queued messages, because they carry the identifier of an earlier connection.
-    const mark = protocolVersion === 5 && properties?.subscriptionIdentifiersAvailable !== false ? randomInt(1, 2 ** 28) : undefined;
-    this.#freshness.begin(Date.now(), sessionPresent, mark);
+    const subscriptionId =
+      protocolVersion === 5 && properties?.subscriptionIdentifiersAvailable !== false ? randomInt(1, 2 ** 28) : undefined;
+    this.#freshness.begin(Date.now(), sessionPresent, subscriptionId);
     if (!sessionPresent) this.#receiver.aliveAt(Date.now());
-    const marked = mark === undefined ? {} : { properties: { subscriptionIdentifier: mark } };
-    this.#client.once('connect', () => this.#subscribe({ qos: clean ? 0 : 1, ...marked }));
+    const subscriptionOptions = subscriptionId === undefined ? {} : { properties: { subscriptionIdentifier: subscriptionId } };
+    this.#client.once('connect', () => this.#subscribe({ qos: clean ? 0 : 1, ...subscriptionOptions }));
   }
 
   /** Each filter has its own packet. Otherwise a broker may store a refused filter in the session, and refuse all later logins. */

@@ -35,12 +35,12 @@ export async function openSocket(address: BrokerAddress, target: MachineTarget, 
       })
     : connect({ host, port });
   let timer: NodeJS.Timeout | undefined;
-  const allow = (ms: number) => {
+  const restartTimeout = (ms: number) => {
     clearTimeout(timer);
     timer = setResponseTimeout(() => socket.destroy(Object.assign(new Error('timeout'), { code: 'ETIMEDOUT' })), ms);
   };
-  allow(isIP(host) ? connectMs : RESPONSE_TIMEOUT_MS);
-  socket.once('lookup', () => allow(connectMs)).once('connect', () => allow(RESPONSE_TIMEOUT_MS));
+  restartTimeout(isIP(host) ? connectMs : RESPONSE_TIMEOUT_MS);
+  socket.once('lookup', () => restartTimeout(connectMs)).once('connect', () => restartTimeout(RESPONSE_TIMEOUT_MS));
   try {
     await once(socket, address.isEncrypted ? 'secureConnect' : 'connect');
   } catch (error) {

@@ -61,7 +61,7 @@ const notes = {
  */
 const SPARKPLUG_TYPE = /^(?:\$sparkplug\/certificates\/)?(spBv1\.0\/[^/]+)\/[ND][A-Z]+(?=\/)/;
 /** The reasons for rejecting a value that the owner can resolve by adding a decoding rule. */
-const QUESTIONS: readonly SetAside[] = ['unclear-time', 'no-time', 'unclear-sensor', 'unclear-quality', 'long-list', 'no-rate'];
+const REASONS_NEEDING_RULE: readonly SetAside[] = ['unclear-time', 'no-time', 'unclear-sensor', 'unclear-quality', 'long-list', 'no-rate'];
 const byName = new Intl.Collator('en', { numeric: true });
 
 export class TopicTree {
@@ -112,7 +112,7 @@ export class TopicTree {
     let needsRule = false;
     const setAside = (reason: SetAside) => {
       if (!needsRule) level.setAside = reason;
-      needsRule ||= QUESTIONS.includes(reason);
+      needsRule ||= REASONS_NEEDING_RULE.includes(reason);
     };
     // Treat every message as live. A source stores no retained value without a timestamp, but the user must see the value to select it.
     const fresh = { ...message, isRetained: false, isLate: false };
@@ -128,14 +128,14 @@ export class TopicTree {
     this.#lenient.decode(fresh, { add: addUntimed, change: addUntimed, lose, setAside: () => undefined });
   }
 
-  browse(parent: string | null, asked: SearchRequest) {
+  browse(parent: string | null, request: SearchRequest) {
     const level = parent === null ? this.#top : this.#levels.get(parent);
-    const all = asked.search?.trim()
-      ? [...leavesBelow(level)].filter(({ id, level }) => matches(asked.search, id, level.id))
+    const all = request.search?.trim()
+      ? [...leavesBelow(level)].filter(({ id, level }) => matches(request.search, id, level.id))
       : (level?.children?.sort((left, right) => byName.compare(left.name, right.name)) ?? []);
-    const { items, total } = pageOf<Level | Leaf>(all, asked);
+    const { items, total } = pageOf<Level | Leaf>(all, request);
     // A search has no tree around its results, so they show their whole names.
-    const views = items.map((item) => ({ ...itemOf(item), ...(asked.search?.trim() && { name: item.id }) }));
+    const views = items.map((item) => ({ ...describeItem(item), ...(request.search?.trim() && { name: item.id }) }));
     return { items: views, total, note: this.#isFull ? notes.full : this.#topics === 0 ? notes.empty : null };
   }
 
@@ -143,7 +143,7 @@ export class TopicTree {
     return ids.map((id) => {
       const leaf = this.#leaves.get(id);
       if (leaf !== undefined) leaf.isWatched = true;
-      return liveOf(leaf ?? this.#levels.get(id) ?? { id, name: id });
+      return describeLiveValue(leaf ?? this.#levels.get(id) ?? { id, name: id });
     });
   }
 
@@ -234,7 +234,7 @@ function reasonOf({ setAside }: Level): LocalizedText | null {
   return setAside === undefined ? null : reasonText(setAside);
 }
 
-function liveOf(item: Level | Leaf): LiveValueView {
+function describeLiveValue(item: Level | Leaf): LiveValueView {
   if (!('level' in item)) return { id: item.id, value: null, atMs: null, note: reasonOf(item), recent: [] };
   const { id, value, atMs, note, recent } = item;
   if (typeof value !== 'number') return { id, value, atMs, note, recent: [...recent] };
@@ -243,10 +243,10 @@ function liveOf(item: Level | Leaf): LiveValueView {
 }
 
 /** A topic whose only content is one series appears as that series. */
-function itemOf(given: Level | Leaf): MachineItemView {
+function describeItem(given: Level | Leaf): MachineItemView {
   const only = 'level' in given || given.children?.length !== 1 ? undefined : given.children[0];
   const item = only !== undefined && 'level' in only && `#${only.id}` === given.id ? only : given;
-  const shown = { ...liveOf(item), name: given.name.slice(0, LINE_MAX) };
+  const shown = { ...describeLiveValue(item), name: given.name.slice(0, LINE_MAX) };
   if (!('level' in item)) return { ...shown, hasChildren: item.children !== undefined, series: null, timeFields: item.timeFields ?? [] };
   const series = { name: item.id, kind: item.kind, unit: item.unit };
   return { ...shown, hasChildren: false, series, timeFields: item.level.timeFields ?? [] };

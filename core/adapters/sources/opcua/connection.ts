@@ -59,7 +59,7 @@ export async function connect(target: MachineTarget): Promise<Connection> {
   const endpoint = chooseEndpoint(await endpointsOf(address, own), target, login.type);
   const serverCertificate = trustedCertificate(endpoint, target, login.type);
   const isEncrypted = endpoint.securityMode === MessageSecurityMode.SignAndEncrypt;
-  const client = clientOf(own, {
+  const client = createClient(own, {
     securityMode: endpoint.securityMode,
     securityPolicy: endpoint.securityPolicyUri as SecurityPolicy,
     ...(serverCertificate && { serverCertificate }),
@@ -69,18 +69,18 @@ export async function connect(target: MachineTarget): Promise<Connection> {
   });
   await runStage('channel', client, address, client.connect(address.url));
   const session = await runStage('login', client, address, client.createSession(login));
-  return { session, isEncrypted, ...watchOver(client, session) };
+  return { session, isEncrypted, ...monitorConnection(client, session) };
 }
 
 async function endpointsOf(address: ServerAddress, own: KeyPair): Promise<EndpointDescription[]> {
-  const client = clientOf(own, { clientCertificateManager: trustOnly(undefined) });
+  const client = createClient(own, { clientCertificateManager: trustOnly(undefined) });
   await runStage('endpoints', client, address, client.connect(address.url));
   const endpoints = await runStage('endpoints', client, address, client.getEndpoints());
   await disconnect(client);
   return endpoints;
 }
 
-function clientOf(own: KeyPair, options: OPCUAClientOptions): OPCUAClient {
+function createClient(own: KeyPair, options: OPCUAClientOptions): OPCUAClient {
   const certificate = new X509Certificate(own.certificate).raw;
   const key = crypto_utils.makePrivateKeyFromPem(own.key);
   return OPCUAClient.create({
@@ -138,7 +138,7 @@ function disconnect(client: OPCUAClient): Promise<void> {
   return withDeadline(CLOSE_MS, client.disconnect()).catch(() => undefined); // the library's own timeouts then close the socket
 }
 
-function watchOver(client: OPCUAClient, session: ClientSession): Pick<Connection, 'onLost' | 'close'> {
+function monitorConnection(client: OPCUAClient, session: ClientSession): Pick<Connection, 'onLost' | 'close'> {
   const lost = Promise.withResolvers<AppError>();
   let closed: Promise<void> | undefined;
   const close = () => {

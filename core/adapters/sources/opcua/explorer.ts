@@ -83,11 +83,11 @@ class ServerExplorer implements Explorer {
     });
   }
 
-  browse(parent: string | null, asked: SearchRequest): ReturnType<Explorer['browse']> {
+  browse(parent: string | null, request: SearchRequest): ReturnType<Explorer['browse']> {
     return this.#mutex(() =>
       this.#explained(async () => {
-        const { nodes, note } = await this.#find(parent ?? OBJECTS, asked);
-        const { items, total } = pageOf(nodes, asked);
+        const { nodes, note } = await this.#find(parent ?? OBJECTS, request);
+        const { items, total } = pageOf(nodes, request);
         return { items: await this.#viewsOf(items), total, note };
       }),
     );
@@ -206,7 +206,7 @@ class ServerExplorer implements Explorer {
       wanted.map(({ id, watched }, index) => {
         const { variable } = watched;
         const sample = addSample(watched, values[index] as DataValue);
-        const live = liveOf(watched, sample, timeChoiceOf(this.#target, [id, variable.id, variable.series.name]));
+        const live = describeLiveValue(watched, sample, timeChoiceOf(this.#target, [id, variable.id, variable.series.name]));
         return [id, { live: { ...live, id }, variable }];
       }),
     );
@@ -238,7 +238,7 @@ function addSample({ samples }: Watched, dataValue: DataValue): Sample {
   return sample;
 }
 
-function liveOf(watched: Watched, { dataValue, arrivalMs }: Sample, choice: string | undefined): LiveValueView {
+function describeLiveValue(watched: Watched, { dataValue, arrivalMs }: Sample, choice: string | undefined): LiveValueView {
   const { variable, recent } = watched;
   const reading = readingOf(dataValue, chosenMoment(choice, dataValue, arrivalMs));
   if (typeof reading === 'string') {

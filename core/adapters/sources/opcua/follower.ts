@@ -24,13 +24,13 @@ const CATCH_UP_MS = 30_000;
 const RETRY_MS = 30_000;
 /** A server needs a moment to write a value into its history. */
 const SETTLE_MS = 2000;
-const PROOF_MS = 1000;
+const ALIVE_RECORD_INTERVAL_MS = 1000;
 const CHECK_MS = 10_000;
 const CHECKED_AT_ONCE = 200;
 /** This bit of a status says that the variable's unit or range has changed. */
 const SEMANTICS_CHANGED = 0x4000;
 
-interface Live extends Followed, Ticked {
+interface RecordedVariable extends Followed, Ticked {
   /**
    * `whole`: nothing was missed since the last reading. `broken`: readings may have been missed.
    * `new`: like `broken`, and this subscription has not delivered a value yet.
@@ -46,8 +46,8 @@ export class Follower {
   readonly #marks: Marks;
   readonly #holding = new ValueHolder();
   readonly #history: History;
-  readonly #subscriptions: Subscriptions<Live>;
-  readonly #followed = new Map<Tick, Live>();
+  readonly #subscriptions: Subscriptions<RecordedVariable>;
+  readonly #followed = new Map<Tick, RecordedVariable>();
   /** The statuses of the variables that the server has refused to report. */
   readonly #statuses = new Map<Tick, string>();
   /** The error to show if the user wants past readings of a new variable that has no history. It is shown until this connection ends. */
@@ -120,7 +120,7 @@ export class Follower {
    * If one has moved, we end the connection, and the next one finds the variables again.
    */
   async #checkPaths(): Promise<never> {
-    for (let waiting: Live[] = []; ; ) {
+    for (let waiting: RecordedVariable[] = []; ; ) {
       await delay(CHECK_MS);
       this.#requireRunning();
       if (waiting.length === 0) waiting = [...this.#followed.values()];
@@ -133,7 +133,7 @@ export class Follower {
    * Drops the gaps of variables whose clock is ahead.
    * Their historical timestamps would look plausible, so only the current value reveals the fault.
    */
-  async #skipHistoryAhead(variables: readonly Live[]): Promise<void> {
+  async #skipHistoryAhead(variables: readonly RecordedVariable[]): Promise<void> {
     const wanted = variables.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value }));
     const values = await readAll(this.#session, wanted);
     for (const [index, { mark, time }] of variables.entries())
@@ -148,7 +148,7 @@ export class Follower {
     if (this.#isOver) throw connectionLost();
   }
 
-  async #findMissing(): Promise<Live[]> {
+  async #findMissing(): Promise<RecordedVariable[]> {
     const { historyFromMs } = this.#ticks.machine;
     const variables = await this.#ticks.find(this.#session, this.#missing());
     this.#retryAfterMs = performance.now() + RETRY_MS;
@@ -160,13 +160,13 @@ export class Follower {
       if (hasHistory && historyFromMs !== undefined) requestPastFrom(mark, nsOf({ ms: historyFromMs, ns: 0 }));
       if (!variable.hasHistory && historyFromMs !== undefined && mark.known === null) this.#noPast ??= noHistory(mark.name);
       const ownSinceNs = nsOf({ ms: variable.tick.pin.movedMs ?? 0, ns: 0 });
-      const live: Live = { ...variable, hasHistory, mark, ownSinceNs, dueMs: 0, state: 'new', arrivalMs: 0 };
+      const live: RecordedVariable = { ...variable, hasHistory, mark, ownSinceNs, dueMs: 0, state: 'new', arrivalMs: 0 };
       this.#followed.set(live.tick, live);
       return live;
     });
   }
 
-  async #subscribe(variables: readonly Live[]): Promise<void> {
+  async #subscribe(variables: readonly RecordedVariable[]): Promise<void> {
     for (const [{ tick }, status] of await this.#subscriptions.add(variables)) {
       this.#followed.delete(tick);
       this.#statuses.set(tick, status);
@@ -174,10 +174,11 @@ export class Follower {
     const followed = [...this.#followed.values()];
     const moved = followed.filter(({ ownSinceNs }) => ownSinceNs > 0n).length;
     const retimed = followed.filter(({ time }) => !usesSourceTime(time)).length;
-    const facts = this.#subscriptions.facts();
-    if (moved > 0) facts.push(say`The server has renumbered its nodes. For ${moved} of the variables, the earlier history is not read.`);
-    if (retimed > 0) facts.push(say`For ${retimed} of the variables, the source time is not used, so the history is not read.`);
-    this.#context.inform?.(facts);
+    const userNotes = this.#subscriptions.facts();
+    if (moved > 0)
+      userNotes.push(say`The server has renumbered its nodes. For ${moved} of the variables, the earlier history is not read.`);
+    if (retimed > 0) userNotes.push(say`For ${retimed} of the variables, the source time is not used, so the history is not read.`);
+    this.#context.inform?.(userNotes);
     const batch = this.#context.journal.batch();
     for (const { series, isRenamed } of variables) if (!isRenamed) batch.resolve('other-variable', series.name);
     const displaced = new Set(this.#missing().filter((tick) => tick.pin.isDisplaced && !this.#ticks.isReplaced(tick)));
@@ -187,11 +188,11 @@ export class Follower {
     await this.#context.journal.store(batch);
   }
 
-  async #store(changes: readonly Change<Live>[], completeMs: number): Promise<void> {
+  async #store(changes: readonly Change<RecordedVariable>[], completeMs: number): Promise<void> {
     const batch = this.#context.journal.batch();
     const sink = this.#holding.into(batch);
-    const stored: { readonly variable: Live; readonly ns: bigint; readonly isAfterBreak: boolean }[] = [];
-    const dropped = new Set<Live>();
+    const stored: { readonly variable: RecordedVariable; readonly ns: bigint; readonly isAfterBreak: boolean }[] = [];
+    const dropped = new Set<RecordedVariable>();
     if (this.#offlineSinceMs !== null) batch.gap({ fromMs: this.#offlineSinceMs, toMs: Date.now(), reason: 'offline' });
     this.#offlineSinceMs = null;
     for (const change of changes) {
@@ -215,7 +216,7 @@ export class Follower {
       variable.state = ns === null ? 'broken' : 'whole';
       if (ns !== null) stored.push({ variable, ns, isAfterBreak: isAfterBreak && !hadWrongTime });
     }
-    if (completeMs > 0 && Math.abs(completeMs - this.#provedMs) >= PROOF_MS) {
+    if (completeMs > 0 && Math.abs(completeMs - this.#provedMs) >= ALIVE_RECORD_INTERVAL_MS) {
       this.#provedMs = completeMs;
       this.#holding.aliveAt(batch, completeMs);
     }
@@ -242,7 +243,7 @@ export class Follower {
   }
 
   /** Whether a variable must be looked up and subscribed again, because it has vanished or its unit may have changed. */
-  #mustFindAgain({ state }: Live, { statusCode }: DataValue): boolean {
+  #mustFindAgain({ state }: RecordedVariable, { statusCode }: DataValue): boolean {
     return statusCode.name.startsWith('BadNodeId') || (state !== 'new' && (statusCode.value & SEMANTICS_CHANGED) !== 0);
   }
 
@@ -260,7 +261,7 @@ export class Follower {
  * Checks a changed value, and passes it to `sink` as a reading or as rejected.
  * Returns the reading's time, or null if there is no valid reading.
  */
-function recordChange(sink: ChangeSink, { item, dataValue, sinceMs, arrivalMs }: Change<Live>): bigint | null {
+function recordChange(sink: ChangeSink, { item, dataValue, sinceMs, arrivalMs }: Change<RecordedVariable>): bigint | null {
   const { series, mark, time, state, isRenamed, path } = item;
   const about = () => ({ series: series.name, example: exampleOf(dataValue, arrivalMs) });
   const moment = chosenMoment(time, dataValue, arrivalMs);
@@ -297,7 +298,8 @@ function notReported(count: number, name: string, status: string): AppError {
   return new AppError('SOURCE_VARIABLE_MISSING', {
     what: say`The server does not report ${count} of the ticked variables, such as "${name}" (${status}).`,
     consequence: 'These variables have no readings. The others are still read.',
-    remedy: "Ask the plant's administrator whether these variables still exist, may be read, and fit the server's limits. If not, change which variables are ticked for this source.",
+    remedy:
+      "Ask the plant's administrator whether these variables still exist, may be read, and fit the server's limits. If not, change which variables are ticked for this source.",
   });
 }
 

@@ -15,16 +15,16 @@ import { certificateUnconfirmed, describeServerCertificate, machineFailed } from
 import type { KeyPair, MachineTarget } from '../source-kind.ts';
 
 const { SignAndEncrypt, Sign, None } = MessageSecurityMode;
-const current = [SecurityPolicy.Aes256_Sha256_RsaPss, SecurityPolicy.Aes128_Sha256_RsaOaep, SecurityPolicy.Basic256Sha256];
+const currentPolicies = [SecurityPolicy.Aes256_Sha256_RsaPss, SecurityPolicy.Aes128_Sha256_RsaOaep, SecurityPolicy.Basic256Sha256];
 /** The OPC Foundation has withdrawn these, because they rest on SHA-1. */
-const withdrawn = [SecurityPolicy.Basic256, SecurityPolicy.Basic128Rsa15];
+const withdrawnPolicies = [SecurityPolicy.Basic256, SecurityPolicy.Basic128Rsa15];
 
 type Security = readonly [MessageSecurityMode, SecurityPolicy];
 /** The strong and the weak security settings, each in order of preference. */
-const strong = current.map((policy): Security => [SignAndEncrypt, policy]);
+const strong = currentPolicies.map((policy): Security => [SignAndEncrypt, policy]);
 const weak = [
-  ...withdrawn.map((policy): Security => [SignAndEncrypt, policy]),
-  ...[...current, ...withdrawn].map((policy): Security => [Sign, policy]),
+  ...withdrawnPolicies.map((policy): Security => [SignAndEncrypt, policy]),
+  ...[...currentPolicies, ...withdrawnPolicies].map((policy): Security => [Sign, policy]),
   [None, SecurityPolicy.None] as const,
 ];
 

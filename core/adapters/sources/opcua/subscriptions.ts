@@ -155,8 +155,8 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
       // With a short publishing interval, keep several requests open, so that the server can empty small queues while this process waits
       // for the disk.
       const shortestMs = Math.max(this.#publishMs, Math.min(...this.#subscriptions.map(({ publishMs }) => publishMs)));
-      const wanted = Math.min(Math.ceil(PUBLISH_MS / shortestMs), this.#requestsMax);
-      while (this.#requests.size < wanted) this.#request();
+      const openRequestsTarget = Math.min(Math.ceil(PUBLISH_MS / shortestMs), this.#requestsMax);
+      while (this.#requests.size < openRequestsTarget) this.#request();
       if (this.#answers.length === 0 && this.#failure === undefined) await Promise.race(this.#requests);
       if (this.#answers.length === 0 && this.#failure !== undefined) throw this.#failure;
     } while (this.#answers.length === 0);
@@ -255,8 +255,8 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
         monitoringMode: MonitoringMode.Reporting,
         requestedParameters: { clientHandle, samplingInterval: SAMPLE_MS, queueSize: QUEUE, discardOldest: true },
       }));
-      const asked = { subscriptionId: subscription.id, timestampsToReturn: TimestampsToReturn.Both, itemsToCreate };
-      return sendRequest<CreateMonitoredItemsResponse>(this.#session, new CreateMonitoredItemsRequest(asked));
+      const parameters = { subscriptionId: subscription.id, timestampsToReturn: TimestampsToReturn.Both, itemsToCreate };
+      return sendRequest<CreateMonitoredItemsResponse>(this.#session, new CreateMonitoredItemsRequest(parameters));
     });
     for (const [index, { statusCode, monitoredItemId, revisedQueueSize, revisedSamplingInterval }] of results.entries()) {
       const { item, clientHandle } = wanted[index] as (typeof wanted)[number];

@@ -38,16 +38,16 @@ const digestOf = (text: string) => hash('sha256', text).slice(0, 8);
 const namespaceOf = (id: string) => /^nsu=[^;]*/.exec(id)?.[0];
 const spellingsOf = ({ pick, numbered = pick }: Tick) => [pick, numbered];
 const isNew = ({ path, series }: Pin) => path.length === 0 && series === undefined;
-const dottedOf = ({ id, path, series }: Pin) => path.join('.') || (series?.name ?? '').replace(` ${digestOf(id)}`, '');
-export const nameOf = (pin: Pin) => pin.series?.name ?? visibleLine(dottedOf(pin) || pin.id).slice(-300);
+const dottedPathOf = ({ id, path, series }: Pin) => path.join('.') || (series?.name ?? '').replace(` ${digestOf(id)}`, '');
+export const nameOf = (pin: Pin) => pin.series?.name ?? visibleLine(dottedPathOf(pin) || pin.id).slice(-300);
 /**
  * Returns a pin's entry for the settings.
  * If its id now belongs to another variable, we use its name, so that the other variable does not appear selected.
  */
 const pickOf = (pin: Pin) => (pin.isDisplaced ? nameOf(pin) : pin.id);
 
-function fits(pin: Pin, { path, series }: Variable): boolean {
-  return pin.path.length > 0 ? keyOf(pin.path) === keyOf(path) : isNew(pin) || dottedOf(pin) === series.name;
+function matchesPin(pin: Pin, { path, series }: Variable): boolean {
+  return pin.path.length > 0 ? keyOf(pin.path) === keyOf(path) : isNew(pin) || dottedPathOf(pin) === series.name;
 }
 
 export class Ticks {
@@ -75,15 +75,15 @@ export class Ticks {
    * Looks up `missingTicks` on the server, updates their pins, and returns the variables that were found.
    * All other ticks must already be subscribed.
    */
-  async find(session: ClientSession, wanted: readonly Tick[]): Promise<Ticked[]> {
-    const { found, occupied, renamed } = await this.#locate(session, wanted);
+  async find(session: ClientSession, missingTicks: readonly Tick[]): Promise<Ticked[]> {
+    const { found, occupied, renamed } = await this.#locate(session, missingTicks);
     const unpinned = [...found].filter(([tick]) => tick.pin.path.length === 0 && !renamed.has(tick)).map(([, variable]) => variable);
     const pins = new Map((await pinsOf(session, unpinned)).map((pin) => [pin.id, pin]));
     const nowMs = Math.max(await serverTimeOf(session), Date.now());
-    const sought = new Set(wanted);
+    const sought = new Set(missingTicks);
     const followed = new Set([...this.all].filter((tick) => !sought.has(tick)).map(({ pin }) => pin.id));
     if ([...found.values()].some(({ id }) => followed.has(id))) throw connectionLost();
-    for (const tick of wanted) {
+    for (const tick of missingTicks) {
       const { pin } = tick;
       const id = found.get(tick)?.id;
       tick.numbered ??= occupied.get(tick)?.node.toString();
@@ -104,18 +104,18 @@ export class Ticks {
     return this.machine.continued?.some(({ series }) => series === pin.series?.name) ?? false;
   }
 
-  async #locate(session: ClientSession, wanted: readonly Tick[]) {
-    const occupied = await variablesAt(session, new Map(wanted.map((tick) => [tick, tick.pin.id])));
-    const found = new Map([...occupied].filter(([{ pin }, variable]) => fits(pin, variable)));
-    const strays = wanted.filter((tick) => !found.has(tick) && !isNew(tick.pin));
-    const dotted = strays.map(({ pin }) => dottedOf(pin));
+  async #locate(session: ClientSession, missingTicks: readonly Tick[]) {
+    const occupied = await variablesAt(session, new Map(missingTicks.map((tick) => [tick, tick.pin.id])));
+    const found = new Map([...occupied].filter(([{ pin }, variable]) => matchesPin(pin, variable)));
+    const ticksToSearchByPath = missingTicks.filter((tick) => !found.has(tick) && !isNew(tick.pin));
+    const dotted = ticksToSearchByPath.map(({ pin }) => dottedPathOf(pin));
     const findLocations = await findPaths(session, dotted);
     const journal = this.#context.journal.batch();
     const ids = new Map<Tick, string>();
     const renamed = new Set<Tick>();
-    for (const tick of strays) {
+    for (const tick of ticksToSearchByPath) {
       const { pin } = tick;
-      const locations = pin.path.length > 0 ? locationsAt(findLocations(dottedOf(pin)), pin.path) : findLocations(dottedOf(pin));
+      const locations = pin.path.length > 0 ? locationsAt(findLocations(dottedPathOf(pin)), pin.path) : findLocations(dottedPathOf(pin));
       const [first, second] = locations;
       const occupant = occupied.get(tick);
       if (locations.some(({ id }) => id === pin.id)) ids.set(tick, pin.id);

@@ -150,8 +150,8 @@ export async function describe(session: ClientSession, ids: readonly string[]): 
 export async function hasAnyMoved(session: ClientSession, variables: readonly Variable[]): Promise<boolean> {
   const nodes = variables.map(({ node }) => node);
   const folders = await foldersOf(session, nodes);
-  const wanted = nodes.map((nodeId) => ({ nodeId, attributeId: AttributeIds.BrowseName }));
-  return (await readAll(session, wanted)).some(({ statusCode, value }, index) => {
+  const nodesToRead = nodes.map((nodeId) => ({ nodeId, attributeId: AttributeIds.BrowseName }));
+  return (await readAll(session, nodesToRead)).some(({ statusCode, value }, index) => {
     const path = [...(folders[index]?.names ?? []), stepOf(value.value?.name)];
     return isGood(statusCode) && !isDeepStrictEqual(path, variables[index]?.path);
   });
@@ -179,11 +179,11 @@ async function ancestorsOf(
   const keyOf = (node: NodeId) => new NodeId(node.identifierType, node.value, node.namespace).toString();
   const upwards = { referenceTypeId, browseDirection: BrowseDirection.Inverse, includeSubtypes: true, resultMask: 63 };
   for (let level = nodes, depth = 0; level.length > 0 && depth < DEPTH_MAX; depth++) {
-    const asked = [...new Map(level.map((node) => [keyOf(node), node]))].filter(([key]) => !parents.has(key));
-    const results = await inPortions(asked, (portion) =>
+    const unvisited = [...new Map(level.map((node) => [keyOf(node), node]))].filter(([key]) => !parents.has(key));
+    const results = await inPortions(unvisited, (portion) =>
       sendRequest<BrowseResponse>(session, new BrowseRequest({ nodesToBrowse: portion.map(([, nodeId]) => ({ nodeId, ...upwards })) })),
     );
-    level = asked.flatMap(([key], index) => {
+    level = unvisited.flatMap(([key], index) => {
       const all = (results[index]?.references ?? []).toSorted((a, b) => (`${a.browseName.name}` < `${b.browseName.name}` ? -1 : 1));
       if (all.some(isTop)) belowTop.add(key);
       const parent = belowTop.has(key) ? undefined : all[0];
@@ -209,12 +209,12 @@ async function kindsOf(
 ): Promise<(SeriesKind | undefined)[]> {
   const types = variables.map(({ type }) => type);
   const supertypes = await ancestorsOf(session, types, HAS_SUBTYPE, ({ nodeId }) => standardNumber(nodeId) === ANY_TYPE);
-  const open = variables.filter(({ type, isScalar }) => !isScalar || [0, ANY_TYPE].includes(standardNumber(type)));
+  const looselyTyped = variables.filter(({ type, isScalar }) => !isScalar || [0, ANY_TYPE].includes(standardNumber(type)));
   const values = await readAll(
     session,
-    open.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value })),
+    looselyTyped.map(({ node }) => ({ nodeId: node, attributeId: AttributeIds.Value })),
   );
-  const present = new Map(open.map((variable, index) => [variable, values[index]?.value]));
+  const present = new Map(looselyTyped.map((variable, index) => [variable, values[index]?.value]));
   return variables.map((variable, index) => {
     const variant = present.get(variable);
     if (variant !== undefined && variant.arrayType !== VariantArrayType.Scalar) return undefined;
@@ -232,8 +232,8 @@ async function unitsOf(session: ClientSession, nodes: readonly NodeId[]): Promis
     return sendRequest<TranslateBrowsePathsToNodeIdsResponse>(session, new TranslateBrowsePathsToNodeIdsRequest({ browsePaths }));
   });
   const properties = paths.map(({ targets }) => targets?.[0]?.targetId);
-  const wanted = properties.flatMap((nodeId) => (nodeId ? [{ nodeId, attributeId: AttributeIds.Value }] : []));
-  const values = (await readAll(session, wanted)).values();
+  const nodesToRead = properties.flatMap((nodeId) => (nodeId ? [{ nodeId, attributeId: AttributeIds.Value }] : []));
+  const values = (await readAll(session, nodesToRead)).values();
   return properties.map((property) => {
     if (property === undefined) return null;
     const { statusCode, value } = values.next().value as DataValue;

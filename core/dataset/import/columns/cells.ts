@@ -23,7 +23,7 @@ import { toNumber } from './summary.ts';
 
 const TEXTS_MAX = 1000;
 /** The unit of times that are stored in a number column instead of the table's time column. */
-const OTHER_TIMES = 's{since1970}';
+const UNIX_SECONDS_UNIT = 's{since1970}';
 
 /**
  * Converts the cells of one column.
@@ -92,8 +92,8 @@ export class ColumnCells {
   /** Returns this text column's value in `row`. */
   text(row: readonly string[]): string {
     const cell = row[this.#index] ?? '';
-    const known = this.#texts.get(cell);
-    if (known !== undefined) return known;
+    const cached = this.#texts.get(cell);
+    if (cached !== undefined) return cached;
     const text = cell.trim();
     const { words, marksKept } = this.recipe;
     const kept = text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text) ? '' : text.normalize('NFC').trim();
@@ -103,7 +103,7 @@ export class ColumnCells {
 
   /** Returns the column's metadata. Call this after all cells have been read. */
   describe(): Column {
-    const unit = this.#dates === null ? this.recipe.unit : OTHER_TIMES;
+    const unit = this.#dates === null ? this.recipe.unit : UNIX_SECONDS_UNIT;
     const title = titleOf(this.recipe.title ?? this.recipe.name);
     if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
@@ -165,7 +165,7 @@ export class TimeCells {
       ...(this.#kind === 'time' && this.#zone !== null ? { zone: this.#zone } : {}),
     };
     if (this.#kind === 'text') return { ...column, unit: '', decimals: 0, rounded: false };
-    return { ...column, unit: this.#kind === 'time' ? 's' : OTHER_TIMES, decimals: this.#decimals, rounded: this.#isRounded };
+    return { ...column, unit: this.#kind === 'time' ? 's' : UNIX_SECONDS_UNIT, decimals: this.#decimals, rounded: this.#isRounded };
   }
 }
 

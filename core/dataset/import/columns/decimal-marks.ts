@@ -9,7 +9,7 @@ import { NumberReader, POWERS, parseNumber } from './numbers.ts';
 
 const NUMBER_LIKE = /^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u;
 /** Matches an ambiguous number such as `1,234`, whose point or comma may be a decimal mark or a thousands separator. */
-const OPEN = /^[-+(]?([1-9]\d{0,2})[.,]\d{3}(?![\d.,]|[eE][-+]?\d)/;
+const AMBIGUOUS_NUMBER = /^[-+(]?([1-9]\d{0,2})[.,]\d{3}(?![\d.,]|[eE][-+]?\d)/;
 const NINE = 0x39;
 const ZERO = 0x30;
 /** This many cells are enough to decide a column's mark, even among many whole numbers. */
@@ -65,7 +65,7 @@ export class Notation {
     const mark = isNumber ? this.mark : otherThan(this.mark);
     if (!isNumber && parseNumber(text, mark) === null) return;
     this.cells++;
-    const open = OPEN.exec(text);
+    const open = AMBIGUOUS_NUMBER.exec(text);
     if (open !== null) {
       this.#addOpen(text, open[0].includes('.') ? '.' : ',', Number(open[1]));
       return;
@@ -126,7 +126,9 @@ export function marksOf(columns: readonly Notation[], source: Pick<RowSource, 'd
   const other = otherThan(mark);
   const differs = (column: Notation) => column.needs(mark) === 0 && column.needs(other) > Math.min(column.cells / 2, ENOUGH_CELLS - 1);
   const columnMarks = new Map(columns.flatMap((column, index) => (differs(column) ? [[index, other] as const] : [])));
-  const odd = columns.map((column, index) => oddThousands(column, columnMarks.get(index) ?? mark)).find((cell) => cell !== undefined);
+  const odd = columns
+    .map((column, index) => implausibleThousandsCell(column, columnMarks.get(index) ?? mark))
+    .find((cell) => cell !== undefined);
   return { mark, columnMarks, openNumber: chosen === undefined ? (found.open ?? odd ?? null) : null };
 }
 
@@ -142,7 +144,9 @@ function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullabl
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
   // In other files, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
   const isGrouped =
-    delimiter === ',' ? open.includes(',') : column.greatest > 3 * column.openGreatest && (delimiter !== ';' || nearsThousands(column));
+    delimiter === ','
+      ? open.includes(',')
+      : column.greatest > 3 * column.openGreatest && (delimiter !== ';' || areThousandsPlausible(column));
   return { mark: open.includes(',') === isGrouped ? '.' : ',', open };
 }
 
@@ -150,11 +154,11 @@ function fileMarkOf(columns: readonly Notation[], delimiter: string): NonNullabl
  * Whether it is plausible that the column's ambiguous cells are thousands.
  * It is if the column uses thousands separators elsewhere, or if its other values come near that size.
  */
-function nearsThousands({ greatest, openLeast, hasGroups }: Notation): boolean {
+function areThousandsPlausible({ greatest, openLeast, hasGroups }: Notation): boolean {
   return hasGroups || greatest * 5 >= openLeast * 1000;
 }
 
 /** Returns a cell such as `3,125` that would count as thousands, far above the other values of its column. */
-function oddThousands(column: Notation, mark: DecimalMark): string | undefined {
-  return column.opens < column.cells && !nearsThousands(column) ? column.open[otherThan(mark)] : undefined;
+function implausibleThousandsCell(column: Notation, mark: DecimalMark): string | undefined {
+  return column.opens < column.cells && !areThousandsPlausible(column) ? column.open[otherThan(mark)] : undefined;
 }

@@ -65,15 +65,15 @@ export function durationsOf(
     const chosen = kinds?.[columnId(position)] ?? kinds?.[name] ?? kinds?.[position + 1];
     if (chosen === 'text' || time?.parts.some(({ column }) => column === position)) continue;
     const cells = sampleOf(layout, position);
-    const isWritten = cells.some((cell) => notation.test(cell) || (isWorkbook && cell.endsWith(' s')));
-    if (!isWritten && cells.length > 0) continue;
+    const hasDurationNotation = cells.some((cell) => notation.test(cell) || (isWorkbook && cell.endsWith(' s')));
+    if (!hasDurationNotation && cells.length > 0) continue;
     const numbers = cells.flatMap((cell) => parseDuration(cell, mark) ?? []);
     if (numbers.length * 2 < cells.length || numbers.some(({ unit, value }) => unit !== 's' && value.digits !== 0n)) continue;
     const seconds = numbers.map(({ value }) => toNumber(value));
     const isNoTimeOfDay = seconds.some((value) => value < 0 || value > DAY_SECONDS) || cells.some((cell) => /\d (s$|day)/.test(cell));
     const isSure = isNoTimeOfDay || isDurationName(name, layout.names);
     if (chosen === 'number' || (isWorkbook && isSure)) found.set(position, { isInSeconds: true, isAsked: false });
-    else if (isWritten && (isSure || (isWorkbook && !clockName.test(name))))
+    else if (hasDurationNotation && (isSure || (isWorkbook && !clockName.test(name))))
       found.set(position, { isInSeconds: isWorkbook && seconds.every((value) => value < HOUR_SECONDS), isAsked: true });
   }
   return found;

@@ -56,14 +56,17 @@ export async function flagsOf(source: RowSource, plan: Plan, pass: Pass, options
           for (const [index, codes] of tallies.entries()) count(codes, codeIn(cells[flags[index] as number]), value);
       }
   });
-  const judged = new Set(pass.notes.codes.flatMap(({ column, code, verdict }) => (verdict === null ? [] : `${column} ${code}`)));
+  const codesWithVerdict = new Set(pass.notes.codes.flatMap(({ column, code, verdict }) => (verdict === null ? [] : `${column} ${code}`)));
   return flags.flatMap((column, index): QualityColumn[] => {
     const found = targets.flatMap(({ position, rests, tallies }) => {
-      const [usual, ...rare] = [...(tallies[index]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
+      const [mainTally, ...rare] = [...(tallies[index]?.values() ?? [])].toSorted((left, right) => right.others - left.others);
       // Ignore codes that name a machine state if the quantity is unknown, because it may really be 0 while the machine is off.
       const isState = (code: string) => rests === null && [code, ...splitKeyWords(plan.layout.names[column] ?? '')].some(namesState);
-      const codes = usual === undefined ? [] : suspectsOf(usual, rare).filter((code) => !isState(code) && !judged.has(`${column} ${code}`));
-      return codes.length === 0 ? [] : { position, codes, usual: usual?.code ?? null };
+      const codes =
+        mainTally === undefined
+          ? []
+          : suspectsOf(mainTally, rare).filter((code) => !isState(code) && !codesWithVerdict.has(`${column} ${code}`));
+      return codes.length === 0 ? [] : { position, codes, usual: mainTally?.code ?? null };
     });
     if (found[0] === undefined) return [];
     const mark = { column, role: 'status', isBesideValue: true, scheme: 'plain', usual: found[0].usual, ...answersIn(options) } as const;
@@ -122,8 +125,11 @@ function targetsOf(plan: Plan, { columns, series }: Pass, flags: readonly number
 }
 
 /** Returns the rare codes whose rows mostly have a 0, provided that the values with the usual code stay well away from 0. */
-function suspectsOf(usual: Tally, rare: readonly Tally[]): string[] {
-  const isUsual = usual.others > 2 && usual.others >= rare.reduce((sum, { others }) => sum + others, 0);
-  const keepsAway = usual.zeros === 0 && Math.max(usual.least, -usual.greatest) * 10 > usual.greatest - usual.least;
-  return isUsual && keepsAway ? rare.filter(({ code, zeros, others }) => code !== '' && zeros >= others).map(({ code }) => code) : [];
+function suspectsOf(mainTally: Tally, rare: readonly Tally[]): string[] {
+  const isMajority = mainTally.others > 2 && mainTally.others >= rare.reduce((sum, { others }) => sum + others, 0);
+  const staysFarFromZero =
+    mainTally.zeros === 0 && Math.max(mainTally.least, -mainTally.greatest) * 10 > mainTally.greatest - mainTally.least;
+  return isMajority && staysFarFromZero
+    ? rare.filter(({ code, zeros, others }) => code !== '' && zeros >= others).map(({ code }) => code)
+    : [];
 }

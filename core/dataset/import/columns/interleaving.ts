@@ -41,11 +41,11 @@ export interface Candidate {
 export function separatesInterleavedSeries(plan: Plan, groups: readonly (readonly TimedRow[])[], { columns, kind }: Candidate): boolean {
   const taken = new Set([...columns, ...(plan.time?.parts.map((part) => part.column) ?? [])]);
   const measured = [...plan.layout.names.slice(0, MEASURED_MAX).keys()].filter((other) => !taken.has(other));
-  const apart = groups.filter((rows) => {
+  const separatedGroups = groups.filter((rows) => {
     const turns = labelRows(rows, columns);
-    return labelsAlternate(turns, kind) && measured.some((other) => hasLevels(turns, other, plan, kind !== 'number'));
+    return labelsAlternate(turns, kind) && measured.some((other) => differsByLabel(turns, other, plan, kind !== 'number'));
   });
-  return apart.length > 0 && apart.length * 4 >= groups.length;
+  return separatedGroups.length > 0 && separatedGroups.length * 4 >= groups.length;
 }
 
 /**
@@ -77,26 +77,26 @@ function labelsAlternate(turns: readonly LabelledRow[], kind: Candidate['kind'])
   const [, ...others] = [...Map.groupBy(turns, ({ label }) => label).values()].toSorted((left, right) => right.length - left.length);
   const [runnerUp = []] = others;
   const rows = others.flat().length;
-  const lesser = new Set(others.map(([turn]) => turn?.label));
-  const starts = turns.filter(({ label }, row) => lesser.has(label) && label !== turns[row - 1]?.label).length;
+  const minorityLabels = new Set(others.map(([turn]) => turn?.label));
+  const starts = turns.filter(({ label }, row) => minorityLabels.has(label) && label !== turns[row - 1]?.label).length;
   const sharesTimes = (turns.length - new Set(turns.map(({ time }) => time)).size) * 2 >= rows;
   // A number that alternates between 0 and 1 is a switch.
   if (!isText && !sharesTimes && turns.every(({ label }) => label === '0' || label === '1')) return false;
   const isBrief = starts >= TURNS_MIN && rows <= starts * TURN_ROWS_MAX[kind];
-  return runnerUp.length >= TURNS_MIN && isBrief && (keepsPace(runnerUp) || (isText && rows * 4 >= turns.length));
+  return runnerUp.length >= TURNS_MIN && isBrief && (hasRegularInterval(runnerUp) || (isText && rows * 4 >= turns.length));
 }
 
-function keepsPace(rows: readonly TimedRow[]): boolean {
+function hasRegularInterval(rows: readonly TimedRow[]): boolean {
   const steps = rows.slice(1).map(({ time }, before) => time - (rows[before] as TimedRow).time);
-  const usual = steps.toSorted((left, right) => left - right)[steps.length >> 1] ?? 0;
-  return steps.filter((step) => Math.abs(step - usual) <= usual / 4).length >= 0.7 * steps.length;
+  const medianStep = steps.toSorted((left, right) => left - right)[steps.length >> 1] ?? 0;
+  return steps.filter((step) => Math.abs(step - medianStep) <= medianStep / 4).length >= 0.7 * steps.length;
 }
 
 /**
  * Whether a measured column has a clearly different level for each label. With numeric labels, it must also vary within a label.
  * Otherwise it is only another form of the label.
  */
-function hasLevels(turns: readonly LabelledRow[], column: number, plan: Plan, isText: boolean): boolean {
+function differsByLabel(turns: readonly LabelledRow[], column: number, plan: Plan, isText: boolean): boolean {
   const within: number[] = [];
   const across: number[] = [];
   const latest = new Map<string, number>();
@@ -111,6 +111,6 @@ function hasLevels(turns: readonly LabelledRow[], column: number, plan: Plan, is
   }
   const mean = (steps: readonly number[]) => steps.reduce((sum, step) => sum + step, 0) / steps.length;
   // Whether the levels differ must not depend on a single outlier. An outlier causes two large steps, so ignore the two largest.
-  const usual = across.toSorted((left, right) => left - right).slice(0, -2);
-  return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(usual) > LEVEL_RATIO * mean(within);
+  const trimmedSteps = across.toSorted((left, right) => left - right).slice(0, -2);
+  return across.length >= TURNS_MIN && (isText || mean(within) > 0) && mean(trimmedSteps) > LEVEL_RATIO * mean(within);
 }

@@ -69,7 +69,7 @@ export function describeMissing(
  * What applies to all columns of a file. `words` are the texts that mean "missing", and `readings` are the cells that the user has declared
  * to be real values. `hasNines` says whether any column uses a sentinel such as 999.
  */
-interface Known {
+interface FileContext {
   readonly words: ReadonlySet<string>;
   readonly readings: ReadonlySet<string>;
   readonly hasNines: boolean;
@@ -82,7 +82,7 @@ type ChosenKind = 'number' | 'text' | undefined;
 type SettledNumbers = Omit<ColumnRecipe, 'id' | 'name' | 'position' | 'unit' | 'stated'>;
 
 /** Collects the findings and options that apply to all columns. @throws AppError `DATASET_NO_COLUMN` */
-export function knownOf(plan: Plan, { columns, series }: Pass, importOptions: ImportOptions): Known {
+export function fileContextOf(plan: Plan, { columns, series }: Pass, importOptions: ImportOptions): FileContext {
   const { layout, isWorkbook } = plan;
   const readings = new Set(importOptions.readings);
   const summaries = series.size > 0 ? [...series.values()].map(({ values }) => values) : columns;
@@ -109,32 +109,32 @@ export function missingIn(column: ColumnSummary, { kind, words, sentinels, marks
 }
 
 /** Decides whether a column is numeric, and which words and numbers in the column stand for missing values. */
-function settleNumbers(
+function classifyColumn(
   name: string,
   column: ColumnSummary,
   unit: string | null,
-  known: Known,
+  context: FileContext,
   chosenKind: ChosenKind,
   decisions: LocalizedText[],
 ): SettledNumbers {
   const { numbers, units, code, odd } = column;
-  const plain = asFound(column);
+  const plain = defaultRecipeFields(column);
   if (chosenKind === 'text' || (chosenKind === undefined && unit === null && numbers.decimals === 0 && serialName.test(name)))
     return { ...plain, kind: 'text' };
-  const sentinels = column.settleSentinels(known.readings, known.hasNines);
+  const sentinels = column.settleSentinels(context.readings, context.hasNines);
   if (chosenKind === undefined && unit === null && column.texts === 0 && holdsIdentifiers(name, column)) {
     const example = exact(numbers.greatest as Decimal);
     decisions.push(say`The column "${name}" is text, because numbers such as ${example} look like identifiers. Every digit is kept.`);
     return { ...plain, kind: 'text' };
   }
-  const words = new Set([...column.words.keys()].filter((word) => known.words.has(word)));
+  const words = new Set([...column.words.keys()].filter((word) => context.words.has(word)));
   const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
   const settled = { ...plain, words, sentinels, odd };
   if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
   // Some cells look like measurements but are not. Outside a workbook, a constant duration such as `60min` is a label.
   // A number with a leading zero, such as `007`, is an identifier if the column has no unit.
   const isLabel =
-    (!known.isWorkbook && [...units].some((each) => /^(s|min|h|d)$/i.test(each)) && isConstant(numbers) && numbers.count > 1) ||
+    (!context.isWorkbook && [...units].some((each) => /^(s|min|h|d)$/i.test(each)) && isConstant(numbers) && numbers.count > 1) ||
     (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.
   const isMeasured =
@@ -146,7 +146,7 @@ function settleNumbers(
   // For example, `off` is a real value in such a column, even if it marks a missing number in another column.
   if (numbers.count === 0) {
     const marks = [...column.marks.keys()];
-    const marksKept = new Set(marks.filter((mark) => known.readings.has(mark)));
+    const marksKept = new Set(marks.filter((mark) => context.readings.has(mark)));
     const doubtfulMarks = column.texts === 0 ? [] : marks.filter((mark) => wordMarks.test(mark) && !marksKept.has(mark));
     return { ...plain, marksKept, doubtfulMarks, kind: column.words.size < 50 ? 'category' : 'text' };
   }
@@ -154,7 +154,7 @@ function settleNumbers(
   return { ...settled, sentinels: plain.sentinels, kind: 'text' };
 }
 
-function asFound({ numbers, sketch, limit }: ColumnSummary): Omit<SettledNumbers, 'kind'> {
+function defaultRecipeFields({ numbers, sketch, limit }: ColumnSummary): Omit<SettledNumbers, 'kind'> {
   const none = {
     words: new Set<string>(),
     sentinels: new Set<number>(),
@@ -190,7 +190,13 @@ function withUnitFromName(stated: readonly string[], name: string): readonly str
 }
 
 /** Decides the kind of each sensor, in a table with one row per sensor and time. `columns` are those of the file. */
-export function settleSeries(plan: Plan, { series }: Pass, columns: readonly ColumnRecipe[], known: Known, decisions: LocalizedText[]) {
+export function settleSeries(
+  plan: Plan,
+  { series }: Pass,
+  columns: readonly ColumnRecipe[],
+  context: FileContext,
+  decisions: LocalizedText[],
+) {
   const names = sensorNames(plan, [...series.keys()]);
   return [...series].map(([key, sensor], index) => {
     const name = names[index] as string;
@@ -200,7 +206,14 @@ export function settleSeries(plan: Plan, { series }: Pass, columns: readonly Col
     if (units.size > 1) for (const unit of units) values.units.add(unit);
     const own = [...units, ...values.units];
     const stated = withUnitFromName(own.length > 0 ? own : column.stated, name);
-    const settled = settleNumbers(name, values, stated[0] ?? null, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
+    const settled = classifyColumn(
+      name,
+      values,
+      stated[0] ?? null,
+      context,
+      context.kinds.get(name) ?? context.kinds.get(position),
+      decisions,
+    );
     const isFromOddColumn = units.size > 0 && !unitName.test(plan.layout.names[plan.series?.unit ?? -1] ?? '') && !plan.series?.isUnfolded;
     const isUnitInferred = own.length > 0 ? isFromOddColumn : column.isUnitInferred === true;
     return { key, sensor, recipe: { ...settled, ...shared, id: name, name, position, unit: null, stated, isUnitInferred } };
@@ -208,21 +221,21 @@ export function settleSeries(plan: Plan, { series }: Pass, columns: readonly Col
 }
 
 /** Builds the recipe for one column of the file: its kind, its missing values and its stated units. */
-export function settle(
+export function buildColumnRecipe(
   plan: Plan,
   pass: Pass,
   column: ColumnSummary,
   position: number,
-  known: Known,
+  context: FileContext,
   decisions: LocalizedText[],
 ): ColumnRecipe {
-  const chosenKind = known.kinds.get(position);
+  const chosenKind = context.kinds.get(position);
   const { layout, time } = plan;
   const name = nameOf(layout, position);
   const part = time?.parts.find((candidate) => candidate.column === position)?.part;
   const dates = pass.dates.get(position) ?? null;
   const id = columnsNamed(layout.names, name).length === 1 ? name : `(column ${position + 1})`;
-  const base = { ...asFound(column), id, name, position, stated: [] };
+  const base = { ...defaultRecipeFields(column), id, name, position, stated: [] };
   if (part !== undefined)
     return { ...base, unit: part === 'seconds since the start' ? (layout.units[position] ?? 's') : null, kind: 'time', times: pass.times };
   if (dates !== null && dates.count > 0 && chosenKind === undefined) return { ...base, unit: null, kind: 'time', times: dates };
@@ -235,7 +248,7 @@ export function settle(
   const unit = stated[0] ?? null;
   // If the table has one row per sensor and time, each sensor becomes a column of the dataset.
   // The file's own columns are then not part of the dataset, so do not report decisions about them.
-  const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
+  const settled = classifyColumn(name, column, unit, context, chosenKind, plan.series === null ? decisions : []);
   if (isDuration && settled.kind === 'number') decisions.push(say`The durations in the column "${name}" are read in seconds.`);
   return { ...base, ...settled, unit: null, stated, isUnitInferred: splitAtSlash(name) !== null };
 }

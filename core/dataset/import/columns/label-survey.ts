@@ -26,7 +26,7 @@ interface Span {
  * A column that may identify machines. `sampled` holds its labels in the sample, and `firsts` the first row of each further label.
  * `cell` and `span` belong to the latest row, and `changes` counts how often the label has changed.
  */
-interface Watched {
+interface CandidateColumn {
   readonly column: number;
   readonly sampled: ReadonlySet<string>;
   readonly spans: Map<string, Span>;
@@ -48,7 +48,7 @@ const PHASE_ROWS_MIN = 20;
 const secondsOf = ({ seconds, nanos }: Moment) => seconds + nanos / 1e9;
 
 export class LabelSurvey {
-  #watched: readonly Watched[];
+  #watched: readonly CandidateColumn[];
   readonly #plan: Plan;
 
   constructor(plan: Plan) {
@@ -92,10 +92,10 @@ export class LabelSurvey {
   async windows(eachRow: EachRow, times: TimeSummary): Promise<Cells[][]> {
     const { earliest, latest, count } = times;
     if (earliest === null || latest === null || count <= Math.min(SAMPLE_ROWS, this.#plan.layout.sample.length)) return [];
-    const open = this.#watched.filter((watched) => this.#isOpen(watched, times));
-    const starts = [...new Set(open.flatMap(({ spans }) => sharedStarts(spans)))].slice(0, WINDOWS_MAX);
+    const undecided = this.#watched.filter((watched) => this.#isOpen(watched, times));
+    const starts = [...new Set(undecided.flatMap(({ spans }) => overlapWindowStarts(spans)))].slice(0, WINDOWS_MAX);
     if (starts.length === 0) return [];
-    const size = Math.max(SAMPLE_ROWS, ...open.map(({ spans }) => 5 * spans.size));
+    const size = Math.max(SAMPLE_ROWS, ...undecided.map(({ spans }) => 5 * spans.size));
     const length = (4 * size * (secondsOf(latest) - secondsOf(earliest))) / count;
     const windows = starts.map((from) => ({ from, to: from + length, rows: [] as TimedRow[] }));
     const earliestOf = (rows: TimedRow[]) => rows.sort((left, right) => left.time - right.time).slice(0, size);
@@ -111,7 +111,7 @@ export class LabelSurvey {
     return windows.map(({ rows }) => earliestOf(rows).map(({ cells }) => cells));
   }
 
-  #change(watched: Watched, cell: string, cells: Cells, seconds: number): void {
+  #change(watched: CandidateColumn, cell: string, cells: Cells, seconds: number): void {
     const label = cell.trim();
     watched.cell = cell;
     watched.changes++;
@@ -122,20 +122,20 @@ export class LabelSurvey {
     if (watched.spans.size > LABELS_MAX || isMeasured(label)) this.#watched = this.#watched.filter((other) => other !== watched);
   }
 
-  #isOpen({ column, spans, changes }: Watched, { order, repeated, count }: TimeSummary): boolean {
+  #isOpen({ column, spans, changes }: CandidateColumn, { order, repeated, count }: TimeSummary): boolean {
     const { series, labels } = this.#plan;
     const isNamed = labels.some((label) => label.column === column && label.strength !== 'unnamed');
     const isMeasurement = !isNamed && spans.size > NUMBERS_MAX && [...spans.keys()].every((label) => /^\d+$/.test(label));
     if (series?.keys.includes(column) || isMeasurement || areStates([...spans.keys()])) return false;
-    const lesser = count - Math.max(...[...spans.values()].map(({ rows }) => rows));
-    return order === 'unsorted' || repeated > 0 || changes * PHASE_ROWS_MIN > lesser;
+    const minorityRows = count - Math.max(...[...spans.values()].map(({ rows }) => rows));
+    return order === 'unsorted' || repeated > 0 || changes * PHASE_ROWS_MIN > minorityRows;
   }
 }
 
 /**
  * Finds the time ranges in which a label overlaps earlier ones. Returns the start and the middle of the first and of the last such range.
  */
-function sharedStarts(spans: ReadonlyMap<string, Span>): number[] {
+function overlapWindowStarts(spans: ReadonlyMap<string, Span>): number[] {
   const shared: (readonly [start: number, middle: number])[] = [];
   let end = Number.NEGATIVE_INFINITY;
   for (const { first, last } of [...spans.values()].toSorted((left, right) => left.first - right.first)) {

@@ -66,8 +66,8 @@ function labelValues(rows: readonly Cells[], column: number): Cells {
 const areWords = (values: Cells) => values.filter((cell) => classOf(cell) === 'text').length * 2 > values.length;
 
 /** Lists the columns that may name a machine or a tag, the likeliest first. */
-export function labelsOf(layout: Layout, columns: readonly number[], later: readonly Cells[] = []): LabelColumn[] {
-  const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...later];
+export function labelsOf(layout: Layout, columns: readonly number[], laterRows: readonly Cells[] = []): LabelColumn[] {
+  const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...laterRows];
   const hasValue = layout.names.some(isValueName);
   const labels = columns.flatMap((column): LabelColumn[] => {
     const name = layout.names[column] ?? '';
@@ -95,8 +95,8 @@ export function labelsOf(layout: Layout, columns: readonly number[], later: read
 }
 
 /** Lists the faint columns: those that are not among `labels`, but whose values could name machines. */
-export function faintOf(layout: Layout, columns: readonly number[], labels: readonly LabelColumn[], later: readonly Cells[]): number[] {
-  const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...later];
+export function faintOf(layout: Layout, columns: readonly number[], labels: readonly LabelColumn[], laterRows: readonly Cells[]): number[] {
+  const rows = [...layout.sample.slice(0, SAMPLE_ROWS), ...laterRows];
   const taken = new Set(labels.map(({ column }) => column));
   const faint: number[] = [];
   for (const column of columns) {
@@ -114,10 +114,10 @@ interface Keys {
 }
 
 /** Returns the further keys that distinguish more series than the `known` keys do, in any of these samples of rows. */
-export function keysAmong(plan: Plan, known: readonly number[], stretches: readonly (readonly Cells[])[]): Keys {
+export function keysAmong(plan: Plan, known: readonly number[], samples: readonly (readonly Cells[])[]): Keys {
   let found: Keys = { keys: [], doubtful: [] };
-  for (const stretch of stretches) {
-    const more = keysIn(plan, [...known, ...found.keys], stretch);
+  for (const sampleRows of samples) {
+    const more = keysIn(plan, [...known, ...found.keys], sampleRows);
     found = { keys: [...found.keys, ...more.keys], doubtful: [...found.doubtful, ...more.doubtful] };
   }
   return found;
@@ -127,11 +127,11 @@ export function keysAmong(plan: Plan, known: readonly number[], stretches: reado
  * Finds further keys in one sample of rows. A candidate becomes a key if its name is clear, if it tells rows with equal times apart, or if
  * its values alternate as the names of machines do.
  */
-function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[]): Keys {
+function keysIn(plan: Plan, known: readonly number[], sampleRows: readonly Cells[]): Keys {
   const labels = plan.labels.filter(({ column }) => !known.includes(column));
   const faint = plan.faint.filter((column) => !known.includes(column));
-  const rows = labels.length + faint.length === 0 ? [] : timedRows(plan, stretch);
-  const instants = (columns: readonly number[]) => new Set(rows.map((row) => `${row.time} ${keyIn(row, columns)}`)).size;
+  const rows = labels.length + faint.length === 0 ? [] : timedRows(plan, sampleRows);
+  const countDistinctTimes = (columns: readonly number[]) => new Set(rows.map((row) => `${row.time} ${keyIn(row, columns)}`)).size;
   const groupsOf = (keys: readonly number[]) => [...Map.groupBy(rows, (row) => keyIn(row, [...known, ...keys])).values()];
   let keys: number[] = [];
   let doubtful: number[] = [];
@@ -142,26 +142,26 @@ function keysIn(plan: Plan, known: readonly number[], stretch: readonly Cells[])
     const groups = groupsOf(keys).map((some) => some.map((row) => keyIn(row, [column])));
     const series = sum(groups.map((values) => new Set(values).size));
     if (series === groups.length) continue;
-    const minority = sum(groups.map((values) => values.length - mostOf(values)));
-    const sharesTimes = (instants([...before, column]) - instants(before)) * 2 >= minority;
+    const minorityRows = sum(groups.map((values) => values.length - highestFrequency(values)));
+    const sharesTimes = (countDistinctTimes([...before, column]) - countDistinctTimes(before)) * 2 >= minorityRows;
     const recurs = series * (strength === 'unnamed' && !label.isText ? 4 : 2) <= rows.length;
     // Rule out a measurement, which also differs between rows with the same time.
     // Unlike machine numbers, its values do not each occur at nearly every time.
-    if (strength === 'unnamed' && !label.isText && series * instants([]) > 1.25 * rows.length) continue;
+    if (strength === 'unnamed' && !label.isText && series * countDistinctTimes([]) > 1.25 * rows.length) continue;
     const changes = changesIn(groups);
-    const isSure = strength === 'sure' || (mayCount && (sharesTimes || (changes > series && changes * 1.5 >= minority)));
+    const isSure = strength === 'sure' || (mayCount && (sharesTimes || (changes > series && changes * 1.5 >= minorityRows)));
     if (isSure && (recurs || sharesTimes || series <= FEW_SERIES)) sure.push(column);
-    else if (!recurs || minority < 2 || !(sharesTimes || valuesAlternate(label, groups, minority))) continue;
+    else if (!recurs || minorityRows < 2 || !(sharesTimes || valuesAlternate(label, groups, minorityRows))) continue;
     else if (!sharesTimes || strength === 'unnamed') doubtful.push(column);
     keys.push(column);
   }
   // If times still repeat after splitting, the timestamps are just coarse, and prove nothing. Keep only the keys that are certain.
-  if (instants([...known, ...keys]) < 0.9 * rows.length) {
+  if (countDistinctTimes([...known, ...keys]) < 0.9 * rows.length) {
     keys = sure;
     doubtful = [];
   }
   // If names and times are inconclusive, the measured values may still reveal interleaved machines.
-  for (const candidate of candidatesOf(plan, [...labels.slice(0, FAINT_MAX).map(({ column }) => column), ...faint], stretch)) {
+  for (const candidate of candidatesOf(plan, [...labels.slice(0, FAINT_MAX).map(({ column }) => column), ...faint], sampleRows)) {
     if (candidate.columns.some((column) => keys.includes(column)) || !separatesInterleavedSeries(plan, groupsOf(keys), candidate)) continue;
     keys.push(...candidate.columns);
     doubtful.push(...candidate.columns);
@@ -183,10 +183,10 @@ function candidatesOf({ layout }: Plan, columns: readonly number[], rows: readon
 }
 
 /** Returns the rows with valid times, sorted by time and without duplicates. */
-function timedRows({ time, mark }: Plan, stretch: readonly Cells[]): readonly TimedRow[] {
+function timedRows({ time, mark }: Plan, sampleRows: readonly Cells[]): readonly TimedRow[] {
   if (time === null) return [];
   const reader = new TimeReader(time, mark);
-  return [...new Map(stretch.map((cells) => [cells.join('\n'), cells])).values()]
+  return [...new Map(sampleRows.map((cells) => [cells.join('\n'), cells])).values()]
     .flatMap((cells) => (reader.read(cells) === 'time' ? [{ cells, time: reader.seconds + reader.nanos / 1e9 }] : []))
     .toSorted((left, right) => left.time - right.time);
 }
@@ -199,16 +199,17 @@ function changesIn(groups: readonly Cells[]): number {
  * Whether a column's values alternate, as those of machines with staggered timestamps do. A state would last longer.
  * Each group has the values for one series, in time order.
  */
-function valuesAlternate({ isText, strength }: LabelColumn, groups: readonly Cells[], minority: number): boolean {
+function valuesAlternate({ isText, strength }: LabelColumn, groups: readonly Cells[], minorityRows: number): boolean {
   const changes = changesIn(groups);
-  if (isText && strength === 'possible') return changes >= 3 && changes * 2 >= minority;
+  if (isText && strength === 'possible') return changes >= 3 && changes * 2 >= minorityRows;
   const values = new Set(groups.flat());
   const isNumbered = new Set([...values].map((value) => value.replace(/\d+|(?<=[ _-])[A-Z]$/g, '#'))).size === 1;
   const successions = new Set(
     groups.flatMap((each) => each.slice(1).flatMap((value, row) => (value === each[row] ? [] : `${each[row]} ${value}`))),
   );
   const isCyclic =
-    successions.size <= Math.min(2 * values.size, Math.max(5, changes / 2)) && changes * (values.size - 1) >= 0.8 * minority * values.size;
+    successions.size <= Math.min(2 * values.size, Math.max(5, changes / 2)) &&
+    changes * (values.size - 1) >= 0.8 * minorityRows * values.size;
   return isNumbered && isCyclic && changes >= 5 && !values.has('0') && (isText || strength !== 'unnamed');
 }
 
@@ -216,7 +217,7 @@ function keyIn({ cells }: TimedRow, columns: readonly number[]): string {
   return columns.map((column) => cells[column]?.trim()).join('\n');
 }
 
-function mostOf(values: Cells): number {
+function highestFrequency(values: Cells): number {
   return Math.max(...[...Map.groupBy(values, String).values()].map(({ length }) => length));
 }
 

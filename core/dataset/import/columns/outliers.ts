@@ -18,7 +18,7 @@ import { toNumber } from './summary.ts';
 const RATIO_BITS = { rounded: 13, exact: 20 };
 /** Outliers of this magnitude are hardly ever real readings. The lower limit applies if they are also rare. */
 const ABSURD = { any: 1e12, rare: 1e6 };
-const RARE_SHARE = 0.05;
+const RARE_FRACTION = 0.05;
 const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
 
 /**
@@ -36,25 +36,25 @@ export interface Outliers {
 export function outliersOf({ recipe, time }: Reading, importOptions: ImportOptions): Outliers {
   const found: Outliers = { limits: new Map(), realTimes: null, decisions: [], questions: [] };
   for (const column of recipe.series.size > 0 ? recipe.series.values() : recipe.columns)
-    if (column.kind === 'number') addNumbers(column, importOptions, found);
+    if (column.kind === 'number') addNumberOutliers(column, importOptions, found);
   const { times } = recipe;
   const { earliest, latest, gap, count, beforeGap } = times;
   const [name] = time?.columns ?? [];
-  const far = Math.min(beforeGap.count, count - beforeGap.count);
-  if (name === undefined || earliest === null || latest === null || gap < TEN_YEARS_SECONDS || count < 3 || !isRare(far, count))
+  const farRows = Math.min(beforeGap.count, count - beforeGap.count);
+  if (name === undefined || earliest === null || latest === null || gap < TEN_YEARS_SECONDS || count < 3 || !isRare(farRows, count))
     return found;
-  const isEarly = far === beforeGap.count;
+  const isEarly = farRows === beforeGap.count;
   const example = isoTime(isEarly ? earliest : latest, null);
   const isLossy = timeLoss(name, times, timeStorage(times).decimals) !== null;
-  const about = say`Is ${example} a real time? It is more than ten years from the other times in "${name}" (rows like it: ${far}).`;
-  const topic: Topic = ['time-outlier', name, example, String(far)];
-  if (!isMissing(name, importOptions.outliers?.[name], isLossy, { topic, about }, say`a real time`, found)) return found;
+  const about = say`Is ${example} a real time? It is more than ten years from the other times in "${name}" (rows like it: ${farRows}).`;
+  const topic: Topic = ['time-outlier', name, example, String(farRows)];
+  if (!decideIfMissing(name, importOptions.outliers?.[name], isLossy, { topic, about }, say`a real time`, found)) return found;
   const middle = beforeGap.seconds + gap / 2;
-  found.decisions.push(say`Times such as ${example} count as missing (rows: ${far}).`);
+  found.decisions.push(say`Times such as ${example} count as missing (rows: ${farRows}).`);
   return { ...found, realTimes: isEarly ? [middle, Number.POSITIVE_INFINITY] : [Number.NEGATIVE_INFINITY, middle] };
 }
 
-function addNumbers({ id, name, numbers }: ColumnRecipe, { outliers = {}, readings = [] }: ImportOptions, found: Outliers): void {
+function addNumberOutliers({ id, name, numbers }: ColumnRecipe, { outliers = {}, readings = [] }: ImportOptions, found: Outliers): void {
   const { least, greatest } = numbers;
   const isLossy = needsRounding(numbers);
   if (least === null || greatest === null) return;
@@ -72,13 +72,13 @@ function addNumbers({ id, name, numbers }: ColumnRecipe, { outliers = {}, readin
     ? say`Is ${exact(value)} in "${name}" a reading? It is far from the other values (cells like it: ${gap.above}), and keeping it rounds them.`
     : say`Is ${exact(value)} in "${name}" a reading? It is far from the other values (cells like it: ${gap.above}).`;
   const topic: Topic = [isLossy ? 'rounding-outlier' : 'outlier', name, exact(value).decimal, String(gap.above)];
-  if (!isMissing(id, option, isAbsurd, { topic, about }, say`a reading`, found)) return;
+  if (!decideIfMissing(id, option, isAbsurd, { topic, about }, say`a reading`, found)) return;
   found.limits.set(id, gap.middle);
   found.decisions.push(say`Values such as ${exact(value)} count as missing in "${name}" (cells: ${gap.above}).`);
 }
 
 /** Returns whether the outliers of a column count as missing. Asks if the owner has not answered yet. */
-function isMissing(
+function decideIfMissing(
   id: string,
   option: unknown,
   isSuggested: boolean,
@@ -94,5 +94,5 @@ function isMissing(
 }
 
 function isRare(count: number, all: number): boolean {
-  return count <= Math.max(1, all * RARE_SHARE);
+  return count <= Math.max(1, all * RARE_FRACTION);
 }

@@ -41,13 +41,14 @@ const PLAIN_CODES_MAX = 12;
  */
 const NEM12_FLAG = /^([AEFNSV]\d*)?$/;
 /** A column such as `air quality` holds a measured result, and is not a mark. */
-const JUDGED = /air|luft|water|wasser|oil|gas|power|signal|link|wifi|part|teil|produ[ck]t|batch|weld|surface|print|material|sleep|road/;
+const MEASURED_QUALITY =
+  /air|luft|water|wasser|oil|gas|power|signal|link|wifi|part|teil|produ[ck]t|batch|weld|surface|print|material|sleep|road/;
 const CODE_LENGTH_MAX = 100;
 const WINCC_GOOD = 128;
 /** The quality codes of the Wonderware historian. The code 133 only marks the first value of a query, so it is good. */
 const wonderware: Readonly<Record<number, Verdict>> = { 0: 'good', 1: 'bad', 16: 'bad', 133: 'good' };
 /** Siemens Industrial Edge writes these codes under `qc`. */
-const edge: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'bad', 2: 'good', 3: 'good' };
+const industrialEdgeCodes: Readonly<Record<number, Verdict>> = { 0: 'bad', 1: 'bad', 2: 'good', 3: 'good' };
 const FRACTION = /^-?\d*[.,]\d*[1-9]\d*$/;
 /** Column names from process historians, in addition to those that `keyOf` knows. */
 const historianRoles: readonly (readonly [QualityRole, RegExp])[] = [
@@ -98,15 +99,15 @@ export function qualitiesOf(
   if (time === null && chosen === undefined) return [];
   const answers = answersIn(options);
   const keys = layout.names.map((name) => keyOf(name));
-  const beside = { hasOpc: keys.some(({ word }) => isOpc(word)), hasStatistics: keys.some(({ isStatistic }) => isStatistic) };
+  const hints = { hasOpc: keys.some(({ word }) => isOpc(word)), hasStatistics: keys.some(({ isStatistic }) => isStatistic) };
   return marksOf(table, values, chosen).map((mark) => {
     const counts = seen?.get(mark.column) ?? sampleCodes(layout, mark.column);
     const isState = chosen === undefined && mark.role !== 'quality' && holdsStates(counts);
     const saysGood = mark.role === 'status' && !mark.isVague && rowsWith(counts, (code) => /^(good|gut$)/.test(keyOf(code).word)) > 0;
     const isBesideValue = !isState && (mark.isBesideValue || saysGood);
-    const scheme = schemeOf(layout, beside, { ...mark, isBesideValue }, counts) ?? (chosen === undefined ? 'data' : 'plain');
+    const scheme = schemeOf(layout, hints, { ...mark, isBesideValue }, counts) ?? (chosen === undefined ? 'data' : 'plain');
     const quality = { column: mark.column, role: mark.role, targets: mark.targets, isBesideValue, scheme, ...answers, usual: null };
-    return { ...quality, usual: usualCode(quality, counts) };
+    return { ...quality, usual: presumedGoodCode(quality, counts) };
   });
 }
 
@@ -143,7 +144,7 @@ function byFrequency(counts: CodeCounts): readonly string[] {
 }
 
 /** Returns the most frequent unknown code if no code is known to be good, because that code probably means good. */
-function usualCode(quality: QualityColumn, counts: CodeCounts): string | null {
+function presumedGoodCode(quality: QualityColumn, counts: CodeCounts): string | null {
   const codes = byFrequency(counts);
   if (quality.scheme !== 'plain' || codes.some((code) => verdictOf(quality, code) === 'good')) return null;
   return codes.find((code) => verdictOf(quality, code) === 'unclear' || code === '') || null;
@@ -173,22 +174,23 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
   const byStem = Map.groupBy(spelled, ({ stem }) => stem);
   const wholeNames = names.map((name) => splitKeyWords(name).join(''));
   const isOneValue = values.length === 1 || measured.some((column) => isValueName(names[column] ?? ''));
-  const marks = [...Map.groupBy(columns, (column) => found[column]?.word)].flatMap(([, twins]) => {
-    const isAfter = (measured[0] ?? Number.POSITIVE_INFINITY) < (twins[0] ?? 0);
+  const marks = [...Map.groupBy(columns, (column) => found[column]?.word)].flatMap(([, sameWordColumns]) => {
+    const isAfter = (measured[0] ?? Number.POSITIVE_INFINITY) < (sameWordColumns[0] ?? 0);
     const alternates =
-      twins.length > 1 && twins.every((twin, index) => twins[index + 1] !== twin + 1 && /^\d*$/.test(found[twin]?.stem ?? ''));
+      sameWordColumns.length > 1 &&
+      sameWordColumns.every((twin, index) => sameWordColumns[index + 1] !== twin + 1 && /^\d*$/.test(found[twin]?.stem ?? ''));
     let next = 0;
-    return twins.flatMap((column): Mark[] => {
+    return sameWordColumns.flatMap((column): Mark[] => {
       const { role = 'quality', word = '', stem = '' } = found[column] ?? {};
       while ((measured[next] ?? column) < column) next++;
       const neighbour = measured[isAfter ? next - 1 : next];
       const beside = neighbour === undefined ? [] : [neighbour];
       const named = stem === '' ? [] : [stem, `${stem}s`].flatMap((each) => byStem.get(each) ?? []).map((each) => each.column);
       const targets =
-        filled([...new Set(named)]) ??
-        filled(alternates ? beside : []) ??
-        filled(stem === '' ? measured : measured.filter((other) => wholeNames[other]?.startsWith(stem))) ??
-        filled(twins.length > 1 ? beside : measured);
+        ifNotEmpty([...new Set(named)]) ??
+        ifNotEmpty(alternates ? beside : []) ??
+        ifNotEmpty(stem === '' ? measured : measured.filter((other) => wholeNames[other]?.startsWith(stem))) ??
+        ifNotEmpty(sameWordColumns.length > 1 ? beside : measured);
       if (targets === undefined) return [];
       if (chosen !== undefined) return [{ column, role: role === 'state' ? 'status' : role, targets, isBesideValue: true, isVague: false }];
       const isBesideValue = named.length > 0 || alternates || (/^\d*$/.test(stem) && isOneValue);
@@ -201,7 +203,7 @@ function marksOf({ layout, time }: Table, values: readonly number[], chosen: rea
   return marks.toSorted((left, right) => left.column - right.column);
 }
 
-function filled(columns: readonly number[]): readonly number[] | undefined {
+function ifNotEmpty(columns: readonly number[]): readonly number[] | undefined {
   return columns.length > 0 ? columns : undefined;
 }
 
@@ -240,13 +242,13 @@ function isOpc(word: string): boolean {
 }
 
 /** Whether the table has an OPC quality column, or a statistic such as `rssi`. Both change what a column named `quality` means. */
-interface Beside {
+interface TableHints {
   readonly hasOpc: boolean;
   readonly hasStatistics: boolean;
 }
 
 /** Detects which system of codes a mark uses. Returns null if the codes show that the column is not a mark. */
-function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCounts): QualityColumn['scheme'] | null {
+function schemeOf({ names }: Layout, hints: TableHints, mark: Mark, counts: CodeCounts): QualityColumn['scheme'] | null {
   const { column, role, isBesideValue, isVague } = mark;
   const { word } = keyOf(names[column] ?? '');
   const numbers = [...counts.keys()].flatMap((code) => numberIn(code) ?? []);
@@ -260,8 +262,8 @@ function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCou
   }
   const isNem12 = names.length === 4 && names.join() === 'channel,time,value,quality';
   if (isNem12 && !isCommon(counts, (code) => !NEM12_FLAG.test(code))) return 'nem12';
-  const [usual = '', next = ''] = byFrequency(counts);
-  const isMostlyGood = numberIn(usual) === 192 && (counts.get(usual) ?? 0) > (counts.get(next) ?? 0);
+  const [mostFrequent = '', next = ''] = byFrequency(counts);
+  const isMostlyGood = numberIn(mostFrequent) === 192 && (counts.get(mostFrequent) ?? 0) > (counts.get(next) ?? 0);
   const isSure = isBesideValue || isMostlyGood || word.endsWith('statuscode') || (role === 'quality' && !isVague);
   const fits = (test: (code: number) => boolean) =>
     isSure ? numbers.filter((code) => !test(code)).length <= PLAIN_CODES_MAX : !isOften((code) => !test(code));
@@ -271,15 +273,16 @@ function schemeOf({ names }: Layout, beside: Beside, mark: Mark, counts: CodeCou
   if (hasGood && fits((code) => CLASSIC_GOOD.has(code) || CLASSIC_BAD.has(code) || isUaFailure(code))) return 'classic';
   if (numbers.some(isUaFailure) && fits((code) => isUaFailure(code) || isUaGood(code)) && !isVague) return 'ua';
   if (isOpc(word)) return 'classic';
-  if (word === 'quality' && beside.hasOpc) return 'wonderware';
-  if (markIn(names[column] ?? '')?.word === 'qc' && usual === '3' && !isOften((code) => edge[code] === undefined)) return 'edge';
-  const saysGood = role === 'quality' && !JUDGED.test(word) && [...counts.keys()].some((code) => /^good/i.test(code));
+  if (word === 'quality' && hints.hasOpc) return 'wonderware';
+  if (markIn(names[column] ?? '')?.word === 'qc' && mostFrequent === '3' && !isOften((code) => industrialEdgeCodes[code] === undefined))
+    return 'edge';
+  const saysGood = role === 'quality' && !MEASURED_QUALITY.test(word) && [...counts.keys()].some((code) => /^good/i.test(code));
   if (isVague) return (saysGood || /^q[cf]?$/.test(word)) && !isOften(() => true) ? 'plain' : null;
   if (numbers.length > PLAIN_CODES_MAX) return null;
   // Where 0 is the usual status of a value, it means that nothing is wrong. A rare 0 may mean the opposite.
-  if (role === 'status' && isBesideValue && isUaGood(numberIn(usual) ?? -1)) return 'ua';
+  if (role === 'status' && isBesideValue && isUaGood(numberIn(mostFrequent) ?? -1)) return 'ua';
   const isPercentage = isOften((code) => code > 32 && code < 100 && !CLASSIC_BAD.has(code));
-  return !isBesideValue && (isPercentage || beside.hasStatistics) ? null : 'plain';
+  return !isBesideValue && (isPercentage || hints.hasStatistics) ? null : 'plain';
 }
 
 /**
@@ -313,7 +316,7 @@ function verdictOfNumber(quality: QualityColumn, code: number): Verdict {
   if (role !== 'quality' && role !== 'status') return code === 0 || code === 1 ? verdictOfFlag(quality, code === 1) : 'unclear';
   if (isUaFailure(code)) return 'bad';
   if (scheme === 'ua') return isUaGood(code) ? 'good' : 'unclear';
-  if (scheme === 'wonderware' || scheme === 'edge') return (scheme === 'edge' ? edge : wonderware)[code] ?? 'unclear';
+  if (scheme === 'wonderware' || scheme === 'edge') return (scheme === 'edge' ? industrialEdgeCodes : wonderware)[code] ?? 'unclear';
   if (scheme === 'plain') return 'unclear';
   if (CLASSIC_GOOD.has(code) || code === WINCC_GOOD) return 'good';
   return CLASSIC_BAD.has(code) ? 'bad' : 'unclear';

@@ -10,7 +10,7 @@ import { nameOf, optionName } from '../decisions.ts';
 import { columnNamed, SAMPLE_ROWS } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Question, RowSource, SeriesColumns } from '../plan.ts';
-import { notLong } from '../refusals.ts';
+import { notLongFormat } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
 import { faintOf, keysAmong, labelsOf } from './labels.ts';
 import { type CodeCounts, markIn, qualitiesOf } from './quality.ts';
@@ -42,16 +42,16 @@ export function withRoles(
   const { layout, time } = base;
   if (source.isUnfolded) return { ...base, series: unfoldedSeries(layout, source.keys), labels: [], faint: [], qualities: [] };
   const times = new Set(time?.parts.map(({ column }) => column));
-  const free = [...layout.names.keys()].filter((column) => !times.has(column));
+  const nonTimeColumns = [...layout.names.keys()].filter((column) => !times.has(column));
   const later = survey?.rows ?? [];
-  const labels = time === null ? [] : labelsOf(layout, free, later);
-  const faint = time === null ? [] : faintOf(layout, free, labels, later);
+  const labels = time === null ? [] : labelsOf(layout, nonTimeColumns, later);
+  const faint = time === null ? [] : faintOf(layout, nonTimeColumns, labels, later);
   const plan: Plan = { ...base, series: null, labels, faint, qualities: [] };
   const surveyed = { ...plan, layout: { ...layout, sample: [...layout.sample, ...later] } };
-  const stretches = [[...layout.sample.slice(0, SAMPLE_ROWS), ...later], ...(survey?.windows ?? [])];
-  const series = seriesIn(source, surveyed, free, options, stretches);
+  const samples = [[...layout.sample.slice(0, SAMPLE_ROWS), ...later], ...(survey?.windows ?? [])];
+  const series = seriesIn(source, surveyed, nonTimeColumns, options, samples);
   const names = new Set(labels.filter(({ strength }) => strength === 'sure').map(({ column }) => column));
-  const values = series === null ? free.filter((column) => !names.has(column)) : (series.values ?? [series.value]);
+  const values = series === null ? nonTimeColumns.filter((column) => !names.has(column)) : (series.values ?? [series.value]);
   const qualities = qualitiesOf(surveyed, values, options, survey?.codes);
   if (series?.values === undefined) return { ...plan, series: withSeriesUnits(layout, series), qualities };
   // Pure quality columns do not become series. A status column does, because it may also hold the machine's state.
@@ -63,35 +63,35 @@ export function withRoles(
 function seriesIn(
   source: RowSource,
   plan: Plan,
-  free: readonly number[],
+  nonTimeColumns: readonly number[],
   options: ImportOptions,
-  stretches: Survey['windows'],
+  samples: Survey['windows'],
 ): SeriesColumns | null {
   const { layout, time } = plan;
   const chosen = options.split?.map((name) => columnNamed(layout, name));
   const isChosen = chosen !== undefined && chosen.length > 0;
   const hasValue = isChosen && options.value !== undefined;
-  const long = seriesOf(layout, time, hasValue ? { sensor: options.split ?? [], ...options } : options);
+  const longFormat = seriesOf(layout, time, hasValue ? { sensor: options.split ?? [], ...options } : options);
   const isDetected = chosen === undefined && options.sensor === undefined;
-  const known = [...(source.keys ?? []), ...(long?.keys ?? [])];
-  const found = isDetected ? keysAmong(plan, known, stretches) : { keys: chosen ?? [], doubtful: [] };
+  const known = [...(source.keys ?? []), ...(longFormat?.keys ?? [])];
+  const found = isDetected ? keysAmong(plan, known, samples) : { keys: chosen ?? [], doubtful: [] };
   const keys = [...new Set([...known, ...found.keys])];
-  const unit = free.find((column) => !keys.includes(column) && unitName.test(layout.names[column] ?? '')) ?? -1;
-  const others = free.filter((column) => !keys.includes(column) && !unitName.test(layout.names[column] ?? ''));
+  const unit = nonTimeColumns.find((column) => !keys.includes(column) && unitName.test(layout.names[column] ?? '')) ?? -1;
+  const others = nonTimeColumns.filter((column) => !keys.includes(column) && !unitName.test(layout.names[column] ?? ''));
   const has = (column: number, test: (cell: string) => boolean) => layout.sample.some((cells) => test(cells[column] ?? ''));
   const isNumeric = (column: number) => has(column, (cell) => classOf(cell) === 'number');
   const named = new Set(plan.labels.filter(({ strength }) => strength !== 'unnamed').map(({ column }) => column));
   const isData = (column: number) => markIn(layout.names[column] ?? '') === null && !named.has(column);
   const measured = others.filter((column) => isData(column) && isNumeric(column));
   const shared = { keys, unit, ...(found.doubtful.length > 0 && { doubtful: found.doubtful }) };
-  if (long !== null) {
+  if (longFormat !== null) {
     // Home Assistant names its only value column `state`. But in `time, device, state, temperature`, the state is one value among several.
-    const isState = /^state$/i.test(layout.names[long.value] ?? '') && !keys.some((key) => /entity/i.test(layout.names[key] ?? ''));
+    const isState = /^state$/i.test(layout.names[longFormat.value] ?? '') && !keys.some((key) => /entity/i.test(layout.names[key] ?? ''));
     if (!(isState && measured.length > 0 && (isDetected || isChosen) && options.value === undefined))
-      return { ...shared, value: long.value };
+      return { ...shared, value: longFormat.value };
   }
   if (keys.length === 0 && source.keys === undefined) return null;
-  if (isChosen && (time === null || others.length === 0)) throw notLong();
+  if (isChosen && (time === null || others.length === 0)) throw notLongFormat();
   if (measured.length === 0 && !isChosen && source.keys === undefined && !others.some(isNumeric)) return null;
   const [value = others[0], second] = measured.filter((column) => !BOOKKEEPING.test(layout.names[column] ?? ''));
   if (value === undefined) return null;

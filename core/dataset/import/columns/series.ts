@@ -10,13 +10,13 @@ import { ownText } from '../formats/records.ts';
 import { columnNamed } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, Plan, SeriesColumns, TimePlan } from '../plan.ts';
-import { notLong } from '../refusals.ts';
+import { notLongFormat } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
 import { columnsNamed } from './header-index.ts';
 
 export const SERIES_MAX = 10_000;
 const WIDTH_MAX = 12;
-const BETWEEN_KEYS = '\x1f';
+const KEY_SEPARATOR = '\x1f';
 const sensorName =
   /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
 /**
@@ -60,7 +60,7 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
       : columnNamed(layout, chosenValue);
   if (time !== null && keys.length > 0 && value !== undefined && free.includes(value))
     return { keys, value, unit: names.findIndex((name) => unitName.test(name)) };
-  if (sensor !== undefined || chosenValue !== undefined) throw notLong();
+  if (sensor !== undefined || chosenValue !== undefined) throw notLongFormat();
   return null;
 }
 
@@ -74,16 +74,16 @@ export function unfoldedSeries(layout: Layout, fileKeys: readonly number[] = [])
 }
 
 function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readonly number[] {
-  const called = (test: (name: string) => boolean) => names.flatMap((name, column) => (test(name.trim()) ? [column] : []));
-  if (names.includes('_field')) return [names.indexOf('_field'), ...called((name) => name !== '_field' && !influxName.test(name))];
+  const columnsWithName = (test: (name: string) => boolean) => names.flatMap((name, column) => (test(name.trim()) ? [column] : []));
+  if (names.includes('_field')) return [names.indexOf('_field'), ...columnsWithName((name) => name !== '_field' && !influxName.test(name))];
   if (time === null || width > WIDTH_MAX) return [];
-  const different = (...columns: number[]) => new Set(sample.map((cells) => columns.map((column) => cells[column]).join())).size;
-  const keys = called((name) => sensorName.test(name))
+  const countDistinct = (...columns: number[]) => new Set(sample.map((cells) => columns.map((column) => cells[column]).join())).size;
+  const keys = columnsWithName((name) => sensorName.test(name))
     .filter((column) => sample.some((cells) => /[^\d.,-]/.test(cells[column] ?? '')))
-    .toSorted((left, right) => different(right) - different(left));
-  for (const column of called((name) => sensorName.test(name) || vagueName.test(name))) {
+    .toSorted((left, right) => countDistinct(right) - countDistinct(left));
+  for (const column of columnsWithName((name) => sensorName.test(name) || vagueName.test(name))) {
     const known = [...time.parts.map((part) => part.column), ...keys];
-    if (different(column) * 2 <= sample.length && different(...known, column) >= 1.5 * different(...known)) keys.push(column);
+    if (countDistinct(column) * 2 <= sample.length && countDistinct(...known, column) >= 1.5 * countDistinct(...known)) keys.push(column);
   }
   return keys;
 }
@@ -110,7 +110,7 @@ export function sensorFinder(series: SeriesColumns): (cells: readonly string[]) 
     const label = labelIn(cells, series);
     let sensors = known.get(label);
     if (sensors === undefined) {
-      sensors = values.map((column) => ownText(`${column}${BETWEEN_KEYS}${label}`));
+      sensors = values.map((column) => ownText(`${column}${KEY_SEPARATOR}${label}`));
       if (known.size * values.length < SERIES_MAX) known.set(ownText(label), sensors);
     }
     return sensors;
@@ -120,7 +120,7 @@ export function sensorFinder(series: SeriesColumns): (cells: readonly string[]) 
 /** Returns what the key columns say in a row of the file. */
 export function labelIn(cells: readonly string[], { keys }: Pick<SeriesColumns, 'keys'>): string {
   if (keys.length === 1) return (cells[keys[0] as number] ?? '').trim();
-  return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
+  return keys.map((column) => (cells[column] ?? '').trim()).join(KEY_SEPARATOR);
 }
 
 /**
@@ -128,7 +128,7 @@ export function labelIn(cells: readonly string[], { keys }: Pick<SeriesColumns, 
  * Several sensors may then share a name. The value in a further column is appended only if it tells some of them apart.
  */
 export function sensorNames({ series, layout }: Plan, sensors: readonly string[]): readonly string[] {
-  const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
+  const keys = sensors.map((sensor) => sensor.split(KEY_SEPARATOR));
   if (series?.values !== undefined) return keys.map(([column, ...labels]) => splitName(layout, series, Number(column), labels));
   let names = keys.map(([first = '']) => first);
   for (let index = 1; index < (keys[0]?.length ?? 0); index++) {

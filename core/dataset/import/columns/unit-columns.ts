@@ -37,7 +37,7 @@ export function withSeriesUnits({ names, sample }: Layout, series: SeriesColumns
 /** Adds the units in each unit column to the `stated` units of the number column that it describes. */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
-  const describedBy = describerOf(columns);
+  const valueColumnOf = valueColumnFinder(columns);
   let lastNumber = -1;
   for (const { name, kind, position } of columns) {
     if (kind === 'number') lastNumber = position;
@@ -53,7 +53,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
         changed[column.position] = { ...column, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
       continue;
     }
-    const column = units.every(isUnit) ? changed[describedBy(position)] : undefined;
+    const column = units.every(isUnit) ? changed[valueColumnOf(position)] : undefined;
     if (column?.stated.length === 0 && summaries[position]?.numbers.count === 0 && areUnits(name, units, column.name))
       changed[column.position] = { ...column, stated: units.slice(0, UNITS_SHOWN), isUnitInferred: true };
   }
@@ -61,7 +61,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
 }
 
 /** Returns a function that gives the number column to which a column of units belongs, or -1 if that is not clear. */
-function describerOf(columns: readonly ColumnRecipe[]): (position: number) => number {
+function valueColumnFinder(columns: readonly ColumnRecipe[]): (position: number) => number {
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const byName = new Map(numbers.map(({ name, position }) => [name.toLowerCase(), position]));
   const values = numbers.length === 1 ? numbers : numbers.filter(({ name }) => isValueName(name));

@@ -7,7 +7,7 @@
 
 import { type LocalizedText, listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { unitForPeople } from '../../units/for-people.ts';
-import { isSameUnit, readUnit, sureSpelling, unconverted } from '../../units/spelling.ts';
+import { isSameUnit, readUnit, unambiguousSpelling, unconverted } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
 import type { ImportOptions, UnitOption } from '../options.ts';
 import type { Question } from '../plan.ts';
@@ -78,7 +78,7 @@ export function fileUnitOf(column: ColumnRecipe): string {
 }
 
 /** Returns the import options to save as a preset. Each chosen unit then applies only to files that state the same unit as this file. */
-export function optionsForLater({ recipe }: Reading, given: ImportOptions): ImportOptions {
+export function optionsForPreset({ recipe }: Reading, given: ImportOptions): ImportOptions {
   // Do not save the choice of a burst (one recording within a file), because later files would lose their other bursts.
   const { burst: _, ...importOptions } = given;
   if (importOptions.units === undefined) return importOptions;
@@ -121,23 +121,28 @@ function findingOf(column: ColumnRecipe, option: UnitOption | undefined): Findin
     if (isFromFile || finding.question !== undefined || (inFile === '' && finding.words !== undefined) || inFile === chosen) return finding;
     const given = inFile;
     const taken = chosen === '' ? say`no unit` : chosen;
-    const words = (names: Sentence) =>
+    const buildMessage = (names: Sentence) =>
       inFile === ''
         ? say`The file gives no unit for ${names}. The numbers are recorded in ${chosen}.`
         : say`The file gives the unit ${given} for ${names}, but you chose ${taken}. The numbers stay as they are.`;
-    return { unit: finding.unit, group: `chosen ${chosen}`, words };
+    return { unit: finding.unit, group: `chosen ${chosen}`, words: buildMessage };
   }
   if (stated.length > 1) {
-    const words = (names: Sentence) =>
+    const buildMessage = (names: Sentence) =>
       say`The file gives different units for ${names}: ${stated.join(', ')}. In which unit are the numbers?`;
     const units = stated.flatMap((spelling) => choicesOf(spelling, name));
-    return { unit: unconverted(inFile), group: 'differ', words, question: { topic: ['several-units', stated.join(', ')], units } };
+    return {
+      unit: unconverted(inFile),
+      group: 'differ',
+      words: buildMessage,
+      question: { topic: ['several-units', stated.join(', ')], units },
+    };
   }
   const finding = spellingFinding(inFile, name);
   // Any option that is left here was saved for another file, or comes from a buyer's request.
   // It must not override this file, so ask the owner if the two disagree.
   if (chosen === '' || finding.question !== undefined || covers(inFile, chosen, name)) return finding;
-  const words = (names: Sentence) =>
+  const buildMessage = (names: Sentence) =>
     inFile === ''
       ? say`The file gives no unit for ${names}, but an earlier file did. In which unit are the numbers?`
       : say`The file gives the unit ${inFile} for ${names}, but the request or preset has ${chosen}. In which unit are the numbers?`;
@@ -145,7 +150,7 @@ function findingOf(column: ColumnRecipe, option: UnitOption | undefined): Findin
   return {
     unit: finding.unit,
     group: `expected ${chosen}`,
-    words,
+    words: buildMessage,
     question: { topic, units: [inFile, chosen].filter((unit) => unit !== '') },
   };
 }
@@ -154,7 +159,7 @@ function findingOf(column: ColumnRecipe, option: UnitOption | undefined): Findin
 function choicesOf(spelling: string, title: string): readonly string[] {
   const { unit, fraction } = withoutFraction(spelling);
   const { meanings } = readUnit(unit, title);
-  return meanings.length < 2 ? [spelling] : meanings.map((code) => fraction + sureSpelling(code, title));
+  return meanings.length < 2 ? [spelling] : meanings.map((code) => fraction + unambiguousSpelling(code, title));
 }
 
 /**
@@ -168,27 +173,27 @@ function spellingFinding(spelling: string, title: string): Finding {
   const isDifference = meanings.some((code) => ['K', '[degR]'].includes(code)) && !readUnit(unit).meanings.includes(recorded);
   const group = `${spelling} ${meanings}`;
   if (meanings.length > 1) {
-    const words = (names: Sentence) =>
+    const buildMessage = (names: Sentence) =>
       isDifference
         ? say`Are the numbers in ${names} temperatures, or differences between temperatures?`
         : say`The unit "${unit}" of ${names} has several meanings. Which one is right?`;
     const topic: Topic = isDifference ? ['temperature-difference'] : ['ambiguous-unit', unit];
-    return { unit: spelling, group, words, question: { topic, units: choicesOf(spelling, title) } };
+    return { unit: spelling, group, words: buildMessage, question: { topic, units: choicesOf(spelling, title) } };
   }
   if (meanings.length === 0) {
-    const words = (names: Sentence) => say`The unit "${unit}" of ${names} is not known. It is kept as text, and is never converted.`;
-    return { unit: spelling, group, words };
+    const buildMessage = (names: Sentence) => say`The unit "${unit}" of ${names} is not known. It is kept as text, and is never converted.`;
+    return { unit: spelling, group, words: buildMessage };
   }
   if (readUnit(unit).recorded === recorded) return { unit: spelling };
-  const words = (names: Sentence) =>
+  const buildMessage = (names: Sentence) =>
     isDifference
       ? say`The numbers in ${names} are read as differences between temperatures, in ${unitForPeople(recorded)}.`
       : say`Because of the column's name, the unit "${unit}" of ${names} is read as ${nameForPeople(recorded)}.`;
-  return { unit: spelling, group, words };
+  return { unit: spelling, group, words: buildMessage };
 }
 
 function nameForPeople(code: string): Sentence {
-  return code === '[g]' ? say`standard gravity` : verbatim(sureSpelling(code));
+  return code === '[g]' ? say`standard gravity` : verbatim(unambiguousSpelling(code));
 }
 
 function unitQuestion(

@@ -65,17 +65,17 @@ export class RecordReader {
     if (this.#beginLine === null) this.#line += text.slice(0, at).split('\n').length - 1;
     let begin = 0;
     for (; at < text.length; at++) {
-      const sign = text[at] as string;
+      const character = text[at] as string;
       if (this.#isInText) {
-        if (sign === '\\') at++;
-        else if (sign === QUOTE) this.#isInText = false;
-      } else if (sign === QUOTE) this.#isInText = true;
-      else if (sign === '\n') this.#line++;
-      else if (sign === '{' || sign === '[') {
+        if (character === '\\') at++;
+        else if (character === QUOTE) this.#isInText = false;
+      } else if (character === QUOTE) this.#isInText = true;
+      else if (character === '\n') this.#line++;
+      else if (character === '{' || character === '[') {
         if (this.#depth++ > 0) continue;
         begin = at;
         this.#beginLine = this.#line;
-      } else if (sign === '}' || sign === ']') {
+      } else if (character === '}' || character === ']') {
         if (--this.#depth < 0) {
           this.#isOver = true;
           return;
@@ -127,28 +127,28 @@ function listsIn(text: string): readonly List[] {
   const open: { readonly list: List | null; name: string }[] = [];
   let lastText = '';
   for (let at = 0; at < text.length; at++) {
-    const sign = text[at] as string;
-    if (/\s/.test(sign)) continue;
+    const character = text[at] as string;
+    if (/\s/.test(character)) continue;
     const inside = open.at(-1);
     const list = inside?.list ?? null;
-    if (list !== null && list.elements === 0 && sign !== ']') {
-      list.first = sign;
+    if (list !== null && list.elements === 0 && character !== ']') {
+      list.first = character;
       list.elements = 1;
     }
-    if (sign === QUOTE) {
+    if (character === QUOTE) {
       const begin = at + 1;
       for (at++; at < text.length && text[at] !== QUOTE; at++) if (text[at] === '\\') at++;
       lastText = text.slice(begin, at);
-    } else if (sign === ':' && inside !== undefined) inside.name = lastText;
-    else if (sign === ',' && list !== null) list.elements++;
-    else if (sign === '{') open.push({ list: null, name: '' });
-    else if (sign === '[') {
+    } else if (character === ':' && inside !== undefined) inside.name = lastText;
+    else if (character === ',' && list !== null) list.elements++;
+    else if (character === '{') open.push({ list: null, name: '' });
+    else if (character === '[') {
       const path = open.flatMap(({ name }) => (name === '' ? [] : [name])).join('.');
       const outer = open.findLast((container) => container.list !== null)?.list ?? null;
       const begun = { start: at + 1, path, outer, elements: 0, first: '' };
       lists.push(begun);
       open.push({ list: begun, name: '' });
-    } else if (sign === '}' || sign === ']') open.pop();
+    } else if (character === '}' || character === ']') open.pop();
   }
   return lists;
 }
@@ -161,7 +161,7 @@ export function columnLists(
   text: string,
 ): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly Json[])[] } | null {
   const value = parseExactly(text);
-  const found = pandasSplit.test(text) ? splitLists(value) : (longestLists(value, null) ?? indexedLists(value));
+  const found = pandasSplit.test(text) ? pandasSplitLists(value) : (longestLists(value, null) ?? indexedLists(value));
   if (found === null) return null;
   const { lists, units } = found;
   const names = Object.keys(lists);
@@ -176,7 +176,7 @@ interface Lists {
   readonly units: JsonObject | null;
 }
 
-function splitLists(value: Json): Lists | null {
+function pandasSplitLists(value: Json): Lists | null {
   const { columns, index, data } = value as JsonObject;
   if (!Array.isArray(columns) || !Array.isArray(index) || !Array.isArray(data)) return null;
   const lists = columns.map((name, column) => [

@@ -54,9 +54,9 @@ const KEY_LENGTH_MAX = 2000;
 const FIELDS_MAX = 10_000;
 const NAMES_KEPT = 20_000;
 const float = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?$/;
-const whole = /^(?:-?\d{1,20}i|\d{1,20}u)$/;
-const stamp = /^-?\d{1,19}$/;
-const part = /((?:[^\\,=]|\\.)+)=((?:[^\\,]|\\.)+)(?:,(?!$)|$)/gsy;
+const integerPattern = /^(?:-?\d{1,20}i|\d{1,20}u)$/;
+const timestampPattern = /^-?\d{1,19}$/;
+const tagPattern = /((?:[^\\,=]|\\.)+)=((?:[^\\,]|\\.)+)(?:,(?!$)|$)/gsy;
 const booleanLiterals = new Map<string, number>([
   ...['t', 'T', 'true', 'True', 'TRUE'].map((word) => [word, 1] as const),
   ...['f', 'F', 'false', 'False', 'FALSE'].map((word) => [word, 0] as const),
@@ -82,7 +82,7 @@ export function readPoints(text: string, options: PointOptions, sink: ReadingSin
   for (let start = 0; start < text.length; ) {
     const count = reader.readLine(text, start);
     if (count === null || (count > 0 && options.isLossy && text.slice(start, reader.at).includes('\ufffd'))) {
-      sink.setAside('unreadable', firstBad < 0 ? aboutLine(text, start) : undefined);
+      sink.setAside('unreadable', firstBad < 0 ? describeBadLine(text, start) : undefined);
       if (firstBad < 0) firstBad = start;
     } else {
       const { ms, ns } = timeOf(reader.time, options);
@@ -97,7 +97,7 @@ export function readPoints(text: string, options: PointOptions, sink: ReadingSin
   return line;
 }
 
-function aboutLine(text: string, start: number): About {
+function describeBadLine(text: string, start: number): About {
   const [example = ''] = text.slice(start, start + 200).split('\n');
   return { series: example.trim().split(/[ ,]/)[0] ?? '', example };
 }
@@ -205,7 +205,7 @@ export class PointReader {
     if (this.#endsAfterBlanks()) return true;
     if (this.at === from) return false;
     this.time = this.#until(COMMA, SPACE, CR);
-    return stamp.test(this.time) && this.#endsAfterBlanks();
+    return timestampPattern.test(this.time) && this.#endsAfterBlanks();
   }
 
   #keyOf(raw: string): Key | null {
@@ -242,10 +242,10 @@ function parseKey(raw: string): Key | null {
   const tags: [name: string, value: string][] = [];
   const rest = raw.slice(head.length + 1);
   let length = 0;
-  part.lastIndex = 0;
-  for (let found = part.exec(rest); found !== null; found = part.exec(rest)) {
+  tagPattern.lastIndex = 0;
+  for (let found = tagPattern.exec(rest); found !== null; found = tagPattern.exec(rest)) {
     tags.push([unescaped(found[1] as string), unescaped(found[2] as string)]);
-    length = part.lastIndex;
+    length = tagPattern.lastIndex;
   }
   if (head === '' || length < rest.length || (tags.length === 0 && head !== raw)) return null;
   tags.sort(([left], [right]) => (left < right ? -1 : 1));
@@ -269,7 +269,7 @@ function unescaped(raw: string): string {
 /** Returns NaN for a number that is not finite, and null for a word that is no number. */
 function numberOf(word: string): Exclude<ReadingValue, string> | null {
   if (float.test(word)) return Number(word);
-  if (!whole.test(word)) return booleanLiterals.get(word) ?? (/^[-+]?(?:nan|inf|infinity)$/i.test(word) ? Number.NaN : null);
+  if (!integerPattern.test(word)) return booleanLiterals.get(word) ?? (/^[-+]?(?:nan|inf|infinity)$/i.test(word) ? Number.NaN : null);
   const number = Number(word.slice(0, -1));
   return Number.isSafeInteger(number) ? number : { digits: BigInt(word.slice(0, -1)), exponent: 0 };
 }

@@ -161,7 +161,7 @@ export class RecordSplitter {
 }
 
 /** Like `indexOf`, but returns the length of the text if nothing is found. */
-function find(text: string, wanted: string, from: number): number {
-  const at = text.indexOf(wanted, from);
+function find(text: string, needle: string, from: number): number {
+  const at = text.indexOf(needle, from);
   return at < 0 ? text.length : at;
 }

@@ -49,15 +49,20 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
     // If the data has only elapsed times, a line such as `Time, 09:00:00` gets no bonus, because it gives the start time of the recording.
     (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
     (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
-  const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
+  const lacksNumberColumnName = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
   // Find a complete row of names. Rows below it are not the header: one with a label such as `Gain` describes the columns, and one with
   // empty cells only continues the names.
-  const whole = candidates.find(
+  const completeNamesRow = candidates.find(
     (row) =>
-      isTitled(row, classes) && !hasHole(row) && !isUnits(row) && row.cells.every((cell) => classOf(cell) !== 'time') && !isProperty(row),
+      isTitled(row, classes) &&
+      !lacksNumberColumnName(row) &&
+      !isUnits(row) &&
+      row.cells.every((cell) => classOf(cell) !== 'time') &&
+      !isProperty(row),
   );
   const isDetail = (row: Row) =>
-    row.line > (whole?.line ?? row.line) && (isProperty(row) || (!isTitled(row, classes) && (hasHole(row) || isNumeric(row))));
+    row.line > (completeNamesRow?.line ?? row.line) &&
+    (isProperty(row) || (!isTitled(row, classes) && (lacksNumberColumnName(row) || isNumeric(row))));
   const [names] = candidates
     .filter((row) => !isUnits(row) && !isDetail(row))
     .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
@@ -109,17 +114,17 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
       : above.slice(above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1);
   const labelled = block.slice(block.slice(0, -1).findLastIndex(({ cells }) => cells[0] === '') + 1);
   const named = labelled.findIndex((row) => isTitled(row, classes) && !isProperty(row));
-  const described = named < 0 ? [] : labelled.slice(named);
+  const propertyBlock = named < 0 ? [] : labelled.slice(named);
   const candidates = above.filter(
     (row, index) =>
-      described.includes(row) ||
+      propertyBlock.includes(row) ||
       (index >= above.length - HEADER_ROWS_MAX &&
         (row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width) &&
         (Math.abs(row.cells.length - width) < 2 || row.cells.every((cell) => classOf(cell) !== 'number'))),
   );
   // A line with a logger's settings may have as many cells as a table row by chance. Such a line looks like a header.
   // So also check the rows between a possible header and the data. Each of those rows must have about as many cells as a table row.
-  const isNear = (row: Row) => {
+  const mayBeHeader = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
     const isSetting =
       row.cells.includes('=') ||
@@ -127,10 +132,10 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
     const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
     return (
       !isSetting &&
-      (hasTime || row === described[0] || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2))
+      (hasTime || row === propertyBlock[0] || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2))
     );
   };
-  const chosen = userChoice === undefined ? namesRow(candidates.filter(isNear), classes) : userChoice;
+  const chosen = userChoice === undefined ? namesRow(candidates.filter(mayBeHeader), classes) : userChoice;
   const ofRecorder = userChoice === undefined ? recorderHeader(above, classes, chosen) : null;
   if (ofRecorder !== null) return { ...ofRecorder, groups: null };
   if (chosen === null) return { names: null, units: null, groups: null };

@@ -30,12 +30,12 @@ export function columnNamed({ names }: Layout, name: string): number {
 }
 
 /** Splits a sample of the file into rows. */
-export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): readonly Row[] {
+export function rowsOf(text: string, delimiter: string, maxRows = SAMPLE_ROWS): readonly Row[] {
   const rows: Row[] = [];
   const splitter = new RecordSplitter(delimiter, (cells, line) => {
-    if (rows.length < most) rows.push({ line, cells: cells.map((cell) => cell.trim()) });
+    if (rows.length < maxRows) rows.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
-  for (let at = 0; at < text.length && rows.length < most; at += PIECE_LENGTH) splitter.push(text.slice(at, at + PIECE_LENGTH));
+  for (let at = 0; at < text.length && rows.length < maxRows; at += PIECE_LENGTH) splitter.push(text.slice(at, at + PIECE_LENGTH));
   return rows;
 }
 
@@ -109,10 +109,10 @@ function withoutProse(rows: readonly Row[]): readonly Row[] {
 function regularRows(rows: readonly Row[]): readonly Row[] {
   const counts = new Map<number, number>();
   for (const { cells } of rows) counts.set(cells.length, (counts.get(cells.length) ?? 0) + 1);
-  const [usual] = [...counts].toSorted(
+  const [mostCommon] = [...counts].toSorted(
     ([left, leftCount], [right, rightCount]) => Number(right > 1) - Number(left > 1) || rightCount - leftCount || right - left,
   );
-  return rows.filter(({ cells }) => cells.length === usual?.[0]);
+  return rows.filter(({ cells }) => cells.length === mostCommon?.[0]);
 }
 
 /** Returns the last third of the rows, which is unlikely to contain titles or headers. */
@@ -132,8 +132,8 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const [chosenNames, chosenUnits] = [importOptions.headerLine, importOptions.unitsLine].map((line) => rowIn(rows, line));
   const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
   const body = bodyOf(regularRows(withoutProse(below)));
-  const usualWidth = body[0]?.cells.length ?? 0;
-  const classes = columnClasses(body, usualWidth);
+  const dataWidth = body[0]?.cells.length ?? 0;
+  const classes = columnClasses(body, dataWidth);
   const chosenData = rowIn(below, importOptions.dataLine);
   const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
   if (start >= rows.length) throw noRows();
@@ -149,8 +149,8 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   // If spaces separate the columns, a name may still contain a single space. So also try splitting the header at two or more spaces.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
   const headerNames = namesOf(header, above, classes, delimiter);
-  const names = headerNames.length > usualWidth && phrases?.length === usualWidth ? phrases : headerNames;
-  const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
+  const names = headerNames.length > dataWidth && phrases?.length === dataWidth ? phrases : headerNames;
+  const width = Math.max(dataWidth, names.findLastIndex((name) => name !== '') + 1);
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
   const headerLine = header.names?.line ?? null;
   const between = above.filter((row) => row.line > (headerLine ?? 0));
@@ -175,7 +175,7 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
     properties: headerLine === null ? [] : properties.slice(0, PROPERTIES_MAX).map(({ cells }) => cells[0] as string),
     ...(headerLine === null || chosenData ? {} : firstTimed(rows.slice(start), classes)),
     nameLines: [headerLine ?? 0, ...stacked.rows.map(({ line }) => line)].toSorted((left, right) => left - right),
-    sample: withoutOthers([...rows.slice(start), ...last], classes).map((row) => row.cells),
+    sample: onlyDataRows([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
 }
 
@@ -244,9 +244,9 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
   // A title may contain numbers too. If the table has no time column, such a title differs from a data row only in its cell count.
   const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
-  const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
-  const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
-  let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
+  const data = rows.filter((row) => isDataRow(row, classes) && mayBeData(row));
+  const medianFilled = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
+  let start = rows.indexOf(data.find((row) => filled(row) * 2 >= medianFilled) as Row);
   if (start < 0) return 0;
   const time = classes.indexOf('time');
   // Skip rows of numbers above the name of the time column, because they describe the channels, as in `,,Channel,1,2`.
@@ -256,13 +256,13 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: 
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
   // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
   const isMisdated = ({ cells }: Row) => cells.length === classes.length && looksLikeTime(cells[classes.indexOf('time')] ?? '');
-  const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
+  const isData = (row: Row) => mayBeData(row) && (countClassMatches(row, classes).same > 0 || isMisdated(row));
   // Also include the rows from before a logger's clock was set, which repeat one word in place of the time.
   // Labels such as `Gain` do not repeat.
   const isUnset = (index: number) => {
     const { cells } = rows[index] as Row;
     const repeats = [index - 1, index + 1].some((other) => Boolean(cells[time]) && rows[other]?.cells[time] === cells[time]);
-    return repeats && cells.length === classes.length && agrees({ line: 0, cells: cells.with(time, '') }, classes);
+    return repeats && cells.length === classes.length && isDataRow({ line: 0, cells: cells.with(time, '') }, classes);
   };
   while (start > 0 && (isData(rows[start - 1] as Row) || isUnset(start - 1))) start--;
   const end = afterProperties(rows, start, classes);
@@ -279,11 +279,11 @@ export function isTotal(cells: readonly string[]): boolean {
 }
 
 /** Removes totals, remarks and repeated headers from the sample. */
-function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): readonly Row[] {
+function onlyDataRows(rows: readonly Row[], classes: readonly CellClass[]): readonly Row[] {
   // Keep rows with a time even if the column looked numeric, because it may begin with zeros in place of its times.
   const isTimedLater = (row: Row) =>
-    !classes.includes('time') && comparison(row, classes).same > 0 && row.cells.some((cell) => classOf(cell) === 'time');
-  const data = rows.filter((row) => (agrees(row, classes) || isTimedLater(row)) && !isTotal(row.cells));
+    !classes.includes('time') && countClassMatches(row, classes).same > 0 && row.cells.some((cell) => classOf(cell) === 'time');
+  const data = rows.filter((row) => (isDataRow(row, classes) || isTimedLater(row)) && !isTotal(row.cells));
   return data.length > 0 ? data : rows;
 }
 
@@ -297,8 +297,8 @@ function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
 }
 
 /** Returns whether a row is data. A data row has no invalid time, and most of its cells in numeric columns are numbers. */
-function agrees(row: Row, classes: readonly CellClass[]): boolean {
-  const { same, other } = comparison(row, classes);
+function isDataRow(row: Row, classes: readonly CellClass[]): boolean {
+  const { same, other } = countClassMatches(row, classes);
   return same > other || (same > 0 && same === other && classes.includes('time'));
 }
 
@@ -306,7 +306,7 @@ function agrees(row: Row, classes: readonly CellClass[]): boolean {
  * Counts the cells that have the same class as their column (`same`), and the cells that have another class (`other`).
  * Only number and time columns are checked. If the row has an invalid time, `same` is 0.
  */
-function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly same: number; readonly other: number } {
+function countClassMatches({ cells }: Row, classes: readonly CellClass[]): { readonly same: number; readonly other: number } {
   let same = 0;
   let other = 0;
   for (const [column, expected] of classes.entries()) {

@@ -49,17 +49,21 @@ export async function piecesOf(
 
 /** Plans the reading once for each header, with the first rows of the first table that has this header. */
 async function plansOf(source: RowSource, tables: readonly FoundTable[], importOptions: ImportOptions): Promise<ReadonlyMap<string, Plan>> {
-  const models = [...new Map(tables.toReversed().map((table) => [table.header, table])).values()].toSorted((a, b) => a.top - b.top);
-  const samples = models.map(({ above }): Row[] => [...above]);
+  const firstOfEachHeader = [...new Map(tables.toReversed().map((table) => [table.header, table])).values()].toSorted(
+    (a, b) => a.top - b.top,
+  );
+  const samples = firstOfEachHeader.map(({ above }): Row[] => [...above]);
   let next = 0;
   await source.rows((cells, line) => {
-    while (line > (models[next]?.bottom ?? line)) next++;
-    const sample = line >= (models[next]?.dataLine ?? line) ? samples[next] : undefined;
+    while (line > (firstOfEachHeader[next]?.bottom ?? line)) next++;
+    const sample = line >= (firstOfEachHeader[next]?.dataLine ?? line) ? samples[next] : undefined;
     if (sample !== undefined && sample.length < SAMPLE_ROWS / 5) sample.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
   // Drop the options that give line numbers, because these differ from table to table.
   const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = importOptions;
-  return new Map(models.map(({ header }, index) => [header, planOf({ ...source, first: samples[index] ?? [], last: [] }, shared)]));
+  return new Map(
+    firstOfEachHeader.map(({ header }, index) => [header, planOf({ ...source, first: samples[index] ?? [], last: [] }, shared)]),
+  );
 }
 
 /**

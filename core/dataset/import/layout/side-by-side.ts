@@ -10,7 +10,7 @@ import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Question, RowSource, TimePlan } from '../plan.ts';
 import { noTable } from '../refusals.ts';
-import { asideRank, timeTitle } from '../time/candidates.ts';
+import { timeNamePenalty, timeTitle } from '../time/candidates.ts';
 import { zonesIn } from '../time/zone-hints.ts';
 import { type Piece, unfoldedRows, valueNames } from './unfolded-rows.ts';
 
@@ -23,7 +23,7 @@ export interface Sides {
 }
 
 /** Returns the index of a table's first time column. A separate date column that several tables share does not count. */
-function firstOf({ parts }: TimePlan): number {
+function firstTimeColumn({ parts }: TimePlan): number {
   const columns = parts.map(({ column }) => column).toSorted((left, right) => right - left);
   return columns.find((column) => !columns.includes(column - 1)) ?? 0;
 }
@@ -35,15 +35,17 @@ export function sidesOf(plan: Plan): Sides | null {
   const { layout, time, rivals, series } = plan;
   if (time === null || (series !== null && series.values === undefined)) return null;
   const letters = (axis: TimePlan) => timeTitle(plan, axis).replaceAll(/[[(](?:[mµu]?s|min|h)[\])]|\P{L}/gu, '');
-  const all = [time, ...rivals.filter((rival) => letters(rival) === letters(time) || asideRank(timeTitle(plan, rival)) === 0)];
+  const all = [time, ...rivals.filter((rival) => letters(rival) === letters(time) || timeNamePenalty(timeTitle(plan, rival)) === 0)];
   const taken = new Set(all.flatMap(({ parts }) => parts.map(({ column }) => column)));
   const isFilled = (column: number) => layout.names[column] !== '' || layout.sample.some((cells) => cells[column]);
   // Each time column starts a table, unless it directly follows another time column, as the end of an interval does.
-  const axes = all.filter((axis) => !taken.has(firstOf(axis) - 1)).toSorted((left, right) => firstOf(left) - firstOf(right));
+  const axes = all
+    .filter((axis) => !taken.has(firstTimeColumn(axis) - 1))
+    .toSorted((left, right) => firstTimeColumn(left) - firstTimeColumn(right));
   if (axes.length < 2) return null;
   const isAlike = new Set(axes.map(letters)).size === 1;
-  const isTimeLast = isAlike && firstOf(axes[0] as TimePlan) > 0 && taken.has(layout.width - 1);
-  const edges = axes.map((axis) => (isTimeLast ? firstOf(axis) + axis.parts.length : firstOf(axis)));
+  const isTimeLast = isAlike && firstTimeColumn(axes[0] as TimePlan) > 0 && taken.has(layout.width - 1);
+  const edges = axes.map((axis) => (isTimeLast ? firstTimeColumn(axis) + axis.parts.length : firstTimeColumn(axis)));
   const [lefts, rights] = isTimeLast ? [[0, ...edges], edges] : [edges.with(0, 0), [...edges.slice(1), layout.width]];
   const pieces = axes.map((axis, index) => {
     const isOwn = (column: number) => column >= (lefts[index] as number) && column < (rights[index] as number);
@@ -58,7 +60,11 @@ export function sidesOf(plan: Plan): Sides | null {
     splitIntoWords(timeTitle(plan, axis)).some(
       (word) => !timeName.test(word) && [...names.values()].some((name) => splitIntoWords(name).includes(word)),
     );
-  return { plan, pieces, isSure: isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstOf(piece.time) - 1)) };
+  return {
+    plan,
+    pieces,
+    isSure: isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstTimeColumn(piece.time) - 1)),
+  };
 }
 
 /** Returns whether the tables have different times in any line. If they never do, they can be read as one table. */
@@ -92,10 +98,13 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
     suggested: choices[choice === 'all' ? 0 : 1] as LocalizedText,
     answers: (['all', 'none', ...pieces.map((_, index) => index + 1)] as const).map((sideBySide) => ({ sideBySide })),
   };
-  const asking = { ...source, questions: [...(source.questions ?? []), ...(importOptions.sideBySide === undefined ? [question] : [])] };
-  if (choice === 'none') return asking;
+  const sourceWithQuestion = {
+    ...source,
+    questions: [...(source.questions ?? []), ...(importOptions.sideBySide === undefined ? [question] : [])],
+  };
+  if (choice === 'none') return sourceWithQuestion;
   const withDecision = (decision: LocalizedText) => ({
-    ...asking,
+    ...sourceWithQuestion,
     decisions: [...source.decisions, ...layoutDecisions(plan.layout), decision],
   });
   if (choice === 'all')
@@ -106,14 +115,14 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
     );
   const piece = pieces[choice - 1];
   if (piece === undefined) throw noTable(choice, pieces.length);
-  return onlyRows(withDecision(say`${pieces.length} tables stand side by side. Only table ${choice} is read.`), piece);
+  return singleTableRows(withDecision(say`${pieces.length} tables stand side by side. Only table ${choice} is read.`), piece);
 }
 
 /**
  * Returns the rows of one table only. The columns of the other tables are emptied instead of removed, so every column keeps its number.
  * The import later drops empty columns without a name.
  */
-function onlyRows(source: RowSource, { plan: { layout }, time, names, top }: Piece): RowSource {
+function singleTableRows(source: RowSource, { plan: { layout }, time, names, top }: Piece): RowSource {
   const isOwn = layout.names.map((_, column) => names.has(column) || time.parts.some((part) => part.column === column));
   const own = (cells: readonly (string | null)[]) => isOwn.map((is, column) => (is && cells[column]) || '');
   const only =

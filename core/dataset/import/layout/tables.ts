@@ -90,10 +90,10 @@ function suggestion(
   // Such tables cannot be joined by time, but their rows can be read as one table.
   const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
   if (isAlike && (!restarts || isLong)) return 'none';
-  const headed = tables.findLastIndex(({ top }) => top <= headerLine) + 1;
-  if (headed === 0 && canJoin && new Set(tables.map(({ header }) => header)).size < tables.length) return 'all';
+  const tableOfHeaderLine = tables.findLastIndex(({ top }) => top <= headerLine) + 1;
+  if (tableOfHeaderLine === 0 && canJoin && new Set(tables.map(({ header }) => header)).size < tables.length) return 'all';
   const most = Math.max(...tables.map(({ rows }) => rows));
-  return headed || tables.findIndex(({ rows }) => rows === most) + 1;
+  return tableOfHeaderLine || tables.findIndex(({ rows }) => rows === most) + 1;
 }
 
 /** Limits the source to the chosen range, if there is one. */

@@ -143,11 +143,11 @@ function writerOf(piece: Piece, isAsWritten: boolean, sink: RowSink): (cells: re
     return { column, name, isUsed, unit: layout.units[column] ?? '' };
   });
   const [date, clock] = time.parts[1]?.part === 'clock' ? time.parts.map(({ column }) => column) : [];
-  let above = '';
+  let lastDate = '';
   return (row, line) => {
     // Reuse the last date, because some files write it only in the first row of each day.
-    if (date !== undefined && row[date]?.trim()) above = row[date];
-    const cells = date !== undefined && row[clock as number]?.trim() ? row.with(date, above) : row;
+    if (date !== undefined && row[date]?.trim()) lastDate = row[date];
+    const cells = date !== undefined && row[clock as number]?.trim() ? row.with(date, lastDate) : row;
     const hasTime = reader.readOther(cells, zone) === 'time';
     const written = time.parts.map(({ column }) => cells[column] ?? '');
     if (!hasTime && values.every(({ column }) => !cells[column]?.trim())) return written.every((cell) => cell.trim() === '');

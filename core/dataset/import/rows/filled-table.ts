@@ -44,27 +44,27 @@ export interface TableFacts {
 export async function fillTable(
   { recipe, rows }: Reading,
   choices: TableChoices,
-  room: TableDestination,
+  destination: TableDestination,
 ): Promise<TableFacts & { readonly outliers: ColumnOutliers[] }> {
   const { plan } = recipe;
   if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
-  const isLong = recipe.series.size > 0 && plan.series !== null;
+  const isLongFormat = recipe.series.size > 0 && plan.series !== null;
   const time = timeOf(recipe);
   const isTimePart = (position: number) => plan.time?.parts.some(({ column }) => column === position) === true;
-  const chosen = (isLong ? [...recipe.series.values()] : recipe.columns).filter(
+  const chosen = (isLongFormat ? [...recipe.series.values()] : recipe.columns).filter(
     (_, columnIndex) => choices.columns?.has(columnIndex) ?? true,
   );
-  const recipes = isLong ? chosen : chosen.filter(({ position }) => !isTimePart(position));
+  const recipes = isLongFormat ? chosen : chosen.filter(({ position }) => !isTimePart(position));
   const columnCount = recipes.length + (time === null ? 0 : 1);
   if (columnCount > COLUMNS_MAX) throw tooManyColumns(columnCount, COLUMNS_MAX);
   const columns = recipes.map((column) => new ColumnCells(column, plan));
   const mainTime = plan.time?.parts[0]?.column ?? 0;
-  const timeIndex = isLong ? 0 : recipes.filter(({ position }) => position < mainTime).length;
+  const timeIndex = isLongFormat ? 0 : recipes.filter(({ position }) => position < mainTime).length;
   const all: (ColumnCells | TimeCells)[] = [...columns];
   if (time !== null) all.splice(timeIndex, 0, time);
   const blocks = new OpenBlocks(
     all.map(({ kind }) => kind),
-    room.put,
+    destination.put,
   );
   const columnIndexes = columns.map((_, columnIndex) => (time !== null && columnIndex >= timeIndex ? columnIndex + 1 : columnIndex));
   const outliers = new Map<number, ColumnOutliers>();
@@ -77,14 +77,14 @@ export async function fillTable(
   const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
   const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, columnIndexes[index] as number] as const]));
   const shared = new SharedRows();
-  await eachRowInOrder(recipe, room.scratch, (cells, moment) => {
+  await eachRowInOrder(recipe, destination.scratch, (cells, moment) => {
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
-    const row = isLong ? shared.rowFor(moment, sensor, blocks.rows) : blocks.rows;
-    blocks.reach(row, isLong ? shared.first : row);
+    const row = isLongFormat ? shared.rowFor(moment, sensor, blocks.rows) : blocks.rows;
+    blocks.reach(row, isLongFormat ? shared.first : row);
     if (time?.kind === 'number' && moment !== null) blocks.setInteger(timeIndex, time.integer(moment));
     // Count the times that were dropped as outliers. The row may also have had no time in the file, so the count is an upper bound.
     if (moment === null && plan.realTimes !== undefined) addOutlier(outliers, timeIndex, row, false);
-    if (isLong) {
+    if (isLongFormat) {
       const found = bySensor.get(sensor);
       if (found !== undefined) write(...found, cells, row);
     } else
@@ -130,9 +130,9 @@ class SharedRows {
       this.first = next;
       this.#seen.clear();
     }
-    const again = this.#seen.get(sensor) ?? 0;
-    this.#seen.set(sensor, again + 1);
-    return this.first + again;
+    const earlierReadings = this.#seen.get(sensor) ?? 0;
+    this.#seen.set(sensor, earlierReadings + 1);
+    return this.first + earlierReadings;
   }
 }
 

@@ -46,7 +46,7 @@ export class Gaps {
       if (code === '0' && first && ZERO.test(first)) tally.zeros++;
       const { verdict } = tally;
       // A value with an alarm or a state as its code is a real reading, but must not count towards the normal level.
-      if (inDoubt !== undefined && verdict === null && isJudging(quality) && code !== '' && code !== quality.usual)
+      if (inDoubt !== undefined && verdict === null && describesValueQuality(quality) && code !== '' && code !== quality.usual)
         for (const target of quality.targets) inDoubt.set(target, code);
       if (verdict === null || verdict === 'good') continue;
       for (const target of quality.targets) {
@@ -70,9 +70,9 @@ export class Gaps {
    * Adds a row to {@link levels}.
    * Each code that is not good gets its own level, so a row with an unknown code does not affect how rows with other codes are judged.
    */
-  survey(written: readonly string[]): void {
+  survey(rawCells: readonly string[]): void {
     const inDoubt = new Map<number, string>();
-    const cells = this.apply(written, inDoubt);
+    const cells = this.apply(rawCells, inDoubt);
     const label = this.#labelIn(cells);
     for (const target of this.#targets) {
       const value = valueIn(this.#plan, cells, target);
@@ -121,7 +121,7 @@ export class Gaps {
   }
 }
 
-function isJudging({ scheme, role, isBesideValue }: QualityColumn): boolean {
+function describesValueQuality({ scheme, role, isBesideValue }: QualityColumn): boolean {
   return scheme !== 'data' && role !== 'state' && (isBesideValue || role === 'quality');
 }
 

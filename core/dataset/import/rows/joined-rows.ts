@@ -74,16 +74,16 @@ export function joinedRows(
   const timeName = sharedTimeName(plans, importOptions);
   const sharesTime = timeName !== null;
   const { parts, names, units, unitError } = partsOf(files, plans, timeName);
-  const [model] = parts as [Part, ...Part[]];
-  const { layout } = model.plan;
-  for (const part of parts) requireAlike(part, model, sharesTime);
+  const [firstFile] = parts as [Part, ...Part[]];
+  const { layout } = firstFile.plan;
+  for (const part of parts) requireAlike(part, firstFile, sharesTime);
   const zoneOf = ({ plan }: Part) => zoneInTitles(plan.layout)?.name ?? plan.zoneHint?.text;
   const zoned = parts.filter((part) => zoneOf(part) !== undefined);
-  const stranger = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
-  if (stranger !== undefined && importOptions.zone === undefined) throw otherZone(stranger.name, (zoned[0] as Part).name);
+  const fileInOtherZone = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
+  if (fileInOtherZone !== undefined && importOptions.zone === undefined) throw otherZone(fileInOtherZone.name, (zoned[0] as Part).name);
   const mark = parts.map(sureMarkOf).find((each) => each !== null) ?? '.';
   const ordered = parts
-    .map((part, index) => ({ part, fileIndex: index, begin: beginOf(part) }))
+    .map((part, index) => ({ part, fileIndex: index, begin: earliestTime(part) }))
     .toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
@@ -115,16 +115,16 @@ export function joinedRows(
     };
   });
   return {
-    ...model.source,
+    ...firstFile.source,
     get questions() {
-      const asked = parts.flatMap(({ source }) => source.questions ?? []).toReversed();
-      return [...new Map(asked.map((question) => [question.topic.join(), question])).values(), ...layoutQuestions(layout)];
+      const allQuestions = parts.flatMap(({ source }) => source.questions ?? []).toReversed();
+      return [...new Map(allQuestions.map((question) => [question.topic.join(), question])).values(), ...layoutQuestions(layout)];
     },
     get decisions() {
       const own = new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision]));
       return [...decisions, ...own.values(), ...[...leftOut.values()].flat()];
     },
-    header: { names, units, titles: (zoned[0] ?? model).plan.layout.titles },
+    header: { names, units, titles: (zoned[0] ?? firstFile).plan.layout.titles },
     first: joined.flatMap(({ sample }) => sample.map((cells, row) => ({ line: row + 1, cells }))),
     last: [],
     rows: async (sink) => {
@@ -217,11 +217,11 @@ function partsOf(files: readonly NamedSource[], plans: readonly Plan[], timeName
  * Throws if two files cannot be joined. They may differ only in time columns that are being merged, and in other columns with unique names.
  * Files without times must have the same columns.
  */
-function requireAlike(part: Part, model: Part, sharesTime: boolean): void {
-  if (part.plan.layout.names.join('\n') === model.plan.layout.names.join('\n')) return;
+function requireAlike(part: Part, firstFile: Part, sharesTime: boolean): void {
+  if (part.plan.layout.names.join('\n') === firstFile.plan.layout.names.join('\n')) return;
   for (const [one, other] of [
-    [model, part],
-    [part, model],
+    [firstFile, part],
+    [part, firstFile],
   ] as const) {
     const { layout, time } = one.plan;
     const lacking = layout.names.findIndex((name, column) => {
@@ -236,12 +236,12 @@ function requireAlike(part: Part, model: Part, sharesTime: boolean): void {
 
 /** Returns an error if a file shares no value column with the files before it, and null otherwise. */
 function mismatchOf(parts: readonly Part[], names: readonly string[]): AppError | null {
-  const [model] = parts as [Part];
-  const values = [...names.keys()].filter((column) => !model.plan.time?.parts.some((part) => part.column === model.places[column]));
+  const [firstFile] = parts as [Part];
+  const values = [...names.keys()].filter((column) => !firstFile.plan.time?.parts.some((part) => part.column === firstFile.places[column]));
   const seen = new Set<number>();
   for (const { name, places } of parts) {
     const own = values.filter((column) => places[column] !== -1);
-    if (seen.size > 0 && !own.some((column) => seen.has(column))) return otherColumn(name, names[values[0] ?? 0] ?? '', model.name);
+    if (seen.size > 0 && !own.some((column) => seen.has(column))) return otherColumn(name, names[values[0] ?? 0] ?? '', firstFile.name);
     for (const column of own) seen.add(column);
   }
   return null;
@@ -270,14 +270,14 @@ function withMark(part: Part, mark: DecimalMark, arrange: Arranger): Arranger {
 }
 
 /** Returns the earliest time in the sample. */
-function beginOf({ plan: { time, mark, layout } }: Part): number {
+function earliestTime({ plan: { time, mark, layout } }: Part): number {
   if (time === null) return 0;
   const reader = new TimeReader(time, mark);
   return Math.min(...layout.sample.map((cells) => (reader.read(cells) === 'time' ? reader.seconds : Number.POSITIVE_INFINITY)));
 }
 
 /** Returns whether the file gives the time elapsed since a start, instead of dates. */
-function isCounted({ time }: Plan): boolean {
+function hasElapsedTimes({ time }: Plan): boolean {
   return time !== null && isElapsed(time);
 }
 
@@ -287,7 +287,8 @@ function isCounted({ time }: Plan): boolean {
  */
 function arrangerOf({ places, plan }: Part, sharesTime: boolean): Arranger {
   const isOrdered = places.every((ownColumn, column) => ownColumn === column);
-  if (!sharesTime && !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((ownColumn) => cellAt(cells, ownColumn));
+  if (!sharesTime && !hasElapsedTimes(plan))
+    return isOrdered ? (cells) => cells : (cells) => places.map((ownColumn) => cellAt(cells, ownColumn));
   const timeOf = timeWriterOf(plan);
   const column = plan.time?.parts[0]?.column;
   return (cells) => places.map((ownColumn) => (ownColumn === column ? timeOf(cells) : cellAt(cells, ownColumn)));

@@ -47,17 +47,18 @@ export async function withOverlaps(
   // Generic columns such as `Value (bar)` and `Value (kW)` count as one quantity, because they do not name their sensors.
   const quantityOf = (column: number) => (isValueName(plan.layout.names[column] ?? '') ? 'value' : column);
   const values = new Map(source.files.map((file) => [file, new Set(valuesOf(plan, file).filter(isMeasured).map(quantityOf))]));
-  const shares = (left: JoinedFile, right: JoinedFile) => [...(values.get(left) ?? [])].some((column) => values.get(right)?.has(column));
-  const pair = overlapIn(survey.spans.values(), shares);
+  const haveCommonQuantity = (left: JoinedFile, right: JoinedFile) =>
+    [...(values.get(left) ?? [])].some((column) => values.get(right)?.has(column));
+  const pair = overlapIn(survey.spans.values(), haveCommonQuantity);
   // If the options say that each file is one sensor, that also applies to files that happen not to overlap.
   const areSensors = options.overlap === 'sensors' && new Set(source.files.map(({ name }) => subjectOf(name))).size > 1;
-  if (areSensors) return changed(source, asSensors(survey, shares), () => [asSensorsDecision]);
+  if (areSensors) return changed(source, asSensors(survey, haveCommonQuantity), () => [asSensorsDecision]);
   if (pair === undefined)
     return overlapIn(survey.spans.values(), () => true) === undefined ? null : changed(source, { keys: [] }, () => []);
-  const suggested = suggestionFor(survey, pair, shares);
+  const suggested = suggestionFor(survey, pair, haveCommonQuantity);
   const questions = options.overlap === undefined ? [questionOf(pair, suggested)] : [];
   const choice = options.overlap ?? suggested;
-  if (choice === 'sensors') return changed(source, asSensors(survey, shares), () => [asSensorsDecision], questions);
+  if (choice === 'sensors') return changed(source, asSensors(survey, haveCommonQuantity), () => [asSensorsDecision], questions);
   return choice === 'keep' ? changed(source, {}, () => [], questions) : corrected(survey, questions);
 }
 
@@ -123,22 +124,22 @@ type FileTest = (left: JoinedFile, right: JoinedFile) => boolean;
  * Finds two overlapping spans in one group whose files pass `isRelevant`. The overlap must exceed `minFraction` of the shorter span.
  * So two days that only share the row at midnight do not overlap.
  */
-function overlapIn(groups: Iterable<readonly Span[]>, counts: FileTest, share = 0): Pair | undefined {
+function overlapIn(groups: Iterable<readonly Span[]>, isRelevant: FileTest, minFraction = 0): Pair | undefined {
   for (const own of groups)
     for (const [index, left] of own.entries())
       for (let next = index + 1; next < own.length && (own[next] as Span).first <= left.last; next++) {
         const right = own[next] as Span;
         const common = Math.min(left.last, right.last) - right.first;
         const shorter = Math.min(left.last - left.first, right.last - right.first);
-        if ((common > share * shorter || shorter === 0) && counts(left.file, right.file)) return [left, right];
+        if ((common > minFraction * shorter || shorter === 0) && isRelevant(left.file, right.file)) return [left, right];
       }
   return undefined;
 }
 
 /** Suggests how to treat the overlap. A correction discards values, so we suggest it only for a file with a name such as `corrected`. */
-function suggestionFor(survey: Survey, pair: Pair, shares: FileTest): (typeof overlaps)[number] {
+function suggestionFor(survey: Survey, pair: Pair, haveCommonQuantity: FileTest): (typeof overlaps)[number] {
   const subjects = new Map(survey.source.files.map((file) => [file, subjectOf(file.name)]));
-  const differs: FileTest = (left, right) => subjects.get(left) !== subjects.get(right) && shares(left, right);
+  const differs: FileTest = (left, right) => subjects.get(left) !== subjects.get(right) && haveCommonQuantity(left, right);
   if (new Set(subjects.values()).size > 1 && overlapIn(survey.spans.values(), differs, 0.5)) return 'sensors';
   const revision = pair.find(({ file }) => isNamedAsRevision(file.name));
   if (revision === undefined) return 'keep';
@@ -167,13 +168,13 @@ function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question 
 }
 
 /** Adds a column that names the sensor of each file. */
-function asSensors(survey: Survey, shares: FileTest): Partial<RowSource> {
+function asSensors(survey: Survey, haveCommonQuantity: FileTest): Partial<RowSource> {
   const { files, header } = survey.source;
   const namings: readonly ((file: JoinedFile) => string)[] = [({ name }) => subjectOf(name), ({ name }) => withoutEnding(name)];
-  const namesakes = (name: (file: JoinedFile) => string) =>
+  const spansWithSameName = (name: (file: JoinedFile) => string) =>
     [...survey.spans.values()].flatMap((own) => [...Map.groupBy(own, ({ file }) => name(file)).values()]);
   const nameOf =
-    namings.find((name) => files.every(name) && !overlapIn(namesakes(name), shares, 0.5)) ??
+    namings.find((name) => files.every(name) && !overlapIn(spansWithSameName(name), haveCommonQuantity, 0.5)) ??
     (({ name, fileIndex }: JoinedFile) => `${withoutEnding(name)} (${fileIndex + 1})`);
   const extenderOf = (file: JoinedFile) => {
     const name = nameOf(file);
@@ -223,7 +224,7 @@ function corrected({ source, plan, spans }: Survey, questions: readonly Question
   const columnsOf = new Map(source.files.map((file) => [file, new Set(file.columns)]));
   const rows: RowSource['rows'] = async (sink) => {
     // For each row that another file may have too, the files that have given it a value so far.
-    const given = new Map<string, readonly JoinedFile[]>();
+    const filesByRow = new Map<string, readonly JoinedFile[]>();
     replaced = 0;
     for (const file of source.files.toSorted(byPrecedence).toReversed()) {
       const values = valuesOf(plan, file);
@@ -233,11 +234,11 @@ function corrected({ source, plan, spans }: Survey, questions: readonly Question
         const at = time === null ? Number.NaN : secondsOf(time);
         if (!isShared.get(label)?.(at)) return sink(cells, line);
         const key = ownText(`${time?.seconds} ${time?.nanos} ${label}`);
-        const later = given.get(key)?.filter((other) => other !== file) ?? [];
+        const later = filesByRow.get(key)?.filter((other) => other !== file) ?? [];
         const lost = new Set(values.filter((column) => later.some((other) => columnsOf.get(other)?.has(column))));
-        if (later.length === 0) given.set(key, alone);
-        else if (lost.size < values.length) given.set(key, [...later, file]);
-        if (given.size > CORRECTED_ROWS_MAX) throw tooManyCorrections(CORRECTED_ROWS_MAX);
+        if (later.length === 0) filesByRow.set(key, alone);
+        else if (lost.size < values.length) filesByRow.set(key, [...later, file]);
+        if (filesByRow.size > CORRECTED_ROWS_MAX) throw tooManyCorrections(CORRECTED_ROWS_MAX);
         if (lost.size > 0) replaced++;
         const isGone = plan.series !== null && plan.series.values === undefined ? lost.has(plan.series.value) : lost.size === values.length;
         if (!isGone)

@@ -139,7 +139,7 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
     const isReal = realTimes === undefined || (reader !== null && reader.seconds > realTimes[0] && reader.seconds < realTimes[1]);
     visit(cells, line, hasTime && isReal ? reader : null);
   };
-  const release = (): void => {
+  const flushHeldRows = (): void => {
     const released = held.splice(0);
     // A repeated header may have its own title and unit rows.
     // So if one of the buffered rows is a header, skip all buffered rows that have no time.
@@ -174,17 +174,17 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
     const found = reader?.read(cells) ?? 'empty';
     if (found === 'other' || cells.length !== layout.width || (found === 'empty' && isNoData(cells))) {
       held.push({ cells, line });
-      if (held.length > HELD_ROWS_MAX) release();
+      if (held.length > HELD_ROWS_MAX) flushHeldRows();
       return;
     }
     if (held.length > 0) {
-      release();
+      flushHeldRows();
       reader?.read(cells);
     }
     emit(cells, line, found === 'time');
   });
   const footers = held.splice(footersStart(held, plan, reader, notes.shortRows > 0 || plan.rivals.length > 0));
-  release();
+  flushHeldRows();
   if (rows === 0) throw noRows();
   return { ...notes, footers, hasSpans: reader?.hasSpans ?? false };
 }
@@ -230,7 +230,7 @@ function footersStart(held: readonly Row[], { layout: { width }, time }: Plan, r
 /** Passes the non-empty rows below the header to `sink`. A row with a time of day but no date gets the last date from the rows above. */
 function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink): Promise<void> {
   const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
-  let above = '';
+  let lastDate = '';
   return source.rows((cells, line) => {
     if (line < layout.dataLine) return;
     if (cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) {
@@ -239,9 +239,9 @@ function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNote
     }
     const own = date && cells[date.column];
     if (own === undefined || date === undefined || clock === undefined || isBlank(cells[clock.column] ?? '')) return sink(cells, line);
-    if (!isBlank(own)) above = own;
-    else if (above !== '') notes.undated++;
-    sink(own === above ? cells : cells.with(date.column, above), line);
+    if (!isBlank(own)) lastDate = own;
+    else if (lastDate !== '') notes.undated++;
+    sink(own === lastDate ? cells : cells.with(date.column, lastDate), line);
   });
 }
 

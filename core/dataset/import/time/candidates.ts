@@ -9,16 +9,18 @@ import type { Plan, Question, TimePlan } from '../plan.ts';
 import { TimeReader } from './reader.ts';
 
 /** Patterns for the names of columns that say when the file was made, when a value peaked, or which period was queried. */
-const ofFile = /export|download|print|generat|extract|abgerufen|выгруз|导出|出力|ダウンロード/i;
-const ofPeak = /(?<![a-z])(max|min|maximum|minimum|peak|sunrise|sunset)(?![a-z])|_TM[xn]|最[高低大小深]|最后|최[고저대소]|^_(start|stop)$/i;
+const exportTimeName = /export|download|print|generat|extract|abgerufen|выгруз|导出|出力|ダウンロード/i;
+const peakTimeName =
+  /(?<![a-z])(max|min|maximum|minimum|peak|sunrise|sunset)(?![a-z])|_TM[xn]|最[高低大小深]|最后|최[고저대소]|^_(start|stop)$/i;
 /** These columns say when a database handled the row. They are the time of the row only if no other column varies. */
-const ofRecord = /creat|updat|modif|import|insert|receiv|upload|process|ingest|sync|publish|calibrat|install|erstellt|geändert|更新/i;
+const databaseTimeName =
+  /creat|updat|modif|import|insert|receiv|upload|process|ingest|sync|publish|calibrat|install|erstellt|geändert|更新/i;
 const plainTime = /^(date.?)?time.?(stamp)?$|^zeit(stempel|punkt)?$/i;
 
 /** Returns 0 for a name that may be the time of a measurement. A higher number makes that less likely. */
-export function asideRank(name: string): number {
-  if (ofFile.test(name) || ofPeak.test(name)) return 3;
-  return ofRecord.test(name) ? 1 : 0;
+export function timeNamePenalty(name: string): number {
+  if (exportTimeName.test(name) || peakTimeName.test(name)) return 3;
+  return databaseTimeName.test(name) ? 1 : 0;
 }
 
 /** A column of dates in the sample. */
@@ -35,7 +37,7 @@ interface Candidate {
 export function likeliestTime(candidates: readonly Candidate[]): number | undefined {
   const most = Math.max(...candidates.map(({ rows }) => rows));
   // A constant date describes the whole file, and a date in a few rows describes an event.
-  const rank = ({ name, rows, distinct }: Candidate) => asideRank(name) + (distinct > 1 ? 0 : 2) + (rows * 2 < most ? 1 : 0);
+  const rank = ({ name, rows, distinct }: Candidate) => timeNamePenalty(name) + (distinct > 1 ? 0 : 2) + (rows * 2 < most ? 1 : 0);
   const least = Math.min(...candidates.map(rank));
   const best = candidates.filter((candidate) => rank(candidate) === least);
   const first = best[0];
@@ -53,9 +55,9 @@ export function timeTitle({ layout }: Plan, { parts }: TimePlan): string {
 export function timeQuestions(plan: Plan, importOptions: ImportOptions): Question[] {
   const { time, layout, rivals } = plan;
   if (time === null || importOptions.time !== undefined) return [];
-  const open = rivals.filter((rival) => !ofPeak.test(timeTitle(plan, rival)) && !isSameTime(plan, time, rival));
-  if (open.length === 0 && !ofFile.test(timeTitle(plan, time))) return [];
-  const times = [time, ...open];
+  const alternatives = rivals.filter((rival) => !peakTimeName.test(timeTitle(plan, rival)) && !isSameTime(plan, time, rival));
+  if (alternatives.length === 0 && !exportTimeName.test(timeTitle(plan, time))) return [];
+  const times = [time, ...alternatives];
   const choices = times.map((each) => {
     const cells = (row: readonly string[]) => each.parts.map(({ column }) => row[column] ?? '').join(' ');
     return verbatim(`${timeTitle(plan, each)} (${layout.sample.map(cells).find((text) => text.trim() !== '')})`);

@@ -12,11 +12,11 @@ import { columnNamed, legendOf } from '../layout/layout.ts';
 import { likelyStartOf, startOf, zoneName } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, TimePart, TimePlan } from '../plan.ts';
-import { noTimes, nothingCounts } from '../refusals.ts';
-import { asideRank, likeliestTime } from './candidates.ts';
+import { noElapsedTimeColumn, noTimes } from '../refusals.ts';
+import { likeliestTime, timeNamePenalty } from './candidates.ts';
 import { orderOf } from './date-order.ts';
 import { isFractionOf } from './fractions.ts';
-import { countIn, secondsIn } from './reader.ts';
+import { elapsedUnitOf, secondsIn } from './reader.ts';
 import { tightSpan } from './spellings.ts';
 import { daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
@@ -45,7 +45,7 @@ const elapsedName = /^[^\p{L}\d]{0,3}(elapsed|rel(ative)?\b|(run.?)?time|zeit|t 
  * Lists of standard names for time columns. The user may choose time columns that have unusual names.
  * `chosenPlan` then retries the detection once for each list, as if the chosen columns had the names in the list.
  */
-const usualNames = [
+const standardNames = [
   'time',
   'date time',
   'date hour minute second',
@@ -137,7 +137,7 @@ export function findOtherTimeColumns(
 export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, importOptions: ImportOptions): TimePlan | null {
   if (importOptions.time?.length === 0) return null;
   const plan = detectPlan(layout, mark, delimiter, importOptions);
-  if (plan === null && importOptions.start !== undefined) throw nothingCounts();
+  if (plan === null && importOptions.start !== undefined) throw noElapsedTimeColumn();
   return plan;
 }
 
@@ -161,7 +161,7 @@ function detectPlan(layout: Layout, mark: DecimalMark, delimiter: string, import
       // A time that never changes, or a column such as `Exported at`, is used only if nothing better is found.
       if (found === null) continue;
       const varies = found.parts.some(({ column }) => new Set(columns[column]).size > 1);
-      if (varies && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
+      if (varies && timeNamePenalty(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
       fallback ??= found;
     }
     return (start && findElapsedTime(named, columns, mark, start, isChosen)) ?? fallback;
@@ -204,7 +204,7 @@ type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
 function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
   const chosen = chosenNames.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
-  const renamed = usualNames.map((usual) => layout.names.map((_, position) => usual.split(' ')[chosen.indexOf(position)] ?? ''));
+  const renamed = standardNames.map((nameList) => layout.names.map((_, position) => nameList.split(' ')[chosen.indexOf(position)] ?? ''));
   for (const columns of [only, only.map((column) => column.filter(mayBeTime))])
     for (const names of [layout.names, ...renamed]) {
       const plan = find({ ...layout, names, hasNames: true }, columns);
@@ -232,7 +232,7 @@ function findDateColumn(layout: Layout, cells: Columns): PartialPlan | null {
   const date = likeliestTime(candidates);
   if (date === undefined) return null;
   const parts: Parts = [[date, 'date'], ...(hasClock(cells[date] ?? []) ? [] : clockParts(layout, cells, date))];
-  return planOf([...parts, ...additions(layout, cells, parts.at(-1)?.[0] ?? date)]);
+  return planOf([...parts, ...trailingTimeParts(layout, cells, parts.at(-1)?.[0] ?? date)]);
 }
 
 /**
@@ -240,7 +240,7 @@ function findDateColumn(layout: Layout, cells: Columns): PartialPlan | null {
  * Columns of sunrise times or durations are never accepted.
  */
 function isClock(cells: readonly string[], name: string): boolean {
-  if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name) || asideRank(name) > 2) return false;
+  if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name) || timeNamePenalty(name) > 2) return false;
   const isNamed = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|klo)$/i.test(name);
   return mostly(cells, (cell) => scanner.time(cell) && (isNamed || !/^-?\d+\.\d+$/.test(cell)));
 }
@@ -253,7 +253,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   const clock = find((column, name) => isClock(column, name) && (!isDurationName(name, names) || ordersRows(column, cells[date] ?? [])));
   if (clock !== undefined) return [[clock, 'clock']];
   const hour = find((column, name) => isPart(column, name, 'hour'));
-  if (hour !== undefined) return following({ names, hasNames }, cells, hour, ['hour', 'minute', 'second']);
+  if (hour !== undefined) return consecutiveParts({ names, hasNames }, cells, hour, ['hour', 'minute', 'second']);
   const long = find(
     (column, name) => /^(time|hhmmss|zeit)$/i.test(name) && mostly(column, (cell) => /^[0-2]?\d([-_ ]?)[0-5]\d\1[0-5]\d$/.test(cell)),
   );
@@ -273,7 +273,7 @@ function ordersRows(times: readonly string[], dates: readonly string[]): boolean
 }
 
 /** Checks whether the columns, starting at index `first`, contain `parts` in order. Returns the parts before the first mismatch. */
-function following(
+function consecutiveParts(
   { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
   cells: Columns,
   first: number,
@@ -284,7 +284,7 @@ function following(
 }
 
 /** Looks for AM/PM, parts of a second or a zone in the column that follows the last time column. */
-function additions({ names }: Layout, cells: Columns, last: number): Parts {
+function trailingTimeParts({ names }: Layout, cells: Columns, last: number): Parts {
   const column = cells[last + 1] ?? [];
   const name = names[last + 1] ?? '';
   if (column.length < (cells[last]?.length ?? 0)) return [];
@@ -376,12 +376,13 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
     const [full = 0, ofYear = 0, month = 0, day = 0] = row.slice(year).map(Number);
     return daysSince1970(full, month, day) === daysSince1970(full, 1, ofYear);
   });
-  const parts = following(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
+  const parts = consecutiveParts(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
   // Later columns may be readings that only look like hours, minutes or seconds.
   // So once the earlier columns give every row a unique time, treat the next column with varying values as a reading.
-  const different = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
+  const countDistinct = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
   const end = parts.findIndex(
-    (part, index) => index > 1 && different([[year, 'year'], ...parts.slice(0, index)]) === layout.sample.length && different([part]) > 1,
+    (part, index) =>
+      index > 1 && countDistinct([[year, 'year'], ...parts.slice(0, index)]) === layout.sample.length && countDistinct([part]) > 1,
   );
   return parts.length < 2 ? null : planOf([[year, 'year'], ...(end < 0 ? parts : parts.slice(0, end))]);
 }
@@ -411,7 +412,9 @@ function newYear(year: number): Moment {
 function findEpochTime(layout: Layout, cells: Columns): PartialPlan | null {
   const within = (position: number, least: number, end: number) =>
     mostly(cells[position] ?? [], (cell) => Number(cell.replace(',', '.')) >= least && Number(cell.replace(',', '.')) < end);
-  for (const [position, name] of [...layout.names.entries()].toSorted(([, left], [, right]) => asideRank(left) - asideRank(right))) {
+  for (const [position, name] of [...layout.names.entries()].toSorted(
+    ([, left], [, right]) => timeNamePenalty(left) - timeNamePenalty(right),
+  )) {
     const isUnnamedFirst = (name === '' && position === 0) || name === '(column 1)';
     if ((!timeName.test(name) && !isUnnamedFirst) || durationName.test(name)) continue;
     for (const [year, decimals] of epochs) {
@@ -455,13 +458,14 @@ function findElapsedTime(
 ): PartialPlan | null {
   const isFirst = (position: number) => Number(position <= 1 && elapsedName.test(names[position] ?? ''));
   for (const [position, name] of [...names.entries()].toSorted(([left], [right]) => isFirst(right) - isFirst(left))) {
-    const isUsual = elapsedName.test(name) && (position <= 1 || isChosen);
-    if (!isUsual && !(timeName.test(name) && countIn(units[position] ?? '') && countsUp(cells[position] ?? [], mark))) continue;
+    const hasElapsedName = elapsedName.test(name) && (position <= 1 || isChosen);
+    if (!hasElapsedName && !(timeName.test(name) && elapsedUnitOf(units[position] ?? '') && countsUp(cells[position] ?? [], mark)))
+      continue;
     if (/^\W*(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
       return planOf([[position, 'seconds since the start']], { start });
     const unit =
       units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');
-    const count = countIn(unit);
+    const count = elapsedUnitOf(unit);
     if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
       return planOf([[position, 'seconds since the start']], { start, ...count });
   }

@@ -13,7 +13,7 @@ import { SAMPLE_ROWS } from '../layout/layout.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
 import type { Layout, Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
 import { planOf } from '../rows/rows.ts';
-import { asideRank } from './candidates.ts';
+import { timeNamePenalty } from './candidates.ts';
 import { isElapsed, mayBeTime, timePlanOf } from './columns.ts';
 import { TimeReader } from './reader.ts';
 import { isoTime } from './times.ts';
@@ -94,19 +94,19 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     // A saved "no time column" would prevent those files from getting their times.
     answers: [{}, optionFor(columns)],
   });
-  const suspects = likeliestFirst(
+  const candidates = likeliestFirst(
     layout,
     freeColumns(plan).filter((column) => looksLikeTimes(plan, column)),
   );
-  for (const column of suspects) {
+  for (const column of candidates) {
     if (planWith(column) === null) continue;
     const name = nameOf(layout, column);
     const about = say`Only some cells of "${name}" are times. Does this column give the time of a row? Rows without a valid time are kept.`;
     // A date may have its time of day beside it.
-    const hasClock = time === null && suspects.includes(column + 1) && cellsOf(layout, column + 1).some((cell) => /^\d\d?:/.test(cell));
+    const hasClock = time === null && candidates.includes(column + 1) && cellsOf(layout, column + 1).some((cell) => /^\d\d?:/.test(cell));
     return [buildQuestion(column, about, hasClock ? [column, column + 1] : undefined)];
   }
-  const [unread] = suspects;
+  const [unread] = candidates;
   if (unread !== undefined) {
     const name = nameOf(layout, unread);
     const example = cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '';
@@ -126,9 +126,9 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     layout,
     freeColumns(plan).filter((each) => each <= 1 && isNamed(layout, each)),
   )) {
-    const counted = planWith(column);
-    if (counted === null || !isElapsed(counted)) continue;
-    const start = isoTime(counted.start, null);
+    const elapsedPlan = planWith(column);
+    if (elapsedPlan === null || !isElapsed(elapsedPlan)) continue;
+    const start = isoTime(elapsedPlan.start, null);
     const name = nameOf(layout, column);
     const about = say`The lines above the table name the time ${start}. Does "${name}" hold the time that has passed since then?`;
     return [{ ...buildQuestion(column, about), topic: ['no-time', name, 'timeless'] }];
@@ -148,7 +148,7 @@ function looksLikeTimes({ layout, time, dates, durations }: Plan, column: number
   const cells = cellsOf(layout, column);
   const named = isNamed(layout, column);
   const shaped = cells.filter((cell) => (cell.length < 50 && timeShape.test(cell)) || (named && mayBeTime(cell))).length;
-  if ((shaped === 0 && !clockName.test(name)) || asideRank(name) > 2) return false;
+  if ((shaped === 0 && !clockName.test(name)) || timeNamePenalty(name) > 2) return false;
   if (durations.get(column)?.isInSeconds || isDurationName(name, layout.names)) return false;
   if (time === null) return named ? shaped > 0 : shaped * 2 > cells.length || (column === 0 && shaped > 2);
   if (dates.some(({ parts }) => parts[0]?.column === column)) return false;

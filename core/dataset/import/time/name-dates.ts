@@ -78,8 +78,11 @@ export function withNameDates(files: readonly NamedSource[], importOptions: Impo
       return source.rows((cells, line) => sink(line < clock.layout.dataLine ? cells : dated(cells), line));
     };
     const decisions = [...source.decisions, say`The rows have only a time of day. Their date comes from the name of the file.`];
-    const asked = [...(source.questions ?? []), ...questions];
-    return { name, source: { ...source, decisions, questions: asked, first: sampled(source.first), last: sampled(source.last), rows } };
+    const allQuestions = [...(source.questions ?? []), ...questions];
+    return {
+      name,
+      source: { ...source, decisions, questions: allQuestions, first: sampled(source.first), last: sampled(source.last), rows },
+    };
   });
 }
 

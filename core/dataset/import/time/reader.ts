@@ -28,7 +28,7 @@ const greatest = {
 } as const;
 
 /** How each unit of elapsed time is converted to seconds. */
-const counts = new Map([
+const elapsedUnits = new Map([
   ['s', { decimals: 0, step: 1 }],
   ['ms', { decimals: 3, step: 1 }],
   ['us', { decimals: 6, step: 1 }],
@@ -38,8 +38,8 @@ const counts = new Map([
 ]);
 
 /** Returns how a unit of elapsed time is converted to seconds, or undefined if it is not such a unit. */
-export function countIn(unit: string): Pick<TimePlan, 'decimals' | 'step'> | undefined {
-  return counts.get(readUnit(unit, 'time').recorded);
+export function elapsedUnitOf(unit: string): Pick<TimePlan, 'decimals' | 'step'> | undefined {
+  return elapsedUnits.get(readUnit(unit, 'time').recorded);
 }
 
 export class TimeReader {
@@ -177,7 +177,7 @@ export class TimeReader {
   #count(cell: string): boolean {
     const number = parseNumber(cell, this.#mark);
     // A unit in the cell overrides the unit of the column.
-    const count = number?.unit ? countIn(number.unit) : this.#plan;
+    const count = number?.unit ? elapsedUnitOf(number.unit) : this.#plan;
     if (number === null || count === undefined) return false;
     const { decimals, step } = count;
     const { start } = this.#plan;

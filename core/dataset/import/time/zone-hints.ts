@@ -49,13 +49,13 @@ export function zonesIn(text: string): readonly string[] {
   const meanings = [...abbreviations].flatMap((word) => zoneMeanings.get(word.toLowerCase()) ?? []);
   // `CET` alone may mean a fixed offset all year, or local time with summer time.
   // A pair such as `CET/CEST` means local time, so list that zone first. `place` is a zone's name, such as `Europe/Berlin`.
-  const both = meanings.filter(({ place, offset }) => meanings.some((other) => other.place === place && other.offset !== offset));
+  const seasonalPairs = meanings.filter(({ place, offset }) => meanings.some((other) => other.place === place && other.offset !== offset));
   const zonesOf = ({ offset, place }: ZoneMeaning) => {
     const fixed = fixedZone(offset);
     if (place === null) return [fixed];
     return new Set(offsetsOf(Zone.named(place))).size > 1 ? [fixed, place] : [place];
   };
-  return [...new Set([...both.flatMap(({ place }) => place ?? []), ...meanings.flatMap(zonesOf)])];
+  return [...new Set([...seasonalPairs.flatMap(({ place }) => place ?? []), ...meanings.flatMap(zonesOf)])];
 }
 
 function fixedZone(minutes: number): string {

@@ -38,7 +38,7 @@ export class Fields {
       if (key.isUnit || key.suffix !== null) this.hasDetails = true;
       if (key.isStatistic) this.hasStatistics = true;
       const inner = isHeader ? null : object[key.text];
-      if (isObject(inner) && (key.header !== null || isNameplate(key, inner))) headers.push({ key, fields: new Fields(inner, true) });
+      if (isObject(inner) && (key.header !== null || describesDevice(key, inner))) headers.push({ key, fields: new Fields(inner, true) });
     }
     this.object = object;
     this.keys = keys;
@@ -91,7 +91,7 @@ export class Fields {
  * Returns whether a nested object has a device id and no measurement.
  * Such an object may describe the values beside it, even if its key is not a usual header name.
  */
-function isNameplate({ label, time }: Key, object: JsonObject): boolean {
+function describesDevice({ label, time }: Key, object: JsonObject): boolean {
   if (label === 'never' || time === 'unrelated') return false;
   let hasId = false;
   for (const text in object) {

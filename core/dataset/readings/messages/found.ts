@@ -13,10 +13,10 @@ import type { TextKind, Texts } from './texts.ts';
 import type { Time, When } from './times.ts';
 import { EXAMPLE_LENGTH_MAX, exampleOf, type Json, NAME_LENGTH_MAX, Refusal, VALUES_MAX } from './values.ts';
 
-const NOBODY = identityOf([], false);
+const NO_SENSOR = identityOf([], false);
 const NO_DOUBTS: readonly Doubt[] = [];
 const SAMPLES_MAX = 200_000;
-const DAMAGE = '\ufffd';
+const REPLACEMENT_CHARACTER = '\ufffd';
 
 interface Doubt {
   readonly reason: 'unclear-time' | 'unclear-sensor';
@@ -61,7 +61,7 @@ interface Reading {
 }
 
 export function contextOf(when: When): Context {
-  return { when, isTimed: false, identity: NOBODY, slot: null, row: null, doubts: NO_DOUBTS, badMark: null, flag: null };
+  return { when, isTimed: false, identity: NO_SENSOR, slot: null, row: null, doubts: NO_DOUBTS, badMark: null, flag: null };
 }
 
 export function setTime(context: Context, when: When): void {
@@ -95,7 +95,7 @@ export class MessageReadings {
   constructor(topic: string, message: string) {
     this.#topic = topic;
     this.#message = message;
-    this.#isDamaged = message.includes(DAMAGE);
+    this.#isDamaged = message.includes(REPLACEMENT_CHARACTER);
   }
 
   /** Adds a value, or records why it is set aside. If `kind` is given, the value is a text that may stand for a number. @throws Refusal */
@@ -106,7 +106,7 @@ export class MessageReadings {
     if (badMark !== null) this.#note('bad-quality', series, badMark);
     else if (series.name.length > NAME_LENGTH_MAX) this.#note('name', series);
     else if (typeof when === 'string') this.#untimed.push({ reason: when, series, context });
-    else if (this.#isDamaged && `${series.name}${series.unit}${value}`.includes(DAMAGE)) this.#note('bad-message', series);
+    else if (this.#isDamaged && `${series.name}${series.unit}${value}`.includes(REPLACEMENT_CHARACTER)) this.#note('bad-message', series);
     else if (value === null || (typeof value === 'number' && !Number.isFinite(value))) this.#note('no-value', series);
     else this.#readings.push({ series, value, time: when, context, kind });
   }

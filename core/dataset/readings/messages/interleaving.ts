@@ -106,8 +106,8 @@ function findMixed(columns: ReadonlyMap<string, Column>): Map<string, string> {
     const field = labelName.slice(labelName.lastIndexOf('.') + 1);
     if (alternating === undefined || isState(field, groups)) continue;
     for (const [name, column] of columns) {
-      const level = name === labelName || mixed.has(name) ? null : levelOf(column, alternating);
-      const other = level && groups.find((group) => group !== alternating && isOtherSensor(level, levelOf(column, group)));
+      const level = name === labelName || mixed.has(name) ? null : valueRangeOf(column, alternating);
+      const other = level && groups.find((group) => group !== alternating && isOtherSensor(level, valueRangeOf(column, group)));
       if (other) mixed.set(name, `${field}: ${alternating.label} → ${other.label}`);
     }
   }
@@ -141,7 +141,7 @@ function isState(field: string, groups: readonly Group[]): boolean {
   return groups.some(({ label }) => typeof label === 'string' && [STATE, ALARM].some((pattern) => pattern.test(keyOf(label).word)));
 }
 
-function levelOf(column: Column, { rows }: Group): Level | null {
+function valueRangeOf(column: Column, { rows }: Group): Level | null {
   const level = { least: Number.POSITIVE_INFINITY, greatest: Number.NEGATIVE_INFINITY };
   let count = 0;
   for (const row of rows) {

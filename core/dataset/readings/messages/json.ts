@@ -9,7 +9,7 @@ import type { SeriesName } from '../readings.ts';
 import type { Body } from './devices.ts';
 import { Fields } from './fields.ts';
 import { addDoubt, type Context, contextOf, type MessageReadings, setTime } from './found.ts';
-import { hasReadingId, hasTaggedValues, isLabelValue, type Label, labelOf, labelsIn, namesOwner, type Placement } from './labels.ts';
+import { hasReadingId, hasTaggedValues, isLabelValue, type Label, labelOf, labelsIn, namesSensor, type Placement } from './labels.ts';
 import { type Around, entriesOf, isLong, rateOf, timeOfSample } from './lists.ts';
 import { detailsIn, isAboveDoubt, type QualityContext, readQuality } from './marks.ts';
 import type { Names } from './names.ts';
@@ -197,11 +197,11 @@ export class JsonValues {
     const fields = scope.tags ?? new Fields(object);
     const context = { ...scope.context };
     const main = this.#readTime(fields, scope, context);
-    const owners = this.#ownersIn(fields, scope.path, index !== null);
-    const used = owners.length === 0 ? (main?.keys ?? NO_KEYS) : [...owners, ...(main?.keys ?? [])];
-    const placement = index === null ? 'alone' : owners.length === 0 && main === null ? 'entry' : 'row';
+    const sensorKeys = this.#ownersIn(fields, scope.path, index !== null);
+    const used = sensorKeys.length === 0 ? (main?.keys ?? NO_KEYS) : [...sensorKeys, ...(main?.keys ?? [])];
+    const placement = index === null ? 'alone' : sensorKeys.length === 0 && main === null ? 'entry' : 'row';
     let series = scope.series;
-    for (const key of owners) series = this.#job.names.below(series, String(object[key]));
+    for (const key of sensorKeys) series = this.#job.names.below(series, String(object[key]));
     if (placement === 'entry') series = this.#job.names.below(series, String(index));
 
     const labels = scope.tags?.hasValue === false ? [] : this.#labelsIn(fields, scope.path, placement, used, context);
@@ -263,13 +263,13 @@ export class JsonValues {
   }
 
   #ownersIn(fields: Fields, path: string, isEntry: boolean): readonly string[] {
-    let owners = NO_KEYS;
+    let sensorKeys = NO_KEYS;
     for (const key of fields.keys) {
-      if (!namesOwner(key, fields.object, isEntry) || (key.text === 'id' && this.#ignoresId(fields, path, isEntry))) continue;
-      if (owners.length >= LABELS_MAX) throw new Refusal('large-message');
-      owners = [...owners, key.text].sort();
+      if (!namesSensor(key, fields.object, isEntry) || (key.text === 'id' && this.#ignoresId(fields, path, isEntry))) continue;
+      if (sensorKeys.length >= LABELS_MAX) throw new Refusal('large-message');
+      sensorKeys = [...sensorKeys, key.text].sort();
     }
-    return owners;
+    return sensorKeys;
   }
 
   #ignoresId(fields: Fields, path: string, isEntry: boolean): boolean {

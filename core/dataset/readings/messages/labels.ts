@@ -50,7 +50,7 @@ const LABEL_LENGTH_MAX = 80;
 const DEVICE_NUMBER_MAX = 16;
 
 /** Returns whether a field names the object's sensor so clearly that its value becomes part of the series' path. */
-export function namesOwner({ text, owner }: Key, object: JsonObject, isEntry: boolean): boolean {
+export function namesSensor({ text, owner }: Key, object: JsonObject, isEntry: boolean): boolean {
   if (owner === null || !isLabelValue(object[text])) return false;
   const value = String(object[text]);
   // An `id` counts only if it is a short name or stands beside a `model`, because a bare number or a long id often counts messages.

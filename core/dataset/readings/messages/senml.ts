@@ -4,7 +4,7 @@
  */
 
 import { keyOf } from '../../fields/keys.ts';
-import { sureSpelling } from '../../units/spelling.ts';
+import { unambiguousSpelling } from '../../units/spelling.ts';
 import { decimalOfReading, type ReadingValue, type SeriesName } from '../readings.ts';
 import { Fields } from './fields.ts';
 import { applyVerdict, contextOf, type MessageReadings } from './found.ts';
@@ -19,7 +19,7 @@ const VERSION = 10;
 const VERSION_WITH_MORE_UNITS = 26;
 const VALUE_KEYS = ['v', 'vs', 'vb', 'vd', 's'];
 /** In SenML these symbols have one meaning. Elsewhere `C` may be Celsius and `g` an acceleration. */
-const spellings = new Map(['g', 'm', 'C', 'F', 'S', 'H', 'T', 'K', 'h', 'ms'].map((code) => [code, sureSpelling(code)]));
+const spellings = new Map(['g', 'm', 'C', 'F', 'S', 'H', 'T', 'K', 'h', 'ms'].map((code) => [code, unambiguousSpelling(code)]));
 
 type Numeric = number | bigint;
 

@@ -153,7 +153,7 @@ export class Sensors {
     const succession = this.#successions.get(key) ?? this.#successions.set(key, new Succession());
     if (succession.namesSensors || sink.isSplit?.(plain.name)) return identity;
     const first = this.#claimOn(plain, sink)?.labels.find(({ path }) => path === serial.path) ?? serial;
-    const own = labelled(plain, null, labels.filter(isSure));
+    const own = seriesWithLabels(plain, null, labels.filter(isSure));
     const hasOwnSeries = first.value !== serial.value && this.#claimOn(own, sink) !== undefined;
     if (hasOwnSeries || this.#picks.has(own.name)) succession.namesSensors = true;
     else succession.note(serial.value, when);
@@ -174,18 +174,18 @@ export class Sensors {
     const certain = labels.filter(isSure);
     const sure = isSplit && certain.length === 0 ? labels : certain;
     const claimed = claim?.labels.filter(isSure) ?? [];
-    if (sure.length === 0) return claimed.length > 0 ? missing(plain, claimed, sure) : this.#join(plain, labels, sink);
+    if (sure.length === 0) return claimed.length > 0 ? missingLabelQuestion(plain, claimed, sure) : this.#join(plain, labels, sink);
 
-    const own = labelled(plain, slot, sure);
+    const own = seriesWithLabels(plain, slot, sure);
     const isPicked = this.#picks.has(own.name) && !this.#picks.has(plain.name);
     if (isSplit || isPicked || this.#claimOn(own, sink) !== undefined) return this.#join(own, labels, sink);
     for (const candidate of this.#placesOf(plain, slot)) {
       const held = this.#claimOn(candidate, sink);
-      if (held === undefined || !isHeldBy(held, sure, isChosen)) continue;
+      if (held === undefined || !isClaimedBy(held, sure, isChosen)) continue;
       return this.#join(this.#isBrowsing && held.isShared ? own : candidate, labels, sink);
     }
     if (claim === undefined) return this.#join(isChosen ? own : plain, labels, sink);
-    if (!isChosen && claimed.length > 0 && conflictOf(claimed, sure) === null) return missing(plain, claimed, sure);
+    if (!isChosen && claimed.length > 0 && conflictOf(claimed, sure) === null) return missingLabelQuestion(plain, claimed, sure);
     claim.isShared = true;
     // The owner chose to record the plain name, but another sensor has claimed it.
     // Warn, because the owner may have seen only this sensor under that name when choosing.
@@ -239,7 +239,7 @@ function isJump(first: number, second: number): boolean {
   return Math.max(first, second) < 1e9 && Math.abs(second - first) > 10;
 }
 
-function labelled(plain: SeriesName, slot: Slot | null, labels: readonly Label[]): SeriesName {
+function seriesWithLabels(plain: SeriesName, slot: Slot | null, labels: readonly Label[]): SeriesName {
   const { name, unit, origin } = slot === null ? plain : moved(plain, slot.entry, slot.list);
   const values = labels.toSorted((left, right) => (left.path < right.path ? -1 : 1)).map(({ value }) => value);
   return {
@@ -260,7 +260,7 @@ function isSure({ strength }: Label): boolean {
   return strength === 'sure';
 }
 
-function isHeldBy({ labels }: Claim, sure: readonly Label[], isChosen: boolean): boolean {
+function isClaimedBy({ labels }: Claim, sure: readonly Label[], isChosen: boolean): boolean {
   const hasAll = sure.every(({ path, value }) => labels.some((each) => each.path === path && each.value === value));
   return hasAll && (isChosen || labels.filter(isSure).length <= sure.length);
 }
@@ -274,7 +274,7 @@ function conflictOf(claimed: readonly Label[], labels: readonly Label[]): string
 }
 
 /** Builds the question for a label that occurs either in the series' claim or in the current message, but not in both. */
-function missing(series: SeriesName, claimed: readonly Label[], labels: readonly Label[]): Attribution {
+function missingLabelQuestion(series: SeriesName, claimed: readonly Label[], labels: readonly Label[]): Attribution {
   const lost = claimed.find(({ path }) => !labels.some((each) => each.path === path));
   const added = labels.find(({ path }) => !claimed.some((each) => each.path === path));
   return { series, question: lost === undefined ? `${added?.path}: ? → ${added?.value}` : `${lost.path}: ${lost.value} → ?` };

@@ -97,21 +97,21 @@ export class Device {
     this.#held.clear();
   }
 
-  take(metric: Metric, delivery: MessageContext, prefix = ''): void {
-    const { sink, heardMs } = delivery;
+  take(metric: Metric, context: MessageContext, prefix = ''): void {
+    const { sink, heardMs } = context;
     const name = metric.name ? prefix + metric.name : undefined;
-    const definition = name === undefined ? this.#findAlias(metric, delivery) : this.#findName(metric, name, delivery);
+    const definition = name === undefined ? this.#findAlias(metric, context) : this.#findName(metric, name, context);
     if (typeof definition === 'string') {
       sink.setAside(definition, { series: this.#root.name, example: exampleOf(metric) });
       // The unknown alias may have changed any of the held values, so end them all.
       if (name === undefined && definition === 'no-birth') this.loseHeld(sink, heardMs);
     } else if (metric.members !== undefined) {
-      const inner = { ...delivery, sentMs: metric.ms ?? delivery.sentMs };
+      const inner = { ...context, sentMs: metric.ms ?? context.sentMs };
       const marks = { ...(metric.isHistorical && { isHistorical: true }), ...(metric.isBad && { isBad: true }) };
       const flagged = metric.flag && { flag: metric.flag };
       for (const member of metric.members) this.take({ ...flagged, ...member, ...marks }, inner, `${definition.name}/`);
     } else if (definition.series !== null) {
-      this.#give(metric, definition, this.#seriesOf(metric, definition, definition.series, sink), delivery);
+      this.#give(metric, definition, this.#seriesOf(metric, definition, definition.series, sink), context);
     } else if (definition.type === TEMPLATE && (metric.isNull || metric.isBad)) {
       // A template instance is a metric that contains other metrics. This one is null or bad, so its members have lost their values.
       // That is rare, so we simply end all held values of the device.

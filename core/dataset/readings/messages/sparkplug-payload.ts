@@ -76,11 +76,11 @@ export function readPayload(bytes: Uint8Array, inflate?: Inflate): Payload {
   let body: Uint8Array | undefined;
   try {
     eachField(bytes, (reader, field, wire) => {
-      if (field === 1) payload.ms = Number(whole(reader, wire));
-      else if (field === 2) payload.metrics.push(readMetric(nested(reader, wire), budget, 0));
-      else if (field === 3) payload.seq = Number(whole(reader, wire) % 256n);
+      if (field === 1) payload.ms = Number(readVarint(reader, wire));
+      else if (field === 2) payload.metrics.push(readMetric(readBytes(reader, wire), budget, 0));
+      else if (field === 3) payload.seq = Number(readVarint(reader, wire) % 256n);
       else if (field === 4) isCompressed = text(reader, wire) === COMPRESSED;
-      else if (field === 5) body = nested(reader, wire);
+      else if (field === 5) body = readBytes(reader, wire);
       else reader.skip(wire, field);
     });
   } catch (error) {
@@ -124,16 +124,16 @@ function expecting(reader: BinaryReader, wire: number, expected: number): Binary
   return reader;
 }
 
-const whole = (reader: BinaryReader, wire: number) => BigInt(expecting(reader, wire, VARINT).uint64());
+const readVarint = (reader: BinaryReader, wire: number) => BigInt(expecting(reader, wire, VARINT).uint64());
 const flag = (reader: BinaryReader, wire: number) => expecting(reader, wire, VARINT).bool();
-const nested = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).bytes();
+const readBytes = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).bytes();
 const text = (reader: BinaryReader, wire: number) => expecting(reader, wire, BYTES).string(true);
 
 /**
  * Reads a raw value. Metrics and properties have the same six value fields in the same order, and `fieldIndex` says which of them this is.
  */
 function readRawValue(reader: BinaryReader, fieldIndex: number, wire: number): RawValue {
-  if (fieldIndex <= 1) return { field: fieldIndex === 0 ? 'int' : 'long', value: whole(reader, wire) };
+  if (fieldIndex <= 1) return { field: fieldIndex === 0 ? 'int' : 'long', value: readVarint(reader, wire) };
   if (fieldIndex === 2) return { field: 'float', value: shortestFloat32(expecting(reader, wire, BITS_32).float()) };
   if (fieldIndex === 3) return { field: 'float', value: expecting(reader, wire, BITS_64).double() };
   return fieldIndex === 4 ? { field: 'boolean', value: flag(reader, wire) } : { field: 'text', value: text(reader, wire) };
@@ -144,14 +144,14 @@ function readMetric(bytes: Uint8Array, budget: { metrics: number }, depth: numbe
   const metric: Metric = {};
   eachField(bytes, (reader, field, wire) => {
     if (field === 1) metric.name = text(reader, wire);
-    else if (field === 2) metric.alias = whole(reader, wire);
-    else if (field === 3) metric.ms = Number(whole(reader, wire));
-    else if (field === 4) metric.type = Number(whole(reader, wire));
+    else if (field === 2) metric.alias = readVarint(reader, wire);
+    else if (field === 3) metric.ms = Number(readVarint(reader, wire));
+    else if (field === 4) metric.type = Number(readVarint(reader, wire));
     else if (field === 5) metric.isHistorical = flag(reader, wire);
     else if (field === 7) metric.isNull = flag(reader, wire);
-    else if (field === 9) readProperties(nested(reader, wire), metric);
+    else if (field === 9) readProperties(readBytes(reader, wire), metric);
     else if (field >= 10 && field <= 15) metric.sent = readRawValue(reader, field - 10, wire);
-    else if (field === 18) metric.members = readMembers(nested(reader, wire), budget, depth);
+    else if (field === 18) metric.members = readMembers(readBytes(reader, wire), budget, depth);
     else reader.skip(wire, field);
   });
   return metric;
@@ -161,7 +161,7 @@ function readMembers(bytes: Uint8Array, budget: { metrics: number }, depth: numb
   const members: Metric[] = [];
   let isDefinition = false;
   eachField(bytes, (reader, field, wire) => {
-    if (field === 2) members.push(readMetric(nested(reader, wire), budget, depth + 1));
+    if (field === 2) members.push(readMetric(readBytes(reader, wire), budget, depth + 1));
     else if (field === 5) isDefinition = flag(reader, wire);
     else reader.skip(wire, field);
   });
@@ -174,7 +174,7 @@ function readProperties(bytes: Uint8Array, metric: Metric): void {
   eachField(bytes, (reader, field, wire) => {
     if (keys.length + values.length > 2 * PROPERTIES_MAX) throw new Refusal('large-message');
     if (field === 1) keys.push(text(reader, wire).toLowerCase());
-    else if (field === 2) values.push(nested(reader, wire));
+    else if (field === 2) values.push(readBytes(reader, wire));
     else reader.skip(wire, field);
   });
   if (keys.length !== values.length) throw new Refusal('bad-message');
@@ -237,8 +237,8 @@ export function valueOfMetric(type: number, sent: RawValue | undefined): Reading
   const isSigned = type <= 4;
   // Reject a 64-bit type that was sent in the 32-bit field with the top bit set, because that bit may or may not be a sign.
   if (width === 64 && field === 'int' && value >= 2n ** 31n) return null;
-  const meant = isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
+  const decoded = isSigned ? BigInt.asIntN(width, value) : BigInt.asUintN(width, value);
   // Encoders either stop at the type's width, or repeat its top bit up to 32 or 64 bits.
   const fits = [width, 32, 64].some((bits) => bits >= width && value === BigInt.asUintN(bits, BigInt.asIntN(width, value)));
-  return fits ? exactValue(meant) : null;
+  return fits ? exactValue(decoded) : null;
 }

@@ -241,8 +241,8 @@ export class SparkplugNodes {
 
   #give(node: Node, device: Device, { payload, arrival }: NodeMessage, how: Pick<MessageContext, 'isOfBirth' | 'holds' | 'sink'>): void {
     const { isOfBirth, holds, sink } = how;
-    const delivery = { isOfBirth, holds, sink, levels: this.#levels, sentMs: payload.ms, arrival, heardMs: node.heardMs };
-    for (const metric of payload.metrics) device.take(metric, delivery);
+    const context = { isOfBirth, holds, sink, levels: this.#levels, sentMs: payload.ms, arrival, heardMs: node.heardMs };
+    for (const metric of payload.metrics) device.take(metric, context);
   }
 }
 

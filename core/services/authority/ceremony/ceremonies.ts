@@ -22,7 +22,7 @@ import {
   namesOf,
   type Report,
   type ReportRequest,
-  trustsPowers,
+  trustsPhase1,
 } from '../../../sharing/nodes/ceremony.ts';
 import { withAccount } from '../../../sharing/nodes/plan-effects.ts';
 import { proposerOf } from '../../../sharing/nodes/plan-text.ts';
@@ -123,7 +123,7 @@ export class Ceremonies {
     this.#requireNoPlan();
     if (this.host.info().ceremony === null) this.#finishingPhase = undefined;
     return this.host.begin(beginning, (powers) => {
-      if (this.#hasNodes && !beginning.isRehearsal && !trustsPowers(powers, this.#contributor.codesFor(null))) throw foreignPowers();
+      if (this.#hasNodes && !beginning.isRehearsal && !trustsPhase1(powers, this.#contributor.codesFor(null))) throw foreignPowers();
     });
   }
 
@@ -158,8 +158,8 @@ export class Ceremonies {
   async cancel(): Promise<void> {
     const { store } = this.#parts;
     const running = runningCeremony(this.#context, store);
-    const isOperators = this.host.info().ceremony !== null && this.host.plan === null;
-    if (!isOperators && running?.effects.plan.proposer === this.#context.keys.account.address) await store.end(running, 'cancelled');
+    const isLedByOperator = this.host.info().ceremony !== null && this.host.plan === null;
+    if (!isLedByOperator && running?.effects.plan.proposer === this.#context.keys.account.address) await store.end(running, 'cancelled');
     await this.host.cancel();
   }
 

@@ -17,7 +17,7 @@ import { singleDocument } from '../../../sharing/documents/documents.ts';
 import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import { keysId, type Progress, TURN_MS } from '../../../sharing/network/ceremony.ts';
 import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
-import { contributorNameOf, listsCode, OWN_CODES_MAX, type OwnCode, ownCodeSchema, trustsPowers } from '../../../sharing/nodes/ceremony.ts';
+import { contributorNameOf, listsCode, OWN_CODES_MAX, type OwnCode, ownCodeSchema, trustsPhase1 } from '../../../sharing/nodes/ceremony.ts';
 import { withAccount } from '../../../sharing/nodes/plan-effects.ts';
 import { addContribution } from '../../ceremony/contribution.ts';
 import { foreignPowers } from '../../ceremony/errors.ts';
@@ -109,7 +109,7 @@ export class NodeContributor {
     if (isWorking || open?.replaces !== keysId(network) || open.isClosed || open.isRehearsal) return;
     const codes = this.codesFor(plan);
     if (listsCode(open, open.phase, codes)) return;
-    if (open.phase === 2 && !trustsPowers(open, codes)) throw foreignPowers();
+    if (open.phase === 2 && !trustsPhase1(open, codes)) throw foreignPowers();
     const name = contributorNameOf(withAccount(network.authorities?.members, keys.account.address)?.name ?? '');
     const store = ({ phase, code }: OwnCode) => this.#store({ phase, code, host: host.account, plan });
     const onProgress = (step: Sentence, fraction: number) => {

@@ -14,7 +14,7 @@ import { proposerOf } from '../../../sharing/nodes/plan-text.ts';
 import { deployKeys, marketWithKeys } from '../../ceremony/market.ts';
 import type { Task } from '../../scheduler/task.ts';
 import type { AuthorityContext } from '../context.ts';
-import { shortCall } from '../plans/state.ts';
+import { callWithShortDeadline } from '../plans/state.ts';
 import type { PlanStore, StoredPlan } from '../plans/store.ts';
 import type { Signatures } from '../signatures.ts';
 import type { CeremonyHost } from './host.ts';
@@ -90,7 +90,7 @@ export class CeremonyDriver {
     const contracts = { ...present.contracts, markets: [...present.contracts.markets, { ...market, ...host.deployed }] };
     const text = signNetworkFile({ ...present, serial: present.serial + 1, contracts }, keys.requestKey.privateKey);
     const effect = nameEffect(present.authorities.contract, networkFileHash(followed.text), networkFileHash(text));
-    const call = await shortCall(this.#context, effect);
+    const call = await callWithShortDeadline(this.#context, effect);
     const support = stepSupport(stored.id, text);
     const own = { name: proposerOf(stored.effects), account: keys.account.address };
     if ((await signatures.consider(call, support, own, [])) !== 'approved') return;

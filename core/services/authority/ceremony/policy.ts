@@ -21,7 +21,7 @@ import { type CallPolicy, callRefused } from '../signatures.ts';
 import type { CeremonyParts } from './driver.ts';
 import { runningCeremony } from './plans.ts';
 
-const notNext = { kind: 'refuse', reason: say`it is not the next step of the approved change` } as const;
+const notNextStepRefusal = { kind: 'refuse', reason: say`it is not the next step of the approved change` } as const;
 
 /**
  * Creates the policy. It must be registered before `planPolicy`, which handles the other kinds of approved changes.
@@ -31,24 +31,26 @@ export function ceremonyPolicy(context: AuthorityContext, { store, reports }: Ce
   const { followed, provider, clock } = context;
   return {
     async rule(call, support, { blockSeconds }) {
-      const named = readStepSupport(support);
+      const proposedStep = readStepSupport(support);
       const stored = runningCeremony(context, store);
-      if (stored === undefined || stored.id !== named?.id) return null;
+      if (stored === undefined || stored.id !== proposedStep?.id) return null;
       const { plan, start } = stored.effects;
       const { step, file } = await readStep(context, stored.effects);
       // Accept only a call that expires soon, so that our signature cannot be used long after the ceremony was given up.
-      if (step.kind !== 'ceremony' || call.until > Math.max(blockSeconds, clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS) return notNext;
-      if (!isSameEffect(call, nameEffect(start.authorities.contract, networkFileHash(file), networkFileHash(named.file)))) return notNext;
-      const next = readNetworkFile(named.file).network;
+      if (step.kind !== 'ceremony' || call.until > Math.max(blockSeconds, clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS)
+        return notNextStepRefusal;
+      if (!isSameEffect(call, nameEffect(start.authorities.contract, networkFileHash(file), networkFileHash(proposedStep.file))))
+        return notNextStepRefusal;
+      const next = readNetworkFile(proposedStep.file).network;
       const market = next.markets.at(-1);
-      if (market?.ceremony === undefined || !addsOnlyKeys(file, named.file, market)) return notNext;
+      if (market?.ceremony === undefined || !addsOnlyKeys(file, proposedStep.file, market)) return notNextStepRefusal;
       const nodes = reports.nodes(stored.id);
       if (nodes.some(({ report }) => report === undefined)) return { kind: 'wait' };
       if (!fulfilsPlan(market.ceremony, plan.ceremony?.powers ?? null, nodes))
         return { kind: 'refuse', reason: say`its proving keys lack the contribution of a node, or start from another file` };
       const keys = await checkKeys(followed.network, next);
       if (keys.kind !== 'ask') return keys;
-      return (await hasGenuineMarket(provider, next)) ? { kind: 'sign' } : notNext;
+      return (await hasGenuineMarket(provider, next)) ? { kind: 'sign' } : notNextStepRefusal;
     },
     beforeSigning: (call, support) => requireCheckedKeys(context, checkKeys, call, support),
   };

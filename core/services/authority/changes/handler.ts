@@ -22,7 +22,7 @@ import { describeAuthorityChange, requireDistinct } from '../../../sharing/autho
 import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
 import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
 import { storeNetworkFile } from '../../network/stored-files.ts';
-import { type Approvals, isOpen, othersAmong } from '../approvals.ts';
+import { type Approvals, isOpen, otherApproverNames } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 import { makePiece } from './pieces.ts';
 import type { Seat } from './seats.ts';
@@ -108,7 +108,7 @@ export class ChangeHandler {
       words: describeAuthorityChange(attempt, present),
       proposer: attempt.proposer.name,
       signed: [...new Set(signed)],
-      awaited: othersAmong(cards, this.#base),
+      awaited: otherApproverNames(cards, this.#base),
       needed,
       untilMs: this.#base.clock.nowMs() + APPROVAL_SECONDS * 1000,
       support: expectedOutcome(terms),

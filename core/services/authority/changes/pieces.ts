@@ -34,10 +34,10 @@ export async function makePiece(tools: Tools, change: ChangeRounds, isInvited: b
     throw changeInvalid(say`The attempt has expired, or the clock of an authority is wrong.`);
   if (!change.missing.includes(keys.account.address))
     throw changeInvalid(say`This round of the change needs no answer from this authority.`);
-  return signPiece(keys.account, documentId(change.document), toHex(await contentOf(tools, change, isInvited)));
+  return signPiece(keys.account, documentId(change.document), toHex(await makePieceContent(tools, change, isInvited)));
 }
 
-async function contentOf(tools: Tools, change: ChangeRounds, isInvited: boolean): Promise<Uint8Array> {
+async function makePieceContent(tools: Tools, change: ChangeRounds, isInvited: boolean): Promise<Uint8Array> {
   switch (change.round) {
     case 'consent':
       return new Uint8Array();

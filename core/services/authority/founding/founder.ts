@@ -30,7 +30,7 @@ import { nodeFingerprint } from '../../../sharing/nodes/card.ts';
 import { founderRequestSchema } from '../../../sharing/nodes/founding.ts';
 import { authorityNodeCard } from '../../company/node-cards.ts';
 import type { Approvals } from '../approvals.ts';
-import { othersAmong } from '../approvals.ts';
+import { otherApproverNames } from '../approvals.ts';
 import { expectedOutcome } from '../changes/handler.ts';
 import type { AuthorityBase } from '../context.ts';
 import { forgetFirstFile } from '../first-file.ts';
@@ -85,7 +85,7 @@ export class Founder {
       const needed = proposal.next.length;
       const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
       const support = expectedOutcome(termsOf(proposal));
-      const awaited = othersAmong(proposal.next, { keys });
+      const awaited = otherApproverNames(proposal.next, { keys });
       const state = await this.#approvals.ask({ id, words, proposer: proposer.name, signed, awaited, needed, untilMs, support });
       if (state !== 'approved') return state === 'waiting' ? 'waiting' : 'refused';
       if (signed.length === needed) await this.#startChain(planned);

@@ -21,7 +21,7 @@ import type { AuthorityCard } from '../../../sharing/network/network-file.ts';
 import type { FoundingProgress } from '../../../sharing/nodes/founding-progress.ts';
 import { type DeploymentSite, deployerAt, deployNetwork } from '../../founding/deployment.ts';
 import { recordFile, stateOf } from '../../founding/first-file.ts';
-import { passValidators } from '../../founding/hand-over.ts';
+import { transferValidatorControl } from '../../founding/hand-over.ts';
 import type { NewcomerChanges } from '../changes/routes.ts';
 import { completeChange } from '../changes/run-change.ts';
 import type { AuthorityBase } from '../context.ts';
@@ -100,7 +100,7 @@ export async function buildNetwork(run: FoundingRun): Promise<void> {
   try {
     await handOverChain(run, site);
     if ((await stateOf(site, proposal)).networkFile !== null) return;
-    const file = await firstFile(run, site);
+    const file = await createFirstFile(run, site);
     enterStage(run, 'file');
     await recordFile(site, proposal, file, base.keys.requestKey, signal);
   } finally {
@@ -122,14 +122,14 @@ async function handOverChain(run: FoundingRun, site: DeploymentSite): Promise<vo
   const code = await retry(readCode, (error) => isAppError(error, 'CHAIN_UNREACHABLE'), { ...chainStart, signal: run.signal });
   const accounts = next.map(({ account }) => account);
   if (code === '0x') await deployAuthorities(deployerAt(site), accounts);
-  await passValidators(site.provider, site.keys.treasuryKey, network, contract);
+  await transferValidatorControl(site.provider, site.keys.treasuryKey, network, contract);
 }
 
 /**
  * Generates the master secret with the other founders, deploys the contracts, and returns the first network file.
  * Reuses the file of an earlier attempt.
  */
-async function firstFile(run: FoundingRun, site: DeploymentSite): Promise<string> {
+async function createFirstFile(run: FoundingRun, site: DeploymentSite): Promise<string> {
   const { documents, engine } = run.base;
   const { id, proposal } = run.planned;
   const deployed = await documents.load(deployedDocument);

@@ -53,7 +53,7 @@ export interface JudgeOptions
 
 const POLL_MS = 10 * 60 * 1000;
 /** The maximum number of owners whose sales are judged at the same time. */
-const PERSONS_AT_ONCE = 4;
+const OWNERS_AT_ONCE = 4;
 /** The judge remembers this many passed checks. */
 const PASSED_MAX = 10_000;
 /** The memory limit of the thread that parses untrusted data. */
@@ -63,7 +63,7 @@ export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
  * What an offer promises besides its dataset. `asked` holds the request's conditions and the positions of the offered columns.
  * `delivery` is set if the offer sells one period of a machine's feed.
  */
-interface Promised {
+interface OfferPromises {
   readonly asked: JudgedFile['expected']['asked'];
   readonly preview: PreviewClaim | null;
   readonly delivery: Delivery | null;
@@ -162,7 +162,7 @@ export class Judge {
     const waiting = [...byPerson]
       .filter(([person]) => !this.#atWork.has(person))
       .sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
-    for (const [person, [offer]] of waiting.slice(0, PERSONS_AT_ONCE - this.#atWork.size)) {
+    for (const [person, [offer]] of waiting.slice(0, OWNERS_AT_ONCE - this.#atWork.size)) {
       assert(offer !== undefined, 'a waiting owner must have an offer');
       this.#served.delete(person);
       this.#served.add(person);
@@ -210,7 +210,7 @@ export class Judge {
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
 
-  async #judgeOnce(offer: TradeOffer, { asked, preview, delivery }: Promised): Promise<Judgement> {
+  async #judgeOnce(offer: TradeOffer, { asked, preview, delivery }: OfferPromises): Promise<Judgement> {
     const { access, chain, trade, network, folder } = this.#options;
     const proxies = holdersOf(trade.markets(), offer.market);
     const record = await chain.dataRecord(offer.datasetId);
@@ -255,7 +255,7 @@ export class Judge {
    * `answer` is the hash of the offered columns. `asked` is null if either JSON text does not match its hash on the chain.
    * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
    */
-  async #promisedIn({ offerId, requestId }: TradeOffer): Promise<Promised> {
+  async #promisedIn({ offerId, requestId }: TradeOffer): Promise<OfferPromises> {
     const { trade } = this.#options;
     const hash = await loadPoseidon();
     const request = await trade.request(requestId);
@@ -318,7 +318,7 @@ export class Judge {
 }
 
 /** Returns the cache key of a judgement: the dataset id, the text values that the request asks for, the preview and the delivery. */
-function judgementCacheKey({ datasetId }: TradeOffer, { asked, preview, delivery }: Promised): string {
+function judgementCacheKey({ datasetId }: TradeOffer, { asked, preview, delivery }: OfferPromises): string {
   return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions), preview, delivery]);
 }
 

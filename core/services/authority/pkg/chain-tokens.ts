@@ -14,7 +14,7 @@ import { type Auditor, auditorIdOf, auditorRemovalSchema, type ChainReaders, new
 import { chainToken, chainTokenPath, type ServedNetwork, servedNetwork, servedNetworkPath } from '../../../sharing/chain/chain-access.ts';
 import { accessEnded, hasLostAccess } from '../../hosting/closed-network.ts';
 import type { AuthorityContext } from '../context.ts';
-import { type PlanStore, readersOf } from '../plans/store.ts';
+import { type PlanStore, temporaryChainReaders } from '../plans/store.ts';
 import type { ReaderStore, StoredAuditor } from './reader-store.ts';
 import type { Application } from './state.ts';
 
@@ -30,7 +30,7 @@ export function addChainTokens(app: FastifyInstance, context: AuthorityContext, 
   const { keys, clock, followed } = context;
   app.post(chainTokenPath, async (request) => {
     const isPseudonym = context.authentication.claimedSigner(request).length === 42;
-    const member = await (isPseudonym ? admitPseudonym : admitKey)(context, parts, request);
+    const member = await (isPseudonym ? authorisePseudonym : authoriseKey)(context, parts, request);
     if (member !== undefined) await parts.readers.noteFetched(member.applicationId);
     return { version: 3, token: chainToken(keys.requestKey, clock.nowMs()) };
   });
@@ -47,7 +47,7 @@ export function addChainTokens(app: FastifyInstance, context: AuthorityContext, 
  * Authorises a request that is signed by a pseudonym (a member's account on the chain), and throws if its access has ended.
  * Returns the member's application, if this authority knows it.
  */
-async function admitPseudonym(context: AuthorityContext, { index }: Parts, request: FastifyRequest): Promise<Application | undefined> {
+async function authorisePseudonym(context: AuthorityContext, { index }: Parts, request: FastifyRequest): Promise<Application | undefined> {
   const { authentication, chain, applications, clock } = context;
   const entity = await authentication.entity(request, chain, { roles: 0, expiredAllowed: true, revokedAllowed: true });
   if (await hasLostAccess(index, entity, clock.nowMs())) throw accessEnded();
@@ -63,7 +63,7 @@ async function admitPseudonym(context: AuthorityContext, { index }: Parts, reque
  * Authorises a request that is signed with the key of a service, an auditor or an applicant, and throws if the signer may not read the
  * chain. Returns the application if the signer is an applicant.
  */
-async function admitKey(context: AuthorityContext, parts: Parts, request: FastifyRequest): Promise<Application | undefined> {
+async function authoriseKey(context: AuthorityContext, parts: Parts, request: FastifyRequest): Promise<Application | undefined> {
   const { authentication, applications, clock } = context;
   const key = await authentication.signer(request, (keyId) => keyId);
   if (isService(context, parts.plans, key) || currentAuditors(parts.readers.auditors, clock.nowMs()).some((each) => each.key === key))
@@ -81,7 +81,7 @@ async function admitKey(context: AuthorityContext, parts: Parts, request: Fastif
       say`Ask the operator to approve your membership application. Existing members can need a new approval too, after the network was restored from a backup or another company began to help run it.`,
     );
   requireNotRejected(application);
-  if (await isOutvoted(context, parts, application)) throw accessEnded();
+  if (await isRevokedByMajority(context, parts, application)) throw accessEnded();
   return application;
 }
 
@@ -96,7 +96,7 @@ function isService({ followed: { network }, clock }: AuthorityContext, plans: Pl
     network.proxies.some(({ signingKey }) => signingKey === key) ||
     network.nodes?.some(({ storage }) => storage.includes(key)) ||
     network.authorities?.members.some(({ requestKey }) => requestKey === key) ||
-    readersOf(plans).some((reader) => reader.key === key && clock.nowMs() < reader.untilMs)
+    temporaryChainReaders(plans).some((reader) => reader.key === key && clock.nowMs() < reader.untilMs)
   );
 }
 
@@ -104,7 +104,11 @@ function isService({ followed: { network }, clock }: AuthorityContext, plans: Pl
  * Returns whether all of the member's enrolled pseudonyms have lost their access.
  * This can happen although this company still approves the member, because a majority of the companies can revoke it.
  */
-async function isOutvoted({ followed, chain, clock }: AuthorityContext, { index }: Parts, { enrolments }: Application): Promise<boolean> {
+async function isRevokedByMajority(
+  { followed, chain, clock }: AuthorityContext,
+  { index }: Parts,
+  { enrolments }: Application,
+): Promise<boolean> {
   if ((followed.network.authorities?.members.length ?? 1) === 1) return false;
   let wasEnrolled = false;
   for (const { enrolment } of enrolments) {

@@ -183,7 +183,10 @@ export class PkgEnrolments {
     throw new AppError('PKG_NOT_APPROVED', {
       what: say`The application is ${stateLabels[application.state]}.`,
       consequence: 'No pseudonym was enrolled.',
-      remedy: application.state === 'pending' ? "Wait until the network's operator has approved your membership application." : "Ask the network's operator.",
+      remedy:
+        application.state === 'pending'
+          ? "Wait until the network's operator has approved your membership application."
+          : "Ask the network's operator.",
     });
   }
 
@@ -217,7 +220,7 @@ export class PkgEnrolments {
     const { roleRequest } = this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     const nowMs = await enrolmentTimeMs(this.#options);
-    const widened = await this.#expiriesForNewRole(roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
+    const newRoleExpiries = await this.#expiriesForNewRole(roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
     return applications.exclusively(async () => {
       const application = this.#approvedApplication(applicationId, applicantKey);
       const response: SignedEnrolment[] = [];
@@ -226,11 +229,11 @@ export class PkgEnrolments {
         this.#requireEnrollable(pseudonym, application);
         const earlier = kept.get(pseudonym.pseudonym);
         const seconds = limits.enrolmentSeconds;
-        const own =
-          widened.get(pseudonym.pseudonym) ??
+        const defaultExpiry =
+          newRoleExpiries.get(pseudonym.pseudonym) ??
           reusableEnrolment(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ??
           nextExpiry(earlier?.enrolment.expiry, nowMs, seconds);
-        const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
+        const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : defaultExpiry;
         // Always sign the enrolment again, because a signature is valid for only one `EntityRegistry` contract.
         // A network deploys a new registry when it divides its single PKG among several companies (pkg-split.ts), so a stored signature may
         // be for the previous registry.

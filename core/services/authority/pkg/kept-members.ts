@@ -39,13 +39,13 @@ const COMPARE_MS = 10 * 60_000;
 const PROPOSED_MAX = 500;
 
 /** The latest proposal, and the members that its approval covers. */
-const questionSchema = z.strictObject({
+const storedProposalSchema = z.strictObject({
   version: z.literal(1),
   id: hexOfLength(32),
   members: z.array(memberSchema),
   isRefused: z.boolean(),
 });
-const document = singleDocument('members-to-keep', questionSchema);
+const document = singleDocument('members-to-keep', storedProposalSchema);
 
 export class KeptMembers {
   readonly #context: AuthorityContext;
@@ -123,50 +123,51 @@ export class KeptMembers {
     const lists = responses.map(({ company, response }) => ({ company, members: response.members }));
     for (const { applicantKey, state } of lists.flatMap(({ members }) => members))
       if (state === 'revoked') await this.#release(applicantKey);
-    const lacking: Endorsement[] = [];
+    const withoutMajority: Endorsement[] = [];
     for (const endorsement of endorsementsIn(lists)) {
       if (isDecided(applications.byApplicant(endorsement.member.applicantKey))) continue;
       if (endorsement.companies.length >= threshold) await this.#keep(endorsement.member);
-      else lacking.push(endorsement);
+      else withoutMajority.push(endorsement);
     }
     for (const { name, companies } of countNames(responses.map(({ response }) => response.names)))
       await this.#names.keep(name, companies >= threshold);
     // An unreachable company may hold the missing approvals, so ask the operator only if all responded or the failures have lasted a long
     // time.
-    if (!hasFailures || (this.#retryMs === COMPARE_MS && lacking.length > 0)) await this.#askOperator(lacking.slice(0, PROPOSED_MAX));
+    if (!hasFailures || (this.#retryMs === COMPARE_MS && withoutMajority.length > 0))
+      await this.#askOperator(withoutMajority.slice(0, PROPOSED_MAX));
     return !hasFailures;
   }
 
-  async #askOperator(lacking: readonly Endorsement[]): Promise<void> {
+  async #askOperator(withoutMajority: readonly Endorsement[]): Promise<void> {
     const { applications, documents, clock } = this.#context;
-    const members = lacking.map(({ member }) => member);
+    const members = withoutMajority.map(({ member }) => member);
     const id = hashOf(`keep ${JSON.stringify(members)}`) as Hex;
-    const asked = await documents.load(document);
-    if (asked?.id === id && asked.isRefused) return;
-    if (asked !== undefined && asked.id !== id) {
+    const storedProposal = await documents.load(document);
+    if (storedProposal?.id === id && storedProposal.isRefused) return;
+    if (storedProposal !== undefined && storedProposal.id !== id) {
       // If the operator has just approved the previous proposal, keep it, so that the next run applies it.
-      if ((await this.#approvals.find(asked.id))?.state === 'approved') return;
+      if ((await this.#approvals.find(storedProposal.id))?.state === 'approved') return;
       const outcome =
         members.length === 0 ? say`These members need no further decision.` : say`A proposal with the current list of members replaces it.`;
-      await this.#approvals.drop(asked.id, outcome);
+      await this.#approvals.drop(storedProposal.id, outcome);
       await documents.remove(document);
     }
     if (members.length === 0) return;
     await documents.save(document, { version: 1, id, members, isRefused: false });
     const untilMs = clock.nowMs() + APPROVAL_SECONDS * 1000;
-    const words = describeMembersToKeep(lacking, applications.all());
+    const words = describeMembersToKeep(withoutMajority, applications.all());
     await this.#approvals.ask({ id, words, proposer: 'Vouchsafe', signed: [], needed: 1, untilMs });
   }
 
   async #applyDecision(): Promise<void> {
     const { documents } = this.#context;
-    const asked = await documents.load(document);
-    if (asked === undefined) return;
-    const state = (await this.#approvals.find(asked.id))?.state;
-    if (state === 'refused' && !asked.isRefused) await documents.save(document, { ...asked, isRefused: true });
+    const storedProposal = await documents.load(document);
+    if (storedProposal === undefined) return;
+    const state = (await this.#approvals.find(storedProposal.id))?.state;
+    if (state === 'refused' && !storedProposal.isRefused) await documents.save(document, { ...storedProposal, isRefused: true });
     if (state !== 'approved') return;
-    for (const member of asked.members) await this.#keep(member);
-    await this.#approvals.finish(asked.id);
+    for (const member of storedProposal.members) await this.#keep(member);
+    await this.#approvals.finish(storedProposal.id);
     await documents.remove(document);
   }
 

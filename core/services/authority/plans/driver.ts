@@ -23,7 +23,7 @@ import type { ChangeProposer } from '../changes/proposer.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { Signatures } from '../signatures.ts';
 import { requireFileReady } from './policy.ts';
-import { orderEffectOf, paymentCall, planDelayed, readStep, shortCall } from './state.ts';
+import { callWithShortDeadline, paymentCall, planDelayed, readStep, validatorChangeEffect } from './state.ts';
 import { isAgreed, type PlanStore, type StoredPlan } from './store.ts';
 
 /** The approving companies take over a stalled step in a fixed order. Each waits this much longer than the previous one. */
@@ -65,8 +65,8 @@ export class PlanDriver {
         await this.#advance(stored);
       } catch (error) {
         if (!isAppError(error) || this.#context.stopped.aborted) throw error;
-        const turn = this.#turns.get(stored);
-        if (turn !== undefined && this.#context.clock.nowMs() - turn.sinceMs < QUIET_MS) continue;
+        const schedule = this.#turns.get(stored);
+        if (schedule !== undefined && this.#context.clock.nowMs() - schedule.sinceMs < QUIET_MS) continue;
         const isNew = stored.stepFailure === undefined || english(stored.stepFailure) !== error.text.what;
         if (isNew) this.#context.log({ event: 'plan-delayed', data: { id: stored.id, reason: error.text.what } });
         stored.stepFailure = sentenceOf(error.sentences.what);
@@ -85,17 +85,17 @@ export class PlanDriver {
       return;
     }
     if (!isAgreed(stored)) return;
-    const turn = this.#turnAt(stored, step);
-    if (!store.isApproved(stored) || this.#context.clock.nowMs() < turn.dueMs) return;
+    const schedule = this.#turnAt(stored, step);
+    if (!store.isApproved(stored) || this.#context.clock.nowMs() < schedule.dueMs) return;
     if (step.kind === 'authorities' && !maySignFinalFile(stored.effects, toHex(this.#context.keys.requestKey.publicKey))) return;
     try {
       await this.#perform(stored, step, file);
     } catch (error) {
       const nowMs = this.#context.clock.nowMs();
-      turn.dueMs = nowMs + Math.min(RETRY_MS_MAX, (nowMs - turn.sinceMs) / 5);
+      schedule.dueMs = nowMs + Math.min(RETRY_MS_MAX, (nowMs - schedule.sinceMs) / 5);
       throw error;
     }
-    turn.hasSucceeded = true;
+    schedule.hasSucceeded = true;
   }
 
   /**
@@ -114,11 +114,11 @@ export class PlanDriver {
     const own = this.#context.keys.account.address;
     const approvers = members.filter((account) => record.consents.some(({ author }) => author === account));
     const rank = last?.hasSucceeded ? 0 : [...new Set([effects.plan.proposer, ...approvers, own])].indexOf(own);
-    const turn = { step: english(stored.step), sinceMs, dueMs: sinceMs + rank * TAKE_OVER_MS, hasSucceeded: false };
-    this.#turns.set(stored, turn);
+    const schedule = { step: english(stored.step), sinceMs, dueMs: sinceMs + rank * TAKE_OVER_MS, hasSucceeded: false };
+    this.#turns.set(stored, schedule);
     stored.stepFailure = undefined;
     this.#context.log({ event: 'plan-step', data: { id, step: step.kind } });
-    return turn;
+    return schedule;
   }
 
   /**
@@ -133,7 +133,7 @@ export class PlanDriver {
       case 'pay':
         return this.#make(paymentCall(stored.effects, step.account), stepSupport(stored.id));
       case 'order':
-        return this.#make(await shortCall(this.#context, orderEffectOf(stored.effects, step)), stepSupport(stored.id));
+        return this.#make(await callWithShortDeadline(this.#context, validatorChangeEffect(stored.effects, step)), stepSupport(stored.id));
       case 'authorities':
         return this.#changeAuthorities(stored, file);
     }
@@ -145,7 +145,7 @@ export class PlanDriver {
     const text = signNetworkFile(content, this.#context.keys.requestKey.privateKey);
     await requireFileReady(this.#context, stored.effects, step, text);
     const effect = nameEffect(content.authorities.contract, networkFileHash(file), networkFileHash(text));
-    await this.#make(await shortCall(this.#context, effect), stepSupport(stored.id, text));
+    await this.#make(await callWithShortDeadline(this.#context, effect), stepSupport(stored.id, text));
   }
 
   async #deploy(stored: StoredPlan): Promise<Hex> {

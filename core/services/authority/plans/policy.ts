@@ -24,7 +24,7 @@ import { rawContent } from '../file-change.ts';
 import { hasGenuineMarket } from '../network-file-policy.ts';
 import type { CallPolicy } from '../signatures.ts';
 import { orderIn, requireStepReady } from '../validator-orders.ts';
-import { orderEffectOf, paymentCall, readStep } from './state.ts';
+import { paymentCall, readStep, validatorChangeEffect } from './state.ts';
 import type { PlanStore } from './store.ts';
 
 /**
@@ -34,19 +34,19 @@ import type { PlanStore } from './store.ts';
 export function planPolicy(context: AuthorityContext, store: PlanStore): CallPolicy {
   return {
     async rule(call, support, { blockSeconds }) {
-      const named = readStepSupport(support);
-      if (named === null) return null;
-      const stored = store.running().find(({ id }) => id === named.id);
+      const stepReference = readStepSupport(support);
+      if (stepReference === null) return null;
+      const stored = store.running().find(({ id }) => id === stepReference.id);
       if (stored === undefined || !store.isApproved(stored)) return { kind: 'wait' };
       // A step may be safe only while enough validators are running.
       // So accept only a call with a short deadline, and nobody can save our signature to use it at a worse time.
       const latest = Math.max(blockSeconds, context.clock.nowMs() / 1000) + 2 * ATTEMPT_SECONDS;
-      if (await isNextStep(context, stored.effects, { call, text: named.file, latest })) return { kind: 'sign' };
+      if (await isNextStep(context, stored.effects, { call, text: stepReference.file, latest })) return { kind: 'sign' };
       return { kind: 'refuse', reason: say`it is not the next step of the approved change` };
     },
     async beforeSigning(call, support) {
-      const order = readStepSupport(support) && orderIn(context, call);
-      if (order !== null) await requireStepReady(context, order);
+      const validatorChange = readStepSupport(support) && orderIn(context, call);
+      if (validatorChange !== null) await requireStepReady(context, validatorChange);
     },
   };
 }
@@ -98,7 +98,7 @@ async function isNextStep(context: AuthorityContext, effects: PlanEffects, { cal
   const { step, file } = await readStep(context, effects);
   if (step.kind === 'pay') return canonicalize(call) === canonicalize(paymentCall(effects, step.account));
   if (call.until > latest) return false;
-  if (step.kind === 'order') return isSameEffect(call, orderEffectOf(effects, step));
+  if (step.kind === 'order') return isSameEffect(call, validatorChangeEffect(effects, step));
   if (step.kind !== 'list' && step.kind !== 'settle') return false;
   if (!isSameEffect(call, nameEffect(effects.start.authorities.contract, networkFileHash(file), networkFileHash(text)))) return false;
   const { network } = readNetworkFile(text);

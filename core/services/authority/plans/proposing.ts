@@ -27,18 +27,21 @@ export async function propose(context: AuthorityContext, store: PlanStore, reque
   const { keys, keeper, authorities, clock } = context;
   const start = await verifiedState(context);
   const own = await authorityNodeCard(context.home);
-  const requested = (file: string) => changeFor(request, own, file);
-  const same = store
+  const requested = (file: string) => resolveChange(request, own, file);
+  const matchingPlans = store
     .all()
-    .filter(({ effects: { plan } }) => plan.ceremony === undefined && keyOf(plan) === keyOf(requested(plan.start.file)));
+    .filter(
+      ({ effects: { plan } }) =>
+        plan.ceremony === undefined && changeComparisonKey(plan) === changeComparisonKey(requested(plan.start.file)),
+    );
   // Reuse a plan that still waits for approvals only if the network file is unchanged.
   // Otherwise an authority that missed the plan could no longer accept it.
-  const open = same.findLast(
+  const open = matchingPlans.findLast(
     (stored) => store.unfinished().includes(stored) && (isAgreed(stored) || stored.effects.plan.start.file === start.file),
   );
   if (open !== undefined && store.isApproved(open)) return open;
   const { cards, leaving, unknown } = requested(start.file);
-  if (unknown !== undefined && same.some(({ record }) => record.ending === 'done')) return null;
+  if (unknown !== undefined && matchingPlans.some(({ record }) => record.ending === 'done')) return null;
   if (unknown !== undefined) throw companyUnknown(unknown);
   const renewsShares = (await keeper.currentTwins((await authorities?.state()) ?? null)) === null;
   const until = deadlineAfter(clock.nowMs() / 1000);
@@ -57,7 +60,7 @@ type Change = Pick<Plan, 'cards' | 'leaving'> & { readonly unknown?: string | un
  * Resolves a request against a network file, and returns the cards to apply and the accounts that leave.
  * `unknown` is a company to be removed that the file does not list.
  */
-export function changeFor({ cards: given, remove }: PlanRequest, own: Plan['cards'][number] | undefined, file: string): Change {
+export function resolveChange({ cards: given, remove }: PlanRequest, own: Plan['cards'][number] | undefined, file: string): Change {
   const content = sharedContentOf(file);
   const companies = companiesIn(content);
   const isGiven = (account: Hex) => given.some(({ authority }) => authority.account === account);
@@ -71,7 +74,7 @@ export function changeFor({ cards: given, remove }: PlanRequest, own: Plan['card
   return { cards: addsOwn ? [own, ...given] : given, leaving, unknown };
 }
 
-function keyOf({ cards, leaving, unknown = '' }: Change): string {
+function changeComparisonKey({ cards, leaving, unknown = '' }: Change): string {
   return [...cards.map(nodeFingerprint), ...leaving, unknown].sort().join();
 }
 
@@ -86,7 +89,8 @@ export function companyUnknown(name: string): Error {
 export function requireReachableNetwork(effects: PlanEffects, request: PlanRequest): void {
   const { authorities } = effects;
   const local = authorities.filter(({ url }) => loopbackHosts.includes(new URL(url).hostname));
-  if (local[0] && local.length < authorities.length) throw planInvalid(say`Other machines cannot reach the authority service at ${local[0].url}.`);
+  if (local[0] && local.length < authorities.length)
+    throw planInvalid(say`Other machines cannot reach the authority service at ${local[0].url}.`);
   if (locksOutOlderMembers(effects) && !request.locksOutOlderMembers) throw confirmationNeeded();
 }
 

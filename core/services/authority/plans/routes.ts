@@ -17,7 +17,7 @@ import { addConsentRoute, ConsentExchange } from './consents.ts';
 import { type DriverParts, PlanDriver } from './driver.ts';
 import { propose } from './proposing.ts';
 import { verifiedState } from './state.ts';
-import { isAgreed, type PlanStore, progressOf, readersOf } from './store.ts';
+import { isAgreed, type PlanStore, progressOf, temporaryChainReaders } from './store.ts';
 
 const POLL_MS = 1000;
 /** How long the operator's request waits at most for a new plan to reach the other companies. */
@@ -85,7 +85,13 @@ function createUpkeepTask({ home }: AuthorityBase, store: PlanStore): () => Prom
     const storage = running.flatMap(({ effects }) => effects.market?.proxies ?? []).map(({ signingKey }) => signingKey);
     const networkFile = running.at(-1)?.effects.plan.start.file;
     const companies = Math.max(0, ...running.map(({ effects }) => effects.authorities.length));
-    await assignDuties(home, { validators, storage, companies, readers: readersOf(store), ...(networkFile && { networkFile }) });
+    await assignDuties(home, {
+      validators,
+      storage,
+      companies,
+      readers: temporaryChainReaders(store),
+      ...(networkFile && { networkFile }),
+    });
     assigned = ids;
   };
 }

@@ -59,13 +59,16 @@ export function paymentCall({ plan }: PlanEffects, account: Hex): AuthoritiesCal
 }
 
 /** Returns a call for `effect` with a short deadline, because the other authorities do not sign such a step with a long one. */
-export async function shortCall({ authorities, clock }: AuthorityContext, effect: CallEffect): Promise<AuthoritiesCall> {
+export async function callWithShortDeadline({ authorities, clock }: AuthorityContext, effect: CallEffect): Promise<AuthoritiesCall> {
   const blockSeconds = (await authorities?.state())?.blockSeconds ?? 0;
   return { ...effect, until: Math.max(Math.floor(clock.nowMs() / 1000), blockSeconds) + ATTEMPT_SECONDS };
 }
 
 /** Returns the contract call, without a deadline, that changes the list of validators in this step. */
-export function orderEffectOf({ plan, start, validatorLists }: PlanEffects, step: Extract<PlanStep, { kind: 'order' }>): CallEffect {
+export function validatorChangeEffect(
+  { plan, start, validatorLists }: PlanEffects,
+  step: Extract<PlanStep, { kind: 'order' }>,
+): CallEffect {
   const { contract } = start.authorities;
   const present = validatorLists[step.epoch - plan.start.epoch - 1] ?? plan.start.validators;
   const epoch = { number: step.epoch, validators: present, authorities: contract };

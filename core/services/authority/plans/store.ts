@@ -16,7 +16,7 @@ import { effectsOf, type PlanEffects, withAccount } from '../../../sharing/nodes
 import type { PlanProgress } from '../../../sharing/nodes/plan-progress.ts';
 import { approversOf, missingApprovals } from '../../../sharing/nodes/plan-steps.ts';
 import { describePlan, proposerOf } from '../../../sharing/nodes/plan-text.ts';
-import { type Approvals, approvalsFull, othersAmong } from '../approvals.ts';
+import { type Approvals, approvalsFull, otherApproverNames } from '../approvals.ts';
 import type { AuthorityBase } from '../context.ts';
 
 /**
@@ -191,7 +191,7 @@ export class PlanStore {
       words: describePlan(effects),
       proposer: proposerOf(effects),
       signed: consents.flatMap(({ author }) => withAccount(approversOf(effects), author)?.name ?? []),
-      awaited: othersAmong(missingApprovals(effects, consents).companies, this.#base),
+      awaited: otherApproverNames(missingApprovals(effects, consents).companies, this.#base),
       needed: consents.length + missingApprovals(effects, consents).count,
       untilMs: effects.plan.until * 1000,
     });
@@ -218,7 +218,7 @@ export function isAgreed({ effects, record }: StoredPlan): boolean {
  * In a closed network, outsiders cannot read the chain, but a company needs that access while it joins or leaves.
  * Returns the keys that therefore get temporary access: the request keys and storage keys of the companies in approved plans.
  */
-export function readersOf(store: PlanStore): { key: Hex; untilMs: number }[] {
+export function temporaryChainReaders(store: PlanStore): { key: Hex; untilMs: number }[] {
   return store
     .all()
     .filter(isAgreed)

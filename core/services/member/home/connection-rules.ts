@@ -45,16 +45,16 @@ export function chainPart(status: IndexStatus, urls: readonly string[], nowMs: n
 }
 
 export function authoritiesPart(hosts: readonly HostEvidence[], majority: number, nowMs: number): ConnectionPartView {
-  const silence = (addresses: string) =>
+  const noAnswerMessage = (addresses: string) =>
     hosts.length === 1 ? say`The key service does not answer at ${addresses}.` : say`No authority answers at ${addresses}.`;
-  return servicePart(hosts, { working: majority, limited: majority }, silence, nowMs);
+  return rateService(hosts, { working: majority, limited: majority }, noAnswerMessage, nowMs);
 }
 
 export function storagePart(hosts: readonly HostEvidence[], threshold: number, nowMs: number): ConnectionPartView {
   // `threshold` storage nodes must work together to deliver data, and making an offer needs `2 * threshold - 1`.
   // A network that was set up for version 1 of the protocol can have fewer nodes than that, so the number is capped.
   const needed = { working: Math.min(storageQuorum(threshold), hosts.length), limited: threshold };
-  return servicePart(hosts, needed, (addresses) => say`No storage node answers at ${addresses}.`, nowMs);
+  return rateService(hosts, needed, (addresses) => say`No storage node answers at ${addresses}.`, nowMs);
 }
 
 export function connectionOf(parts: Omit<ConnectionView, 'state'>): ConnectionView {
@@ -65,10 +65,10 @@ export function connectionOf(parts: Omit<ConnectionView, 'state'>): ConnectionVi
 }
 
 /** Rates the hosts of one service. `needed` counts the hosts that must answer for each state. */
-function servicePart(
+function rateService(
   hosts: readonly HostEvidence[],
   needed: { readonly working: number; readonly limited: number },
-  silence: (addresses: string) => Sentence,
+  noAnswerMessage: (addresses: string) => Sentence,
   nowMs: number,
 ): ConnectionPartView {
   const answering = hosts.filter((host) => hasAnswered(host, nowMs)).length;
@@ -88,7 +88,7 @@ function servicePart(
     return { state, answeredAtMs, failing, why, remedy: null };
   }
 
-  const why = silence(failing.join(', '));
+  const why = noAnswerMessage(failing.join(', '));
   const explained = failed.flatMap(({ failure }) => failure ?? []).find((failure) => !isSilence(failure));
   if (explained === undefined) return { state, answeredAtMs, failing, why, remedy: firewallRemedy };
   const { what, remedy } = explained.sentences;

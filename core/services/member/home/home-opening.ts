@@ -64,7 +64,7 @@ export async function createMemberHome(config: JoiningConfig): Promise<{ openHom
   try {
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await initializeHome(store, config.networkFile, identity);
-    return { openHome: await assemble(config, store, { isJoining: true }), phrase };
+    return { openHome: await buildOpenHome(config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
     throw error;
@@ -74,7 +74,7 @@ export async function createMemberHome(config: JoiningConfig): Promise<{ openHom
 /** Opens a home made by {@link createMemberHome}. */
 export async function unlockMemberHome(config: HomeConfig): Promise<OpenHome> {
   const store = config.store?.lend() ?? (await HomeStore.open(config.home, config.lock));
-  return assemble(config, store).catch(async (error: unknown) => {
+  return buildOpenHome(config, store).catch(async (error: unknown) => {
     await store.close();
     throw error;
   });
@@ -101,7 +101,7 @@ export async function withLatestNetwork(openHome: OpenHome, config: HomeConfig, 
   return unlockMemberHome(config);
 }
 
-async function assemble(config: OpenHomeConfig, store: HomeStore, { isJoining = false } = {}): Promise<OpenHome> {
+async function buildOpenHome(config: OpenHomeConfig, store: HomeStore, { isJoining = false } = {}): Promise<OpenHome> {
   const { documents, identity, network } = await readHome(store);
   const engine = await createMclEngine();
   const encoded = fromHex(network.pkg.parameters);

@@ -109,7 +109,7 @@ export class MemberAuthorities implements TradePkg {
   /** Sends the application to every authority. A majority must answer. Safe to repeat. */
   async apply(person: Applicant): Promise<JointStatus> {
     const { applicant, documents } = this.#options;
-    const admission = await admissionAt(this.listed(), async (client, signal) => {
+    const admission = await collectDecisions(this.listed(), async (client, signal) => {
       await this.#presentAdmission(client, async () => person, signal);
       return client.apply(applicant, person, signal);
     });
@@ -136,27 +136,27 @@ export class MemberAuthorities implements TradePkg {
 
   /** Asks for the authorities' decisions, and sends the application to each authority that does not have it yet. */
   async admission(applicationId: Hex): Promise<JointStatus> {
-    return admissionAt(this.listed(), this.#statusRequest(applicationId));
+    return collectDecisions(this.listed(), this.#statusRequest(applicationId));
   }
 
   /** Returns an enrolment with the approved roles for each pseudonym, signed by a majority. @throws AppError `PKG_NOT_APPROVED` */
   enrol(applicationId: Hex, pseudonyms: readonly PseudonymKeys[]): Promise<SignedEnrolment[]> {
     const statusAt = this.#statusRequest(applicationId);
     return this.#withCurrent(async (authorities) => {
-      const admission = await admissionAt(authorities, statusAt);
+      const admission = await collectDecisions(authorities, statusAt);
       if (admission.state === 'pending' && admission.needed > 1) throw approvalsNeeded(admission);
-      const wanted = pseudonyms.map((keys) => ({ keys, roles: admission.roles }));
-      return collectEnrolments(authorities, this.#options.applicant, applicationIdAt(statusAt), wanted);
+      const enrolmentRequests = pseudonyms.map((keys) => ({ keys, roles: admission.roles }));
+      return collectEnrolments(authorities, this.#options.applicant, applicationIdAt(statusAt), enrolmentRequests);
     });
   }
 
   /** Asks every authority for a further role. `undecided` names the companies that have not decided, or have not answered. */
-  async askRole(applicationId: Hex, wanted: RoleRequest) {
+  async askRole(applicationId: Hex, roleRequest: RoleRequest) {
     const authorities = this.listed();
     const { panel } = authorities;
     const statusAt = this.#statusRequest(applicationId);
     const responses = await authorities.ask<RoleStatus>(
-      (client, _, signal) => statusAt(client, signal).then(() => client.role(this.#options.applicant, wanted, signal)),
+      (client, _, signal) => statusAt(client, signal).then(() => client.role(this.#options.applicant, roleRequest, signal)),
       (statuses) => jointRoleStatus(panel, statuses).state === 'approved',
     );
     if (responses.values.size < panel.threshold) throw noMajority(panel, responses);
@@ -337,7 +337,7 @@ function applicationIdAt(statusAt: StatusRequest) {
 }
 
 /** Asks the authorities for their decisions, and combines them. */
-async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): Promise<JointStatus> {
+async function collectDecisions(authorities: PanelClient, statusAt: StatusRequest): Promise<JointStatus> {
   const { panel } = authorities;
   const responses = await authorities.ask(
     (client, _, signal) => statusAt(client, signal),

@@ -66,10 +66,10 @@ const finalRefusals: readonly ErrorCode[] = ['PKG_APPLICATION_EXISTS', 'REQUEST_
 
 /** Caches when the earliest renewal of `count` pseudonyms is due. An enrolment never gets shorter, so this time is never too late. */
 const nextSchema = z.strictObject({ version: z.literal(1), count: z.int(), seconds: z.int() });
-const nextDocument = singleDocument('next-renewal', nextSchema);
+const nextRenewalDocument = singleDocument('next-renewal', nextSchema);
 
 /** A pseudonym's enrolment on the chain. */
-interface Term {
+interface EnrolmentTerm {
   readonly index: number;
   readonly address: Hex;
   /** The last valid second, in Unix time. */
@@ -330,7 +330,7 @@ export class Membership {
   }
 
   /** Returns the enrolment of each pseudonym, as the chain has it. */
-  async terms(): Promise<Term[]> {
+  async terms(): Promise<EnrolmentTerm[]> {
     const terms = await Promise.all(
       this.#identity.pseudonyms.map(async ({ index, address }) => {
         const entity = await this.#ports.chain.entity(address);
@@ -341,26 +341,26 @@ export class Membership {
   }
 
   /** Returns the enrolments whose time for a renewal has come. Before the first of these times, the chain is not asked again. */
-  async due(): Promise<Term[]> {
+  async due(): Promise<EnrolmentTerm[]> {
     // A delegate cannot renew itself. Its member does that.
     if (this.#identity.phrase === null) return [];
     const { clock, documents, keysOf } = this.#ports;
     // An enrolment ends by the chain's time, which may be ahead of every clock.
     const nowSeconds = Math.max(clock.nowMs() / 1000, this.#ports.index.status().blockSeconds ?? 0);
     const count = this.#identity.pseudonyms.length;
-    const next = await documents.load(nextDocument).catch((error: unknown) => {
+    const next = await documents.load(nextRenewalDocument).catch((error: unknown) => {
       // A damaged cache does no harm: the chain has the same dates, and the document is written again below.
       if (!isDamage(error)) throw error;
     });
     if (count === 0 || (next?.count === count && nowSeconds < next.seconds)) return [];
 
-    const timeOf = ({ index, expires }: Term) => renewalSeconds(keysOf(index).account.privateKey, expires);
+    const timeOf = ({ index, expires }: EnrolmentTerm) => renewalSeconds(keysOf(index).account.privateKey, expires);
     const terms = await this.terms();
     const live = terms.filter(({ isRevoked }) => !isRevoked);
     const seconds = Math.min(secondsMax, ...live.map(timeOf));
     // Cache the time only if all pseudonyms were found, because a lagging blockchain server may not know the newest pseudonym yet.
     if (terms.length === count && (next?.count !== count || next.seconds !== seconds))
-      await ifWritable(() => documents.save(nextDocument, { version: 1, count, seconds }));
+      await ifWritable(() => documents.save(nextRenewalDocument, { version: 1, count, seconds }));
     return live.filter((term) => nowSeconds >= timeOf(term));
   }
 
@@ -374,7 +374,7 @@ export class Membership {
       if (this.#identity.phrase === null) throw delegateCannot();
       const terms = indices === undefined ? await this.due() : (await this.terms()).filter(({ index }) => indices.includes(index));
       const live = terms.filter(({ isRevoked }) => !isRevoked);
-      const isRequested = ({ index }: Term) => live.some((term) => term.index === index);
+      const isRequested = ({ index }: EnrolmentTerm) => live.some((term) => term.index === index);
       try {
         if (live.length === 0 && terms.length > 0) throw membershipRevoked();
         const renewed = await this.#renew(live);
@@ -391,7 +391,7 @@ export class Membership {
   }
 
   /** Gets and records new enrolments, and returns the renewed indices. A pseudonym without coins does not hold up the others. */
-  async #renew(terms: readonly Term[]): Promise<number[]> {
+  async #renew(terms: readonly EnrolmentTerm[]): Promise<number[]> {
     const renewed: number[] = [];
     const unfunded: Hex[] = [];
     // Full batches keep a member with many pseudonyms within the authorities' rate limits.

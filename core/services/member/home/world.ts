@@ -5,7 +5,7 @@
  */
 import { type ConnectOptions, providerOf } from '../../../adapters/chain/connection/connect.ts';
 import type { ChainProvider } from '../../../adapters/chain/connection/ethers-provider.ts';
-import { type FolderKeys, settleFolders } from '../../../adapters/datasets/home-folders.ts';
+import { cleanUpFolders, type FolderKeys } from '../../../adapters/datasets/home-folders.ts';
 import type { KeyedFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import type { TableWorker } from '../../../adapters/datasets/table-datasets.ts';
 import { PanelClient } from '../../../adapters/http/clients/panel.ts';
@@ -59,7 +59,7 @@ export function completeWorld(given: Partial<World> = {}): World {
     storageNodes: (network, listed, keys) => proxyClients(network, listed, keys, clock),
     authorities: (network, panel) => new PanelClient(network, panel, clock),
     prover: createProver,
-    settleFolders,
+    settleFolders: cleanUpFolders,
     async openTables(home, keys) {
       const { TableDatasets } = await import('../../../adapters/datasets/table-datasets.ts');
       return new TableDatasets(home, loadPoseidon, keys);

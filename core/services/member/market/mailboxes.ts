@@ -68,7 +68,7 @@ export async function readLetters(
   const address = addressOf(mailbox);
   const proof = readingProof(reader, sources.deployment, mailbox);
   const isValid = cachingVerifier((letter: Letter) => isLetterOf(mailboxIdOf(address), letter, sources.deployment), new Set());
-  const copies = await fromNodes(sources, async (node) => (await node.letters(address, proof)).filter(isValid));
+  const copies = await queryAllNodes(sources, async (node) => (await node.letters(address, proof)).filter(isValid));
   const letters = newestLetters(copies.flat());
   const own = letters.find(({ author, serial }) => author === reader && serial >= sentSerial);
   const holdsOwn = copies.map((copy) => copy.some(({ signature }) => signature === own?.signature));
@@ -117,7 +117,7 @@ export async function sendLetter(
  */
 export async function changedMailboxes(openHome: TradingHome, pseudonymIndex: number, known: ReadonlyMap<Hex, Hex | null>): Promise<Hex[]> {
   const sources = catalogueSources(openHome, pseudonymIndex);
-  const lists = await fromNodes(sources, (node) => node.mailboxStates());
+  const lists = await queryAllNodes(sources, (node) => node.mailboxStates());
   const statesAtNodes = lists.map((list) => new Map(list.map(({ id, state }) => [id, state])));
   const empty = stateOf([]);
   return [...known.keys()].filter((id) => {
@@ -137,15 +137,15 @@ function isConfirmed({ quorum }: CatalogueSources, agreements: readonly boolean[
 }
 
 /** Returns the answer of each node. Retired nodes are left out, because no author writes to them. */
-async function fromNodes<Item>(sources: CatalogueSources, ask: (node: CatalogueProxy) => Promise<Item[]>): Promise<Item[][]> {
+async function queryAllNodes<Item>(sources: CatalogueSources, ask: (node: CatalogueProxy) => Promise<Item[]>): Promise<Item[][]> {
   const failures: AppError[] = [];
-  const askNoting = (node: CatalogueProxy) =>
+  const askAndRecordFailure = (node: CatalogueProxy) =>
     ask(node).catch((error: unknown) => {
       if (isAppError(error)) failures.push(error);
       throw error;
     });
   try {
-    return [...(await readFromQuorum({ ...sources, retired: [] }, askNoting)).values()];
+    return [...(await readFromQuorum({ ...sources, retired: [] }, askAndRecordFailure)).values()];
   } catch (error) {
     const failure = failureToReport(failures);
     if (failure === undefined || !isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;

@@ -31,7 +31,7 @@ export function watchChain(member: MemberContext): Task {
   const notices = new Notices((notice) => host.notify('notice', notice));
   const changedOffers = new Set<bigint>();
   const tasks = {
-    network: scheduler.add({ name: 'network file', run: () => followNetwork(member), isInterruptible: true }),
+    network: scheduler.add({ name: 'network file', run: () => checkForNetworkFile(member), isInterruptible: true }),
     notices: scheduler.add({ name: 'notices', run: () => notices.poll(member).then(() => null), isInterruptible: true }),
     trades: scheduler.add({ name: 'trades without a job', run: () => adoptTrades(member, changedOffers), isInterruptible: true }),
     outbox: scheduler.add({ name: 'outbox', run: () => finishOutbox(member) }),
@@ -129,7 +129,7 @@ function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudon
 }
 
 /** Looks for a newer network file. One poll is not enough, because the authorities may need some seconds before they serve the file. */
-async function followNetwork({ openHome, host }: MemberContext): Promise<NextRun> {
+async function checkForNetworkFile({ openHome, host }: MemberContext): Promise<NextRun> {
   if (await fetchNewerNetwork(openHome, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
     host.notify('renewed', {});
   else await openHome.membership.reportPseudonyms();

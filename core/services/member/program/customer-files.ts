@@ -66,11 +66,11 @@ export async function* inviteCustomers(context: InviteContext, invitees: readonl
     const replaced = request.again ? earlier.find(({ customer }) => nameKey(customer) === nameKey(invitee.invitee)) : undefined;
     const view = await call('customer.invite', { ...request, customer: invitee.invitee });
     await node?.withdrawIfOpen(replaced?.admissionId ?? null);
-    yield { written: await writeFile(context, view, invitee), isReissued: replaced !== undefined };
+    yield { written: await writeInvitationFile(context, view, invitee), isReissued: replaced !== undefined };
   }
 }
 
-async function writeFile(context: InviteContext, view: CustomerView, { startingCoins }: Invitee): Promise<InvitedCustomer> {
+async function writeInvitationFile(context: InviteContext, view: CustomerView, { startingCoins }: Invitee): Promise<InvitedCustomer> {
   if (view.state === 'withdrawn') return { ...view, path: null, isNew: false };
   const { call, request, from, days } = context;
   const { path, found } = await chooseFile(context, view);
@@ -94,9 +94,9 @@ async function chooseFile(
 ): Promise<{ path: string; found: FleetInvitation | null }> {
   const present = new Map((await readdir(folder)).map((name) => [name.normalize().toUpperCase(), name]));
   for (let copy = 1; ; copy++) {
-    const wanted = invitationFileName(customer, copy);
-    const existing = present.get(wanted.toUpperCase());
-    const path = join(folder, existing ?? wanted);
+    const fileName = invitationFileName(customer, copy);
+    const existing = present.get(fileName.toUpperCase());
+    const path = join(folder, existing ?? fileName);
     if (existing === undefined) return { path, found: null };
     const found = await invitationAt(path);
     const isOwn = found !== null && makerCode(found.fleet.maker) === code && found.fleet.template.name === request.name;

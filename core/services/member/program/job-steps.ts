@@ -78,14 +78,14 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
   if (version1 !== undefined && (await version1.owns({ offerId: id })))
     return (await version1.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
 
-  const waits = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(openHome, id) });
+  const waitingOutcome = async (): Promise<Outcome> => ({ kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(openHome, id) });
   const sale = kind === 'offer' ? await documents.load(saleDocument(id)) : undefined;
   if (sale !== undefined && (await loadDeletion(documents, sale.datasetId)) !== undefined)
-    return sale.state === 'ended' || (await withdrawSale(openHome, sale, caller.signal)) ? done : waits();
+    return sale.state === 'ended' || (await withdrawSale(openHome, sale, caller.signal)) ? done : waitingOutcome();
   if (sale !== undefined && isDraft(sale) && (await breaksShare(openHome, sale))) {
     const hasEnded = await withdrawSale(openHome, sale, caller.signal);
     if (sale.listed === undefined) throw offerForShare();
-    return hasEnded ? done : waits();
+    return hasEnded ? done : waitingOutcome();
   }
 
   if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
@@ -93,7 +93,7 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
     kind === 'offer'
       ? await advanceSale(openHome, id, watch)
       : await advanceBuying(openHome, BigInt(id), { buy: decided.accept, confirm: decided.confirm, rule: caller.rule }, watch);
-  return state === 'ended' || state === 'fetched' ? done : waits();
+  return state === 'ended' || state === 'fetched' ? done : waitingOutcome();
 }
 
 function offerForShare(): AppError {

@@ -23,7 +23,7 @@ export interface Restored {
 }
 
 /** Restores a member's accounts, datasets and trades from the network into its home (its data folder), and closes the home again. */
-export async function restored(config: OpenHomeConfig, options: RestoreOptions = {}): Promise<Restored> {
+export async function restoreAndClose(config: OpenHomeConfig, options: RestoreOptions = {}): Promise<Restored> {
   const { openHome, report } = await restoreHome(config, options);
   await openHome.close();
   return { report, hasPseudonyms: openHome.pseudonyms.length > 0 };
@@ -71,7 +71,7 @@ export class ReopeningProgram {
   }
 
   restore(options: RestoreOptions): Promise<Restored> {
-    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, options)));
+    return this.#gate(() => this.#reopenAfter(() => restoreAndClose(this.#config, options)));
   }
 
   /**

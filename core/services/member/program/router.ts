@@ -15,8 +15,8 @@ type Running = Pick<Feature<never>, 'begin' | 'close'>;
 
 const operationNames = Object.keys(operations) as OperationName[];
 const deletions = Object.keys(deletionOperations) as (keyof typeof deletionOperations)[];
-const matching = ['requirement.open', 'requirement.matches', 'requirement.wanted'] as const;
-const offering = ['offer.dryRun', 'offer.contents', 'offer.make', 'offer.continue'] as const;
+const matchingOperations = ['requirement.open', 'requirement.matches', 'requirement.wanted'] as const;
+const offeringOperations = ['offer.dryRun', 'offer.contents', 'offer.make', 'offer.continue'] as const;
 const previews = ['offer.preview', 'offer.planPreview', 'offer.updatesNeeded'] as const;
 
 export function openRouter(member: MemberContext, watched: () => Promise<WatchedFiles>, onFault: OnFault) {
@@ -33,7 +33,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
     return get;
   }
   /** Declares a feature that has handlers, but no background work. */
-  const plain = <Some>(open: () => Promise<Some>) => feature(async () => ({ handlers: await open() }));
+  const handlersOnly = <Some>(open: () => Promise<Some>) => feature(async () => ({ handlers: await open() }));
 
   // The features start their background work in the order of these declarations.
   const reconciliation = feature(async () => new (await import('../recovery/reconciliation/reconciliation.ts')).Reconciliation(member));
@@ -67,26 +67,26 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const queue = feature(async () => (await import('../history/queue/queue.ts')).openQueue(member));
   const viewer = feature(async () => (await import('../data/viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
 
-  const identity = plain(async () => (await import('../membership/identity/handlers.ts')).identityHandlers(member));
-  const network = plain(async () => (await import('../membership/network/handlers.ts')).networkHandlers(member));
-  const fees = plain(async () => (await import('../membership/fees/handlers.ts')).feeHandlers(member));
-  const datasets = plain(async () => (await import('../data/datasets/handlers.ts')).datasetHandlers(member, await watched()));
-  const catalogue = plain(async () => (await import('../market/catalogue/handlers.ts')).catalogueHandlers(member));
-  const preview = plain(async () => (await import('../market/previews/handlers.ts')).previewHandlers(member));
-  const offers = plain(async () => (await import('../selling/offers/handlers.ts')).offerHandlers(member));
-  const deletion = plain(async () => (await import('../selling/deletion/handlers.ts')).deletionHandlers(member));
-  const requests = plain(async () => (await import('../buying/requests/handlers.ts')).requestHandlers(member));
-  const purchases = plain(async () => (await import('../buying/purchases/handlers.ts')).purchaseHandlers(member));
-  const received = plain(async () => (await import('../buying/received/handlers.ts')).receivedHandlers(member));
-  const trades = plain(async () => (await import('../history/trades/handlers.ts')).tradeHandlers(member));
-  const protection = plain(async () => {
+  const identity = handlersOnly(async () => (await import('../membership/identity/handlers.ts')).identityHandlers(member));
+  const network = handlersOnly(async () => (await import('../membership/network/handlers.ts')).networkHandlers(member));
+  const fees = handlersOnly(async () => (await import('../membership/fees/handlers.ts')).feeHandlers(member));
+  const datasets = handlersOnly(async () => (await import('../data/datasets/handlers.ts')).datasetHandlers(member, await watched()));
+  const catalogue = handlersOnly(async () => (await import('../market/catalogue/handlers.ts')).catalogueHandlers(member));
+  const preview = handlersOnly(async () => (await import('../market/previews/handlers.ts')).previewHandlers(member));
+  const offers = handlersOnly(async () => (await import('../selling/offers/handlers.ts')).offerHandlers(member));
+  const deletion = handlersOnly(async () => (await import('../selling/deletion/handlers.ts')).deletionHandlers(member));
+  const requests = handlersOnly(async () => (await import('../buying/requests/handlers.ts')).requestHandlers(member));
+  const purchases = handlersOnly(async () => (await import('../buying/purchases/handlers.ts')).purchaseHandlers(member));
+  const received = handlersOnly(async () => (await import('../buying/received/handlers.ts')).receivedHandlers(member));
+  const trades = handlersOnly(async () => (await import('../history/trades/handlers.ts')).tradeHandlers(member));
+  const protection = handlersOnly(async () => {
     const { protectionHandlers } = await import('../history/protection/handlers.ts');
     return protectionHandlers(member, (await received()).handlers['received.check']);
   });
-  const activity = plain(async () => (await import('../history/activity/handlers.ts')).historyHandlers(member));
-  const evidence = plain(async () => (await import('../history/evidence/handlers.ts')).evidenceHandlers(member));
-  const people = plain(async () => (await import('../history/people/handlers.ts')).peopleHandlers(member));
-  const statements = plain(async () => (await import('../history/statements/handlers.ts')).statementHandlers(member));
+  const activity = handlersOnly(async () => (await import('../history/activity/handlers.ts')).historyHandlers(member));
+  const evidence = handlersOnly(async () => (await import('../history/evidence/handlers.ts')).evidenceHandlers(member));
+  const people = handlersOnly(async () => (await import('../history/people/handlers.ts')).peopleHandlers(member));
+  const statements = handlersOnly(async () => (await import('../history/statements/handlers.ts')).statementHandlers(member));
 
   const health: Handlers<'health.'> = {
     'health.webhook': () => member.health.webhook.view(),
@@ -111,12 +111,12 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
       ...route(['viewer.'], viewer),
       ...route(['catalogue.', 'terms.', 'market.requests', 'market.prices', 'market.pastTrades'], catalogue),
       ...route(previews, preview),
-      ...route([...matching, ...offering], offers),
+      ...route([...matchingOperations, ...offeringOperations], offers),
       ...route(['listing.'], listings),
       ...route(['feed.', 'source.import'], feeds),
       ...route(['share.'], shares),
       ...route(deletions, deletion),
-      ...route(['requirement.'], requests, [...matching, 'requirement.offers', 'requirement.reclaim']),
+      ...route(['requirement.'], requests, [...matchingOperations, 'requirement.offers', 'requirement.reclaim']),
       ...route(['purchase.'], purchases),
       ...route(['received.', 'market.origin'], received, deletions),
       ...route(['order.'], orders),
@@ -125,7 +125,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
       ...route(['customer.'], customers),
       ...route(['supply.'], supplies),
       ...route(['invitation.'], invitations),
-      ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offering, ...previews]),
+      ...route(['offer.', 'requirement.offers', 'market.stated'], trades, [...offeringOperations, ...previews]),
       ...route(['protection.'], protection),
       ...route(['activity.', 'outbox.'], activity),
       ...route(['evidence.'], evidence),

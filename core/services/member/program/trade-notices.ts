@@ -69,7 +69,7 @@ async function orderOf({ openHome }: MemberContext, requestId: Hex): Promise<Ord
  * Whether an offer's change needs no notification here. Orders and subscriptions notify their buyer themselves.
  * For their trades, the data's owner is notified only of a failure, or of the payment for a listed dataset.
  */
-async function isQuiet(member: MemberContext, { requestId, owner, state }: TradeOffer): Promise<boolean> {
+async function needsNoNotice(member: MemberContext, { requestId, owner, state }: TradeOffer): Promise<boolean> {
   const order = await orderOf(member, requestId);
   if (order === null) return false;
   const isNews = state === 'at-fault' || state === 'no-verdict' || (state === 'paid' && order.subscription === undefined);
@@ -116,7 +116,7 @@ export class Notices {
 
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
       const offer = await pricedOffer(member.openHome, BigInt(offerId));
-      if (offer === null || (await isQuiet(member, offer))) continue;
+      if (offer === null || (await needsNoNotice(member, offer))) continue;
       const texts = isFree(offer.price) ? freeTexts : noticeTexts;
       const labelOf = (address: Hex) => privateLabel(member.openHome, address);
       if (isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state, texts, await labelOf(offer.buyer));

@@ -34,25 +34,28 @@ export type Version2Handlers = Omit<Handlers, keyof typeof version1Operations | 
 type Handler = (request: never, context: CallContext) => unknown;
 
 export function withVersion1(member: MemberContext, version1: Version1, version2: Handlers): Handlers {
-  const own = ownHandlers(member, version1);
-  const handlers: [string, Handler][] = Object.entries({ ...own, ...changedHandlers(member, version1, own, version2) });
-  const byOwner = handlers.map(([name, handler]) => [
+  const version1Handlers = adaptVersion1Handlers(member, version1);
+  const handlers: [string, Handler][] = Object.entries({
+    ...version1Handlers,
+    ...crossVersionHandlers(member, version1, version1Handlers, version2),
+  });
+  const routedHandlers = handlers.map(([name, handler]) => [
     name,
     async (request: never, context: CallContext) =>
       (name in version1Operations || (await version1.owns(request)) ? handler : version2[name as OperationName])(request, context),
   ]);
   return {
     ...version2,
-    ...Object.fromEntries(byOwner),
+    ...Object.fromEntries(routedHandlers),
     ...lookups(member, version1, version2),
     ...mergedLists(member, version1, version2),
   } satisfies Handlers;
 }
 
-type OwnHandlers = Pick<Handlers, keyof Version1['handlers']>;
+type Version1Handlers = Pick<Handlers, keyof Version1['handlers']>;
 
 /** Adapts the handlers of version 1, so they can run background jobs and report progress. */
-function ownHandlers(member: MemberContext, version1: Version1): OwnHandlers {
+function adaptVersion1Handlers(member: MemberContext, version1: Version1): Version1Handlers {
   const callOf = (context: CallContext): Parameters<Version1['handlers']['offer.step']>[1] => ({
     attend: (job, decided) => member.agenda.attend(job, context, decided),
     watch: (step) => watchFor(context, step),
@@ -73,14 +76,19 @@ function refuseEvidence(): never {
 }
 
 /** Returns the handlers for old trades that also need current code, for example to check the owner's name or to publish an old draft. */
-function changedHandlers(member: MemberContext, version1: Version1, own: OwnHandlers, version2: Version2Handlers): Partial<Handlers> {
+function crossVersionHandlers(
+  member: MemberContext,
+  version1: Version1,
+  version1Handlers: Version1Handlers,
+  version2: Version2Handlers,
+): Partial<Handlers> {
   const { openHome } = member;
-  const discard: OwnHandlers['requirement.discard'] = async (request, context) => {
-    await own['requirement.discard'](request, context);
+  const discard: Version1Handlers['requirement.discard'] = async (request, context) => {
+    await version1Handlers['requirement.discard'](request, context);
     member.changed('requirements');
     return {};
   };
-  const protection = protectionHandlers(member, own['received.check'], async (_, { offerId }) => {
+  const protection = protectionHandlers(member, version1Handlers['received.check'], async (_, { offerId }) => {
     const offer = await version1.views.trade(offerId);
     if (offer === undefined) throw unknownOffer(offerId);
     return { version: 1, offer };
@@ -88,14 +96,14 @@ function changedHandlers(member: MemberContext, version1: Version1, own: OwnHand
   return {
     ...protection,
     'received.save': async (request, context) =>
-      withNote(member, request, { ...(await own['received.save'](request, context)), path: request.path }),
+      withNote(member, request, { ...(await version1Handlers['received.save'](request, context)), path: request.path }),
     'purchase.accept': async (request, context) => {
       if (request.ownerName !== undefined) {
         const trade = await version1.views.trade(request.offerId);
         if (trade === undefined) throw unknownOffer(request.offerId);
         await requireOwnerName(openHome, trade.owner as Hex, request);
       }
-      return own['purchase.accept'](request, context);
+      return version1Handlers['purchase.accept'](request, context);
     },
     'evidence.plan': refuseEvidence,
     'evidence.save': refuseEvidence,
@@ -159,7 +167,7 @@ function mergedLists(member: MemberContext, { views }: Version1, version2: Versi
   return {
     'requirement.mine': async (request, context) => {
       const page = await version2['requirement.mine'](request, context);
-      return request.stored ? page : followedBy(page, await views.requests(), request);
+      return request.stored ? page : appendVersion1Requests(page, await views.requests(), request);
     },
     'offer.list': async (request, context) => listOffers(member, request, context, request.records ? [] : await trades()),
     'offer.payments': async (request) => listPayments(member, request, await views.payments()),
@@ -169,7 +177,11 @@ function mergedLists(member: MemberContext, { views }: Version1, version2: Versi
 }
 
 /** Appends the requests of version 1 to a page of version 2. */
-function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly RequirementView[], request: RequestOf<'requirement.mine'>) {
+function appendVersion1Requests(
+  page: ResponseOf<'requirement.mine'>,
+  all: readonly RequirementView[],
+  request: RequestOf<'requirement.mine'>,
+) {
   const found = all.filter((view) => matchesRequestQuery(request, view, () => requestTexts(view.requestId, view.words)));
   const rest = { offset: Math.max(0, (request.offset ?? 0) - page.total), limit: (request.limit ?? Infinity) - page.items.length };
   return {

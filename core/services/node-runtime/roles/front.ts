@@ -67,25 +67,25 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
   const { places, routes, card, localPort } = settings;
   const common = { routes, card: async () => card, log };
   const ownHost = new URL(card.url).host;
-  const onOutsideRequest = (dialled: string) => {
-    if (dialled === ownHost) onReached(card.url);
+  const onOutsideRequest = (requestedHost: string) => {
+    if (requestedHost === ownHost) onReached(card.url);
   };
   const store = await open('front');
   const fronts: Stoppable[] = [];
   const stop = () => stopAll(fronts).finally(() => store.close());
   try {
-    const sealed = await certificatesIn(homeDocuments(store));
+    const storedCertificates = await certificatesIn(homeDocuments(store));
     const certificateOf = (endpoint: NodeEndpoint): FrontOptions['certificates'] => {
       const host = hostnameOf(endpoint);
       // `places` holds the node's current address, followed by its former ones.
       // The certificate files of a former address may have been deleted.
       const hasFiles = endpoint.tls !== undefined && (endpoint === places[0] || existsSync(endpoint.tls.certificate));
-      const tls = hasFiles ? endpoint.tls : sealed.find((entry) => entry.host === host)?.pair;
+      const tls = hasFiles ? endpoint.tls : storedCertificates.find((entry) => entry.host === host)?.pair;
       return tls === undefined ? [] : [{ host, tls }];
     };
-    const serve = async (sharing: readonly NodeEndpoint[]) => {
-      const endpoint = sharing[0] as NodeEndpoint;
-      const certificates = speaksTls(endpoint) ? sharing.flatMap(certificateOf) : [];
+    const serve = async (endpointsOnPort: readonly NodeEndpoint[]) => {
+      const endpoint = endpointsOnPort[0] as NodeEndpoint;
+      const certificates = speaksTls(endpoint) ? endpointsOnPort.flatMap(certificateOf) : [];
       const { reverseProxy } = endpoint;
       const { host, port } = frontListenOf(endpoint);
       const fd = port === portFromSystemd() ? SYSTEMD_FD : undefined;
@@ -94,7 +94,7 @@ async function openPorts({ home, log, open }: RoleContext, onReached: (url: stri
     if (localPort !== undefined) fronts.push(await startFront({ ...common, host: LOOPBACK, port: localPort, certificates: [] }));
     const [current = [], ...former] = Map.groupBy(places, (endpoint) => frontListenOf(endpoint).port).values();
     await serve(current);
-    for (const sharing of former) await serve(sharing).catch(failureLog(log, 'former-port-closed'));
+    for (const endpointsOnPort of former) await serve(endpointsOnPort).catch(failureLog(log, 'former-port-closed'));
   } catch (error) {
     await stop();
     throw error;

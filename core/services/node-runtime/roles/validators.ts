@@ -87,13 +87,13 @@ class Validators {
     const listed = await this.#listedKeys();
     const source = chainSource(duties);
     if (source === undefined) return;
-    const wanted = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
+    const requiredKeys = [...source.founders, ...(duties.validators ?? []), ...(listed ?? [])];
     const alwaysNeeded = (await isAloneIn(home)) ? 1 : groupMembersMin;
     // A different genesis hash means that the node has abandoned that chain.
     // Stop all validators of that chain first, because they share one ledger, which is then deleted.
     for (const name of validatorHomes) if (this.#chains.get(name) !== source.hash) await this.#end(name);
     for (const [position, name] of validatorHomes.entries()) {
-      const isNeeded = position < alwaysNeeded || wanted.includes(this.#keys.get(name) as string);
+      const isNeeded = position < alwaysNeeded || requiredKeys.includes(this.#keys.get(name) as string);
       if (isNeeded || listed === undefined) this.#neededAtMs.set(name, nowMs);
       if (isNeeded && !this.#supervised.has(name)) {
         const chain = await source.fetch();
@@ -110,8 +110,8 @@ class Validators {
    * A validator with a public port keeps running, because members with an old network file may still connect to it.
    */
   async #retireFirstValidators(listed: readonly string[] | undefined, nowMs: number): Promise<void> {
-    for (const [name, kept] of [...this.#supervised].filter(([each]) => !validatorHomes.includes(each))) {
-      const service = kept.current();
+    for (const [name, supervisor] of [...this.#supervised].filter(([each]) => !validatorHomes.includes(each))) {
+      const service = supervisor.current();
       const key = service && this.#keyOf(service);
       const isNeeded = listed === undefined || key === undefined || listed.includes(key) || service?.url.startsWith('https:');
       if (isNeeded) this.#neededAtMs.set(name, nowMs);
@@ -132,11 +132,11 @@ class Validators {
   async #compareClocks(): Promise<void> {
     const { home, scheduler } = this.#context;
     const { clock } = scheduler.world;
-    const asking = [...this.#supervised].filter(([, kept]) => kept.current()?.status?.().cannotVote === 'clock-jumped');
-    if (asking.length === 0) return;
+    const withClockJump = [...this.#supervised].filter(([, supervisor]) => supervisor.current()?.status?.().cannotVote === 'clock-jumped');
+    if (withClockJump.length === 0) return;
     const { networkFile } = await dutiesIn(join(home, 'validators'));
     if (networkFile === undefined || !(await companiesAgree(readNetworkFile(networkFile).network, [...this.#keys.values()], clock))) return;
-    for (const [name] of asking) await confirmClock(join(home, name), clock);
+    for (const [name] of withClockJump) await confirmClock(join(home, name), clock);
   }
 
   /**
@@ -149,7 +149,7 @@ class Validators {
   }
 
   #running(): Running[] {
-    return [...this.#supervised.values()].flatMap((kept) => kept.current() ?? []);
+    return [...this.#supervised.values()].flatMap((supervisor) => supervisor.current() ?? []);
   }
 
   /** Starts the endpoint first, so that a new shared ledger is created in its home. The other validators then start in parallel. */

@@ -44,13 +44,13 @@ import { surveyAuthorities } from '../inspection/authorities.ts';
 const JOIN_MS = 30_000;
 const POLL_MS = 500;
 
-const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
+const lastChangeSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
 /**
  * The name of the document that stores the operator's last proposal.
  * An operator may repeat an interrupted command that removes authorities or renews their shares.
  * The document then shows whether that removal or renewal has already happened.
  */
-const lastDocument = singleDocument('authorities-change', lastSchema);
+const lastChangeDocument = singleDocument('authorities-change', lastChangeSchema);
 
 export interface AuthoritiesChange {
   /** The addresses of the joining authorities. */
@@ -124,11 +124,11 @@ async function applyChange(session: OperatorSession, change: AuthoritiesChange):
   const keys = await openOperatorKeys(operator);
   const documents = homeDocuments(operator);
   const removed = (change.remove ?? []).map(withoutJoiners);
-  const last = await documents.load(lastDocument);
+  const last = await documents.load(lastChangeDocument);
   for (const name of removed)
     if (!members.some((member) => member.name === name) && !last?.removed.includes(name))
       throw changeInvalid(say`No authority has the name "${name}".`);
-  const next = await wantedList(session, members, change);
+  const next = await authoritiesAfterChange(session, members, change);
   const number = state.changes + 1;
   const renews = change.renew === true && last?.renewal !== state.changes;
   const isNew = renews || next.length !== members.length || !next.every((card) => hasCard(members, card));
@@ -138,7 +138,7 @@ async function applyChange(session: OperatorSession, change: AuthoritiesChange):
     const index = new ChainIndex(provider, known, operator.folder);
     await requireJudgeStays(known.network, next, indexedMarkets(index), registry).finally(() => index.close());
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
-    await documents.save(lastDocument, { version: 1, removed, renewal: renews ? number : null });
+    await documents.save(lastChangeDocument, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
     // Store a copy of the proposed file for the operator, because the change may remove every authority in the current file.
     // In that case the operator knows no service that has the new file, and needs this copy.
@@ -148,13 +148,13 @@ async function applyChange(session: OperatorSession, change: AuthoritiesChange):
   const { network } = await renewedNetwork(home);
   const unfunded = await fundAuthorities(provider, keys.treasuryKey, network);
   if (isNew || state.networkFile !== null || members.length > 1) await handOver(home, keys, signal);
-  await untilServing(home, signal);
-  await documents.save(lastDocument, { version: 1, removed, renewal: null });
+  await waitUntilAllRespond(home, signal);
+  await documents.save(lastChangeDocument, { version: 1, removed, renewal: null });
   return { network, isNew, faulty, unfunded };
 }
 
 /** Returns the list of authorities as it will be after the change. Fetches each joining authority's card (name, URL and keys). */
-export async function wantedList(
+export async function authoritiesAfterChange(
   { home, signal }: Pick<OperatorSession, 'home' | 'signal'>,
   members: readonly AuthorityCard[],
   change: AuthoritiesChange,
@@ -165,7 +165,8 @@ export async function wantedList(
   const next = nextList(members, added, remove.map(withoutJoiners));
   const isLocal = ({ url }: AuthorityCard) => loopbackHosts.includes(new URL(url).hostname);
   const local = next.find(isLocal);
-  if (local && ![...members, ...next].every(isLocal)) throw changeInvalid(say`Other machines cannot reach the authority service at ${local.url}.`);
+  if (local && ![...members, ...next].every(isLocal))
+    throw changeInvalid(say`Other machines cannot reach the authority service at ${local.url}.`);
   if (name === undefined) return next;
   if (!authorityCard.shape.name.safeParse(name.trim()).success)
     throw changeInvalid(say`A name must have 1 to ${networkNameMax} visible characters.`);
@@ -192,7 +193,7 @@ const fundAuthorities = withChainErrors(async (provider: ChainProvider, treasury
   return unfunded;
 });
 
-async function untilServing(home: string, signal: AbortSignal | undefined): Promise<void> {
+async function waitUntilAllRespond(home: string, signal: AbortSignal | undefined): Promise<void> {
   const allRespond = async () => (await surveyAuthorities(home)).members.every(({ answers }) => answers) || undefined;
   await poll(allRespond, { everyMs: POLL_MS, forMs: JOIN_MS, signal });
 }

@@ -38,7 +38,8 @@ export async function closeChain(home: string, lock: DocumentLock, own: Authorit
       throw new AppError('CLOSING_NEEDS_CONFIRMATION', {
         what: say`Members who have never fetched a token from your node: ${withoutToken.length}. With an older Vouchsafe, they could not trade until they update.`,
         consequence: 'The chain stays open.',
-        remedy: 'Ask these members to update Vouchsafe and to start it once. To close the chain to outsiders without waiting for these members, add `--lock-out-older-members`.',
+        remedy:
+          'Ask these members to update Vouchsafe and to start it once. To close the chain to outsiders without waiting for these members, add `--lock-out-older-members`.',
       });
     return { isFree: true, intent: 'close', build: async (content) => ({ ...content, ...closingChange(network) }) };
   });

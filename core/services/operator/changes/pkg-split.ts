@@ -24,8 +24,8 @@ import { FOLLOW_MS } from '../../network/followed-network.ts';
 import { withProvider } from '../../network/home-provider.ts';
 import { networkAt, networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpgraded } from '../../network/upgraded.ts';
-import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities, wantedList } from './authorities.ts';
-import { servicesBehind } from './proxies.ts';
+import { type AuthoritiesChange, authoritiesAfterChange, type ChangedAuthorities, changeAuthorities } from './authorities.ts';
+import { waitForServiceUpdates } from './proxies.ts';
 import { type Content, distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 const POLL_MS = 500;
@@ -52,7 +52,7 @@ export async function splitPkg(
   const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
   // Wait until the services have the new network file, the signed list of services and contracts.
   // Once the old PKG is gone, members with an older file can learn about the new authorities only from the storage nodes.
-  await servicesBehind(await distributeNetworkFile(home, (await networkIn(home)).text));
+  await waitForServiceUpdates(await distributeNetworkFile(home, (await networkIn(home)).text));
   return { ...changed, backups: await knownBackups(join(home, 'pkg')) };
 }
 
@@ -79,7 +79,7 @@ const moveToNewContracts = withChainErrors(async (home: string, operator: HomeSt
       // An interrupted run may have written the new network file to only some of the services' folders.
       await distributeNetworkFile(home, known.text);
     }
-    await servicesBehind(network);
+    await waitForServiceUpdates(network);
     // Wait until the PKG has loaded the new network file, because until then it enrols members in the old `EntityRegistry`.
     // Then copy any members that the new registry still lacks.
     await untilPkgServes(network, signal);
@@ -95,7 +95,7 @@ async function checkedPkgCard(home: string, network: Network, split: PkgSplit, s
   if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
   await requireUpdatedValidators(network);
   const card = { ...(await infoAt(await ownDestination(home), signal)).card, url: network.pkg.url };
-  const next = await wantedList({ home, signal }, [card], split);
+  const next = await authoritiesAfterChange({ home, signal }, [card], split);
   const pkg = next.find(({ account }) => account === network.pkg.enrolmentAddress);
   if (pkg === undefined) throw changeInvalid(say`The service at ${card.url} is not the key service (PKG) of this network.`);
   if (next.length < 2) throw changeInvalid(say`To split the key service (PKG) among companies, name at least one other company.`);

@@ -72,7 +72,10 @@ export function nextProxies({ network }: SignedNetwork, change: ProxyChange): Pr
   const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
   if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
   if (staying.length > 32) refuseChange(say`A network must have 1 to 32 storage nodes.`);
-  if (threshold < 1) refuseChange(say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`);
+  if (threshold < 1)
+    refuseChange(
+      say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`,
+    );
   if (staying.length < storageQuorum(threshold))
     refuseChange(say`With the threshold ${threshold}, a network needs at least ${storageQuorum(threshold)} storage nodes.`);
   if (network.markets.length >= MARKETS_MAX) refuseChange(say`A network can have at most ${MARKETS_MAX} markets.`);
@@ -101,7 +104,7 @@ async function addMarket(network: Network, group: ProxyGroup, operator: HomeStor
  * Waits until the running services have loaded the new network file, or until a timeout expires.
  * Returns the URLs of the services that are offline, or that still have an older file at the timeout.
  */
-export async function servicesBehind(network: Network): Promise<string[]> {
+export async function waitForServiceUpdates(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);
   const behind = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies].map((service) => {
     const ask = async () => {

@@ -71,7 +71,7 @@ async function networkOf(home: string): Promise<{ readonly network: Network; rea
 export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () => undefined }: Upgrade): Promise<Network> {
   const { network, content } = await networkOf(home);
   if (content.version !== 1) return network;
-  const proxies = await proxiesOf(home, lock, network);
+  const proxies = await prepareProxies(home, lock, network);
   const { threshold } = network;
   if (proxies.length < storageQuorum(threshold))
     throw new AppError('NETWORK_PROXIES_FEW', {
@@ -133,13 +133,13 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
  * are (2 * threshold). The threshold is the number of proxies needed to deliver data, and an offer needs signed promises from (2 *
  * threshold - 1) of them. With one proxy more, owners can still make offers while one proxy is offline.
  */
-async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
+async function prepareProxies(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);
   const proxies: MarketProxy[] = [];
   for (const proxy of network.proxies) proxies.push({ ...proxy, account: await accountOf(folderOf(proxy.index), lock, proxy) });
   if (!network.proxies.every(({ index }) => existsSync(folderOf(index)))) return proxies;
   while (proxies.length < 2 * network.threshold)
-    proxies.push(await anotherProxy(folderOf(1), folderOf(proxies.length + 1), lock, proxies.length + 1));
+    proxies.push(await createAdditionalProxy(folderOf(1), folderOf(proxies.length + 1), lock, proxies.length + 1));
   return proxies;
 }
 
@@ -156,7 +156,7 @@ function ignoreHomeInUse(error: unknown): undefined {
 }
 
 /** Creates the home of an additional proxy on the same host as the first proxy. */
-async function anotherProxy(first: string, folder: string, lock: DocumentLock, index: number): Promise<MarketProxy> {
+async function createAdditionalProxy(first: string, folder: string, lock: DocumentLock, index: number): Promise<MarketProxy> {
   const { listen } = await readServiceDescription(first);
   const [port] = await freePorts(1);
   const publicHosts = listen.publicHosts?.map((host) => host.replace(/:\d+$/, `:${port}`));

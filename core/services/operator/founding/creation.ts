@@ -142,8 +142,8 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     throw planInvalid(
       say`${plan.home} contains the authority of a company. To create a network in this folder, add at least one other company as a founder.`,
     );
-  const made = await restoreNetworkFile(plan, folders);
-  if (made !== null) return made;
+  const restored = await restoreNetworkFile(plan, folders);
+  if (restored !== null) return restored;
   const ports = await checkedPorts(plan);
   enterStage(plan, 'keys');
   const founders = plan.founding && (await gatherFounders(plan, plan.founding, ports.pkg));
@@ -168,7 +168,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
       return founders ? foundTogether(site, founders, plan) : deployAlone(site, addressFor(listenSettingsAt(plan, ports.pkg)));
     });
     enterStage(plan, 'file');
-    await describeServices(plan, site, file);
+    await writeServiceSettings(plan, site, file);
     await writeFileAtomically(folders.networkFile, utf8(file));
     plan.onStep?.(say`signed network file`);
     return readNetworkFile(file).network;
@@ -237,10 +237,10 @@ async function prepareSite(
 
   // For the progress bar, each of the five contracts and each verifying key counts as one equal part.
   const parts = 5 + Object.keys(circuits).length;
-  let made = 0;
+  let deployedParts = 0;
   const onDeployed = (step: Sentence): void => {
     onStep(step);
-    plan.onStage?.('contracts', stageBegins.contracts + ((stageBegins.file - stageBegins.contracts) * ++made) / parts);
+    plan.onStage?.('contracts', stageBegins.contracts + ((stageBegins.file - stageBegins.contracts) * ++deployedParts) / parts);
   };
   const provider = new ChainProvider(chain.rpcUrls, chainId, trusted);
   const network = { name, chain, ...trusted };
@@ -251,7 +251,7 @@ async function prepareSite(
  * Writes the files that the PKG and the proxies need to start.
  * Takes the ports from the network file `file` instead of the plan, because an earlier, interrupted run may have chosen other ports.
  */
-async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: string): Promise<void> {
+async function writeServiceSettings(plan: NetworkPlan, { keys }: NetworkSite, file: string): Promise<void> {
   const { network } = readNetworkFile(file);
   const { proxies } = firstProxies(network);
   const folders = networkFolders(plan.home, { proxies: proxies.length, groups: [] });
@@ -272,20 +272,20 @@ async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: 
  * Refuses a plan that differs from the existing genesis document.
  * The plan must not replace the existing chain, because that chain may belong to a live network whose network file was lost.
  */
-function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
-  if (begun === null) return;
-  const taken = begun.validators.flat().map(({ port }) => port);
-  const groups = begun.validators.map(({ length }) => length).join(', ');
-  const host = begun.validators[0]?.[0]?.host;
+function requireSameGenesis(plan: NetworkPlan, existingGenesis: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
+  if (existingGenesis === null) return;
+  const taken = existingGenesis.validators.flat().map(({ port }) => port);
+  const groups = existingGenesis.validators.map(({ length }) => length).join(', ');
+  const host = existingGenesis.validators[0]?.[0]?.host;
   const isSame =
     plan.externalChain === undefined &&
     host === peerHostOf(plan) &&
-    begun.chainId === plan.chainId &&
+    existingGenesis.chainId === plan.chainId &&
     groups === plan.groups.join(', ') &&
     (plan.firstPort === 0 || taken.every((port, position) => port === ports[position]?.peers));
   if (isSame) return;
   throw new AppError('NETWORK_PLAN_INVALID', {
-    what: say`The network in ${plan.home} was partly created with other settings. These settings cannot change: host ${host ?? ''}, chain id ${begun.chainId}, groups of ${groups} validators, peer ports from ${taken[0] ?? 0}.`,
+    what: say`The network in ${plan.home} was partly created with other settings. These settings cannot change: host ${host ?? ''}, chain id ${existingGenesis.chainId}, groups of ${groups} validators, peer ports from ${taken[0] ?? 0}.`,
     consequence: 'Nothing was created.',
     remedy: 'Repeat the command with its original options, or choose another folder.',
   });
@@ -295,7 +295,9 @@ function checkPlan(plan: NetworkPlan): void {
   if (!(Number.isInteger(plan.proxies) && plan.proxies >= 1 && plan.proxies <= 32))
     throw planInvalid(say`A network must have 1 to 32 storage nodes.`);
   if (!(Number.isInteger(plan.threshold) && plan.threshold >= 1 && plan.threshold <= plan.proxies))
-    throw planInvalid(say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`);
+    throw planInvalid(
+      say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`,
+    );
   if (plan.proxies < storageQuorum(plan.threshold))
     throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + countPorts(plan) - 1 <= PORT_MAX))
@@ -341,10 +343,10 @@ async function checkedPorts(plan: NetworkPlan): Promise<Ports> {
 }
 
 async function choosePorts(plan: NetworkPlan): Promise<Ports> {
-  const wanted = countPorts(plan);
+  const portCount = countPorts(plan);
   const taken = plan.sharedPeers ? [plan.sharedPeers.port, ...plan.sharedPeers.otherPorts] : [];
-  const anyFree = async () => (await freePorts(wanted + taken.length)).filter((port) => !taken.includes(port)).slice(0, wanted);
-  const ports = plan.firstPort === 0 ? await anyFree() : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
+  const anyFree = async () => (await freePorts(portCount + taken.length)).filter((port) => !taken.includes(port)).slice(0, portCount);
+  const ports = plan.firstPort === 0 ? await anyFree() : Array.from({ length: portCount }, (_, offset) => plan.firstPort + offset);
   const [pkg, ...others] = ports as [number, ...number[]];
   // The ports are assigned in this order: the PKG, the first three proxies, the validators, and any further proxies.
   // That way, a plan with more proxies does not move the first validator's port.

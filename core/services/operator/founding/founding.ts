@@ -31,7 +31,7 @@ import { foundAlone } from '../../authority/sole-founding.ts';
 import { cardAt } from '../../company/authority-cards.ts';
 import { deployerAt, deployNetwork, finalHeight, type NetworkSite } from '../../founding/deployment.ts';
 import { recordFile, stateOf, waitUntilJoined } from '../../founding/first-file.ts';
-import { passPowers } from '../../founding/hand-over.ts';
+import { transferControlToAuthorities } from '../../founding/hand-over.ts';
 import { networkIn } from '../../network/renewal.ts';
 
 const APPROVAL_POLL_MS = 1000;
@@ -89,9 +89,9 @@ export async function gatherFounders(plan: FoundingPlan, founding: Founding, por
  * Waits for the founders' approvals without a time limit, unless `plan.signal` cancels the wait. Safe to repeat.
  */
 export async function foundTogether(site: NetworkSite, founders: AuthorityCard[], plan: FoundingPlan): Promise<string> {
-  const proposal = await proposalOf(site, founders, plan.home);
+  const proposal = await loadOrCreateProposal(site, founders, plan.home);
   if ((await stateOf(site, proposal)).networkFile === null) {
-    const parameters = withHash(await createMclEngine(), await foundSecret(site, proposal, plan));
+    const parameters = withHash(await createMclEngine(), await createSharedSecret(site, proposal, plan));
     plan.onStep?.(say`shared secret of ${founders.length} founders`);
     const file = await deployNetwork(site, { contract: proposal.contract, ...parameters }, founders, proposal.network.firstBlock);
     const { requestKey } = await openAuthorityKeys(homeDocuments(site.pkg), systemRandom);
@@ -99,7 +99,7 @@ export async function foundTogether(site: NetworkSite, founders: AuthorityCard[]
   }
   await Promise.all(founders.map((card) => waitUntilJoined(card, plan.signal)));
   const { network, text } = await networkIn(site.pkg.folder);
-  await passPowers(site.provider, site.keys.treasuryKey, network);
+  await transferControlToAuthorities(site.provider, site.keys.treasuryKey, network);
   return text;
 }
 
@@ -107,7 +107,7 @@ export async function foundTogether(site: NetworkSite, founders: AuthorityCard[]
  * Returns the proposal for the founding. The proposal of an interrupted run is reused, so the existing approvals stay valid.
  * If there is no such proposal or the settings have changed, deploys a new contract `Authorities` and creates a new proposal.
  */
-async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string): Promise<FoundingProposal> {
+async function loadOrCreateProposal(site: NetworkSite, next: AuthorityCard[], home: string): Promise<FoundingProposal> {
   const { provider, network } = site;
   const documents = homeDocuments(site.operator);
   const proposed = (contract: Hex, firstBlock: number): FoundingProposal => ({
@@ -132,7 +132,11 @@ async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string
 }
 
 /** Waits for all founders to approve, and creates the network's secret with them. Returns the public parameters. */
-async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { home, signal, founding }: FoundingPlan): Promise<Hex> {
+async function createSharedSecret(
+  { keys }: NetworkSite,
+  proposal: FoundingProposal,
+  { home, signal, founding }: FoundingPlan,
+): Promise<Hex> {
   let reported = '';
   const attempt = async () => {
     try {

@@ -31,7 +31,7 @@ import { putJson, putText } from '../../company/files.ts';
 import { defaultPorts, hostnameOf, LOOPBACK, settingsInvalid } from '../../company/node-endpoint.ts';
 import { endpointHome, foundersValidators, isNode, readNode } from '../../company/node-folder.ts';
 import { readOperatorKeys } from '../../company/operator-keys.ts';
-import { passPowers } from '../../founding/hand-over.ts';
+import { transferControlToAuthorities } from '../../founding/hand-over.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { type HeldNetwork, networkIn } from '../../network/renewal.ts';
 import { checkedName, createNode, initialEndpoint } from '../../node/creation.ts';
@@ -56,14 +56,14 @@ const storage = { proxies: nodeStorageMax, threshold: 1 };
  * Creates the network and its node, or resumes an interrupted attempt.
  * @throws AppError `NODE_SETTINGS_INVALID`, `SERVICE_*`, `HOME_*`, `NETWORK_PLAN_INVALID`, `CHAIN_*`
  */
-export async function foundNode(order: FoundNodeOptions, log: (line: string) => void, context: CallContext): Promise<void> {
-  const { home, lock } = order;
-  if (await isComplete(home)) return void (await createNode(order));
+export async function foundNode(options: FoundNodeOptions, log: (line: string) => void, context: CallContext): Promise<void> {
+  const { home, lock } = options;
+  if (await isComplete(home)) return void (await createNode(options));
 
-  const ports = isNode(home) ? {} : await prepareNetwork(order, log, context);
-  const held = lockHome(home, 'node.lock');
+  const ports = isNode(home) ? {} : await prepareNetwork(options, log, context);
+  const processLock = lockHome(home, 'node.lock');
   try {
-    await createNode({ ...order, ...ports, isFounder: true });
+    await createNode({ ...options, ...ports, isFounder: true });
     // Write the services' settings again, in case an earlier run crashed right after writing `node.json`. The node's validators are meant
     // to share two copies of the chain (ledgers). Without these settings, they would create an unnecessary third copy.
     await writeRoleFiles(home, await readNode(home));
@@ -73,7 +73,7 @@ export async function foundNode(order: FoundNodeOptions, log: (line: string) => 
     // The operator of an existing network must confirm the hand-over, and lists the node in a separate change.
     if ((await sharedPeerPort(home)) !== undefined) await listAndHandOver(home, lock, known);
   } finally {
-    held.release();
+    processLock.release();
   }
 }
 
@@ -93,19 +93,19 @@ async function isComplete(home: string): Promise<boolean> {
 }
 
 /** Checks the settings, and creates the network unless the folder has one. Returns the node's ports. */
-async function prepareNetwork(order: FoundNodeOptions, log: (line: string) => void, context: CallContext) {
-  const { home, lock } = order;
+async function prepareNetwork(options: FoundNodeOptions, log: (line: string) => void, context: CallContext) {
+  const { home, lock } = options;
   const hasNetwork = existsSync(join(home, 'network.json'));
   const present = hasNetwork ? await presentAuthority(home, lock) : undefined;
-  const name = checkedName({ ...order, name: order.name ?? present?.name }, undefined);
+  const name = checkedName({ ...options, name: options.name ?? present?.name }, undefined);
   // Use the default validator port if it is free.
   // Otherwise 0 selects any free port, which is enough because only this computer uses that port at first.
-  const usual = (await canListen(LOOPBACK, defaultPorts.validatorPort)) ? undefined : 0;
-  const wanted = order.validatorPort || (await sharedPeerPort(home)) || (order.validatorPort ?? usual);
-  const { place } = await initialEndpoint({ ...order, validatorPort: wanted, isFounder: true }, present);
+  const fallbackPort = (await canListen(LOOPBACK, defaultPorts.validatorPort)) ? undefined : 0;
+  const preferredPort = options.validatorPort || (await sharedPeerPort(home)) || (options.validatorPort ?? fallbackPort);
+  const { place } = await initialEndpoint({ ...options, validatorPort: preferredPort, isFounder: true }, present);
 
   const refusal = await portRefusal(place);
-  if (refusal !== null && !order.startsLater) throw refusal;
+  if (refusal !== null && !options.startsLater) throw refusal;
   if (refusal !== null) log(`${refusal.text.what} ${refusal.text.remedy}`);
 
   const { port, validatorPort } = place;
@@ -182,7 +182,7 @@ async function handOverAlone(home: string, lock: DocumentLock, { network, text }
     const colocated = [join(home, endpointHome), ...validators.map(({ folder }) => folder)];
     await withServices(validators, { provider, colocated }, async () => {
       await recordFile();
-      await passPowers(provider, treasuryKey, network);
+      await transferControlToAuthorities(provider, treasuryKey, network);
     });
   } finally {
     for (const store of validators) await store.close();

@@ -33,7 +33,7 @@ export async function surveyCheckpoint(home: string, network: Network, provider:
     { text: say`Give only the new network file to new members. Present members receive it automatically.`, isDone: null },
   ];
   if (checkpoint === undefined) {
-    const before = await stepsBeforeFirst(network, provider);
+    const before = await stepsBeforeFirstCheckpoint(network, provider);
     const after = {
       text: say`Update the storage nodes, and ask the members to update. Older programs keep working, unprotected.`,
       isDone: null,
@@ -64,7 +64,7 @@ const isCurrent = withChainErrors(
   },
 );
 
-async function stepsBeforeFirst(network: Network, provider: ChainProvider): Promise<Step[]> {
+async function stepsBeforeFirstCheckpoint(network: Network, provider: ChainProvider): Promise<Step[]> {
   const [nodes, authorities] = await Promise.all([
     Promise.all(provider.links().map(askNode)),
     Promise.all((network.authorities?.members ?? []).map((card) => askAuthority(card, network))),
@@ -83,16 +83,16 @@ async function stepsBeforeFirst(network: Network, provider: ChainProvider): Prom
  * An unreachable service does not block the step unless all are unreachable, because a removed validator stays in the network file.
  */
 function updateStep(task: Sentence, services: readonly Service[]): Step {
-  const namesOf = (wanted: boolean | null) => services.filter(({ isUpdated }) => isUpdated === wanted).map(({ name }) => name);
+  const namesOf = (state: boolean | null) => services.filter(({ isUpdated }) => isUpdated === state).map(({ name }) => name);
   const outdated = namesOf(false);
-  const silent = namesOf(null);
+  const unreachable = namesOf(null);
   const sentences = [task];
   if (outdated.length > 0) sentences.push(say`Not updated: ${shortList(outdated)}.`);
-  if (silent.length > 0) sentences.push(say`No answer from: ${shortList(silent)}.`);
+  if (unreachable.length > 0) sentences.push(say`No answer from: ${shortList(unreachable)}.`);
   const text = listed(sentences, ' ');
   if (services.length === 0) return { text, isDone: null };
-  if (outdated.length > 0 || silent.length === services.length) return { text, isDone: false };
-  return { text, isDone: silent.length === 0 ? true : null };
+  if (outdated.length > 0 || unreachable.length === services.length) return { text, isDone: false };
+  return { text, isDone: unreachable.length === 0 ? true : null };
 }
 
 function shortList(names: readonly string[]): string {

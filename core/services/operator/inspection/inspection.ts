@@ -63,7 +63,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
    * Asks one validator at a time, because verifying a block from a former list of validators needs many headers.
    */
   async function verify(height: number, urls = chainNodesOf(network)): Promise<VerifiedBlock> {
-    const url = await nodeWith(height, urls, network);
+    const url = await findValidatorWithBlock(height, urls, network);
     try {
       const { blocks } = validatorAt(network, url, undefined, blockResponseMs);
       const verified = await verifyBlock(document, blocks, height, network.checkpoint);
@@ -102,7 +102,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument) {
 }
 
 /** Returns the URL of the first validator that claims to have the block. */
-async function nodeWith(height: number, urls: readonly string[], network: Network): Promise<string> {
+async function findValidatorWithBlock(height: number, urls: readonly string[], network: Network): Promise<string> {
   const { found, failures } = await askFirst(urls, async (url, signal) => {
     const headers = await validatorAt(network, url, signal, blockResponseMs).blocks.headers(height, height);
     return headers.length === 0 ? null : url;
@@ -117,7 +117,7 @@ function inspectTransaction(raw: Uint8Array, { succeeded, gasUsed, logs }: Recei
   const lower = (address: string) => address.toLowerCase() as Hex;
   const to = transaction.to === null ? null : lower(transaction.to);
   return {
-    ...callOf(to, transaction.data, network),
+    ...decodeCall(to, transaction.data, network),
     hash: transaction.hash as Hex,
     from: lower(transaction.from as string),
     to,
@@ -128,7 +128,7 @@ function inspectTransaction(raw: Uint8Array, { succeeded, gasUsed, logs }: Recei
   };
 }
 
-function callOf(to: Hex | null, data: string, network: Network): TransactionCall {
+function decodeCall(to: Hex | null, data: string, network: Network): TransactionCall {
   if (to === null) return { kind: 'creation', contract: null, method: null };
   if (to === membershipAddress) return { kind: 'call', contract: 'membership', method: 'change' };
   const contract = contractAt(to, network);

@@ -37,9 +37,10 @@ export function nextList(present: Cards, add: Cards, remove: readonly string[]):
 export function requireDistinct(cards: Cards): void {
   const seen = new Set<string>();
   for (const { name, url, account, requestKey, messageKey } of cards) {
-    const marks = [`name ${name.normalize('NFKC').trim().toLowerCase()}`, new URL(url).href, account, requestKey, messageKey];
-    if (marks.some((mark) => seen.has(mark))) throw changeInvalid(say`${name} has the name, the address or a key of another authority.`);
-    for (const mark of marks) seen.add(mark);
+    const identifiers = [`name ${name.normalize('NFKC').trim().toLowerCase()}`, new URL(url).href, account, requestKey, messageKey];
+    if (identifiers.some((mark) => seen.has(mark)))
+      throw changeInvalid(say`${name} has the name, the address or a key of another authority.`);
+    for (const mark of identifiers) seen.add(mark);
   }
 }
 
@@ -81,17 +82,17 @@ export function wrongCard(name: string): Error {
 export function describeAuthorityChange({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
   const { next, network } = termsOf(proposal);
   // The proposer could list its own keys under another company's name. Only the named company can confirm that the keys belong to it.
-  const witnesses = new Set([proposer, ...next.filter((card) => !hasCard(present ?? [], card))].map(({ name }) => name));
+  const companiesToCall = new Set([proposer, ...next.filter((card) => !hasCard(present ?? [], card))].map(({ name }) => name));
   const invitation =
     proposal.kind === 'founding'
-      ? say`${proposer.name} wants to found the network "${network.name}" with these authorities: ${named(next)}.`
-      : say`${proposer.name} invites you to the network "${network.name}" with these authorities: ${named(next)}.`;
+      ? say`${proposer.name} wants to found the network "${network.name}" with these authorities: ${formatAuthorities(next)}.`
+      : say`${proposer.name} invites you to the network "${network.name}" with these authorities: ${formatAuthorities(next)}.`;
   return listed(
     [
       present === null ? invitation : describeListDifference(proposer.name, present, next),
       say`The majority will be ${majorityOf(next.length)} of ${next.length}.`,
       ...(present === null ? [] : lostNamesWarnings(present, next)),
-      say`Before you approve, call these companies: ${[...witnesses].join(', ')}. Check that each of them sees the code ${proposalCode(proposal)}.`,
+      say`Before you approve, call these companies: ${[...companiesToCall].join(', ')}. Check that each of them sees the code ${proposalCode(proposal)}.`,
     ],
     ' ',
   );
@@ -108,15 +109,15 @@ export function lostNamesWarnings(present: Cards, next: Cards): Sentence[] {
 }
 
 function describeListDifference(proposer: string, present: Cards, next: Cards): Sentence {
-  const added = named(next.filter((card) => !hasCard(present, card)));
-  const removed = named(present.filter((card) => !hasCard(next, card)));
+  const added = formatAuthorities(next.filter((card) => !hasCard(present, card)));
+  const removed = formatAuthorities(present.filter((card) => !hasCard(next, card)));
   if (added && removed) return say`${proposer} wants to replace ${removed} with ${added} in the list of authorities.`;
   if (added) return say`${proposer} wants to add ${added} to the authorities.`;
   if (removed) return say`${proposer} wants to remove ${removed} from the authorities.`;
   return say`${proposer} wants to renew the shares of all authorities.`;
 }
 
-function named(cards: Cards): string {
+function formatAuthorities(cards: Cards): string {
   return cards.map(({ name, url }) => `${name} (${new URL(url).host})`).join(', ');
 }
 

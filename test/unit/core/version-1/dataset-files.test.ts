@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { settleFolders } from '../../../../core/adapters/datasets/home-folders.ts';
+import { cleanUpFolders } from '../../../../core/adapters/datasets/home-folders.ts';
 import { HomeStore } from '../../../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { unlockMemberHome } from '../../../../core/services/member/home/home-opening.ts';
@@ -35,7 +35,7 @@ describe('opening the dataset folders of a home', () => {
     const name = (id: Hex) => id.slice(2);
     createFolders(`datasets/${name(saved)}.import`, `datasets/${name(unsaved)}.import`, `datasets/${name(unsaved)}.import.partial`);
     createFolders(`datasets/${name(whole)}`);
-    await settleFolders(home, [saved, whole]);
+    await cleanUpFolders(home, [saved, whole]);
     expect(readdirSync(join(home, 'datasets')).sort()).toEqual([name(saved), name(whole)]);
     expect(readdirSync(join(home, 'datasets', name(saved)))).toEqual(['content']);
   });
@@ -43,7 +43,7 @@ describe('opening the dataset folders of a home', () => {
   it('never removes a complete dataset, even if no document refers to it', async () => {
     const whole = datasetId('4').slice(2);
     createFolders(`datasets/${whole}`);
-    await settleFolders(home, []);
+    await cleanUpFolders(home, []);
     expect(readdirSync(join(home, 'datasets'))).toEqual([whole]);
   });
 
@@ -53,7 +53,7 @@ describe('opening the dataset folders of a home', () => {
     mkdirSync(join(home, 'ciphertexts'));
     writeFileSync(join(home, 'ciphertexts', '.abc.0011.partial'), 'x');
     writeFileSync(join(home, 'ciphertexts', 'abc.download'), 'x');
-    await settleFolders(home, []);
+    await cleanUpFolders(home, []);
     expect(readdirSync(join(home, 'received'))).toEqual(['7']);
     expect(readdirSync(join(home, 'ciphertexts'))).toEqual(['abc.download']);
   });

@@ -30,7 +30,7 @@ import { type CustomerRecord, customerDocument, type MachineSlot } from './recor
 
 /** A refused listing is read again after this time, because its owner may have corrected it. */
 const RETRY_REFUSED_MS = 10 * 60_000;
-const listingCauses: readonly RefusalCause[] = ['not-free', 'not-sealed', 'other-terms', 'misfit', 'unusable'];
+const listingRefusalCauses: readonly RefusalCause[] = ['not-free', 'not-sealed', 'other-terms', 'misfit', 'unusable'];
 
 /** Whether one of the customer's letters still offers the machine's newest feed. */
 const isOffered = ({ letters }: CustomerRecord, { listings }: MachineSlot) =>
@@ -163,8 +163,8 @@ export class Customer {
     const own = letters.find(({ author }) => author === this.invitation.maker);
     const isOwnNewer = own !== undefined && own.serial > (sent?.serial ?? 0);
     if (isOwnNewer) await this.#adoptOwn(own);
-    const guests = letters.filter((letter) => letter !== own);
-    if (!this.isWithdrawn) await this.#takeLetters(fleet, guests, caller);
+    const lettersFromOthers = letters.filter((letter) => letter !== own);
+    if (!this.isWithdrawn) await this.#takeLetters(fleet, lettersFromOthers, caller);
     // The maker's letter is sent whenever its digest differs from the stored digest.
     // If the mailbox lacks the current letter, store an empty digest to send the letter again.
     const isCurrent = isStored && !isOwnNewer;
@@ -172,7 +172,7 @@ export class Customer {
       mailboxState: state,
       sent: isCurrent ? sent : { serial: Math.max(sent?.serial ?? 0, own?.serial ?? 0), digest: '' },
     });
-    return guests.some(({ author }) => !this.record.letters.some((letter) => letter.author === author));
+    return lettersFromOthers.some(({ author }) => !this.record.letters.some((letter) => letter.author === author));
   }
 
   /**
@@ -186,12 +186,12 @@ export class Customer {
     if (letter.isWithdrawn && !this.isWithdrawn) await this.save({ withdrawnAtMs: this.#context.member.openHome.clock.nowMs() });
   }
 
-  async #takeLetters(fleet: FleetRecord, guests: readonly Letter[], caller: CallContext): Promise<void> {
+  async #takeLetters(fleet: FleetRecord, lettersFromOthers: readonly Letter[], caller: CallContext): Promise<void> {
     const { invitations, member } = this.#context;
     const before = this.record;
     const stored = new Map(before.letters.map((letter) => [letter.author, letter]));
     const fresh = [];
-    for (const { author, serial, box } of guests) {
+    for (const { author, serial, box } of lettersFromOthers) {
       if (serial <= (stored.get(author)?.serial ?? 0)) continue;
       const letter = await openCustomerLetter(this.#account, before.key, author, fromHex(box));
       if (letter === null && stored.has(author)) continue;
@@ -227,8 +227,8 @@ export class Customer {
   async #admit(hasRead: boolean, caller: CallContext): Promise<void> {
     const { openHome, host } = this.#context.member;
     const nowMs = openHome.clock.nowMs();
-    const retries = hasRead || Math.abs(nowMs - this.#retriedAtMs) >= RETRY_REFUSED_MS;
-    if (retries) this.#retriedAtMs = nowMs;
+    const shouldRetry = hasRead || Math.abs(nowMs - this.#retriedAtMs) >= RETRY_REFUSED_MS;
+    if (shouldRetry) this.#retriedAtMs = nowMs;
     const refusals: CustomerRecord['refusals'] = {};
     let refusedFeeds = 0;
     let hasReportedRefusal = false;
@@ -237,9 +237,9 @@ export class Customer {
       if (fleet === undefined || offered.state === 'ended' || this.hasJoined(offered)) continue;
       caller.signal.throwIfAborted();
       const earlier = this.record.refusals[offered.share.shareId];
-      const waits = earlier !== undefined && listingCauses.includes(earlier) && !retries;
+      const keepsEarlierRefusal = earlier !== undefined && listingRefusalCauses.includes(earlier) && !shouldRetry;
       let cause: RefusalCause | null = 'limit';
-      if (refusedFeeds < this.record.machinesMax) cause = waits ? earlier : await this.#join(fleet, offered, caller);
+      if (refusedFeeds < this.record.machinesMax) cause = keepsEarlierRefusal ? earlier : await this.#join(fleet, offered, caller);
       if (cause !== null && cause !== 'limit' && cause !== 'removed') refusedFeeds++;
       if (cause !== null) refusals[offered.share.shareId] = cause;
       if (cause === 'removed' || cause === earlier || (cause !== null && hasReportedRefusal)) continue;

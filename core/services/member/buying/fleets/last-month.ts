@@ -20,30 +20,34 @@ const DAYS = 30;
 
 type LastMonth = Pick<FleetMachineView, 'deliveredPercent' | 'metTemplate' | 'findings' | 'lastArrivalMs'>;
 
-interface Counted extends Omit<LastMonth, 'findings'> {
+interface CachedFigures extends Omit<LastMonth, 'findings'> {
   /** The latest finding of each kind. */
   readonly latest: readonly (PeriodFinding & { readonly count: number })[];
 }
 
-const cache = new WeakMap<Subscription, { readonly inputs: string; readonly counted: Counted }>();
+const cache = new WeakMap<Subscription, { readonly inputs: string; readonly counted: CachedFigures }>();
 
 /**
  * Returns the figures of one machine. `subscriptions` holds the machine's subscriptions, newest first.
  * Each comes with a snapshot of its state, whose `books` record the offers and payments.
  */
-export async function summarizeLastMonth(member: MemberContext, viewed: readonly SubscriptionWithSnapshot[]): Promise<LastMonth> {
-  const [newest] = viewed;
+export async function summarizeLastMonth(member: MemberContext, subscriptions: readonly SubscriptionWithSnapshot[]): Promise<LastMonth> {
+  const [newest] = subscriptions;
   if (newest === undefined) return { deliveredPercent: null, metTemplate: null, findings: [], lastArrivalMs: null };
   const nowMs = Math.max(1000 * newest.snapshot.nowSeconds, member.openHome.clock.nowMs());
-  const inputs = [periodAt(newest.snapshot.subscribed.cadence, nowMs), lastShownPeriod(newest.snapshot), ...viewed.map(cacheKeyOf)].join();
+  const inputs = [
+    periodAt(newest.snapshot.subscribed.cadence, nowMs),
+    lastShownPeriod(newest.snapshot),
+    ...subscriptions.map(cacheKeyOf),
+  ].join();
   const known = cache.get(newest.subscription);
-  const counted = known?.inputs === inputs ? known.counted : await count(member, newest, viewed, nowMs);
+  const counted = known?.inputs === inputs ? known.counted : await computeFigures(member, newest, subscriptions, nowMs);
   cache.set(newest.subscription, { inputs, counted });
 
   const { latest, ...figures } = counted;
   const needsAttention = ({ kind, endMs }: PeriodFinding) =>
     kind === 'outside'
-      ? viewed.some(({ subscription }) => subscription.checks.needsAttention)
+      ? subscriptions.some(({ subscription }) => subscription.checks.needsAttention)
       : kind === 'skipped' && nowMs - endMs < ATTENTION_MS;
   return { ...figures, findings: latest.map((finding) => ({ ...finding, needsAttention: needsAttention(finding) })) };
 }
@@ -63,38 +67,38 @@ function cacheKeyOf({ subscription: { versions, checks }, snapshot: { subscribed
   ].join();
 }
 
-async function count(
+async function computeFigures(
   member: MemberContext,
   newest: SubscriptionWithSnapshot,
-  viewed: readonly SubscriptionWithSnapshot[],
+  subscriptions: readonly SubscriptionWithSnapshot[],
   nowMs: number,
-): Promise<Counted> {
+): Promise<CachedFigures> {
   const { cadence } = newest.snapshot.subscribed;
   const first = periodAt(cadence, nowMs - DAYS * DAY_MS);
   const now = periodAt(cadence, nowMs);
-  const results = viewed.flatMap(({ subscription }) => subscription.checks.results ?? []);
-  const byKind = Map.groupBy(machineFindings(viewed, first, now), ({ kind }) => kind);
+  const results = subscriptions.flatMap(({ subscription }) => subscription.checks.results ?? []);
+  const byKind = Map.groupBy(machineFindings(subscriptions, first, now), ({ kind }) => kind);
   return {
-    deliveredPercent: deliveredPercent(newest, viewed, first, now),
+    deliveredPercent: deliveredPercent(newest, subscriptions, first, now),
     metTemplate: results.length === 0 ? null : new Set(results.flatMap(({ periods }) => periods.met.list([first, now]))).size,
     latest: (['outside', 'skipped', 'incomplete'] as const).flatMap((kind) => {
-      const alike = byKind.get(kind) ?? [];
-      return alike.slice(-1).map((finding) => ({ ...finding, count: alike.length }));
+      const findingsOfKind = byKind.get(kind) ?? [];
+      return findingsOfKind.slice(-1).map((finding) => ({ ...finding, count: findingsOfKind.length }));
     }),
-    lastArrivalMs: await lastArrivalMs(member, viewed),
+    lastArrivalMs: await lastArrivalMs(member, subscriptions),
   };
 }
 
 /** Returns the percentage of the expected periods that were delivered. */
 function deliveredPercent(
   { subscription, snapshot }: SubscriptionWithSnapshot,
-  viewed: readonly SubscriptionWithSnapshot[],
+  subscriptions: readonly SubscriptionWithSnapshot[],
   since: number,
   now: number,
 ): number | null {
   const { cadence } = snapshot.subscribed;
   const timetable = { cadence, calendar: subscription.versions.calendar, promise: promiseOf(subscription.record.listing) };
-  const all = viewed.map((each) => each.snapshot);
+  const all = subscriptions.map((each) => each.snapshot);
   const first = Math.max(since, Math.min(...all.map(({ subscribed }) => subscribed.first)));
   const last = lastShownPeriod(snapshot);
   // The period that has just ended may still be on its way.
@@ -111,8 +115,8 @@ function deliveredPercent(
  * Returns when the newest delivery arrived.
  * The time of its payment on the chain is used, because the program pays as soon as it has checked a delivery.
  */
-async function lastArrivalMs({ openHome }: MemberContext, viewed: readonly SubscriptionWithSnapshot[]): Promise<number | null> {
-  const latest = viewed.flatMap(({ snapshot }) => snapshot.books.lastPayments(0));
+async function lastArrivalMs({ openHome }: MemberContext, subscriptions: readonly SubscriptionWithSnapshot[]): Promise<number | null> {
+  const latest = subscriptions.flatMap(({ snapshot }) => snapshot.books.lastPayments(0));
   const paidSeconds = await openHome.index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.dueAt ?? []));
   return paidSeconds.length === 0 ? null : 1000 * Math.max(...paidSeconds.map(Number));
 }

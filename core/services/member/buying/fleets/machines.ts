@@ -61,8 +61,8 @@ async function findActive(subscriptions: readonly Subscription[]): Promise<Subsc
  * An unlisted feed can be read only with its link, but for a subscribed feed the id is enough, because the subscription stores the link.
  */
 export async function readFeed({ openHome }: MemberContext, { all }: Subscriptions, idOrLink: string) {
-  const wanted = listingNameIn(idOrLink)?.listingId;
-  const subscribed = all.filter(({ listingId }) => listingId === wanted);
+  const requestedListingId = listingNameIn(idOrLink)?.listingId;
+  const subscribed = all.filter(({ listingId }) => listingId === requestedListingId);
   const buying = await findActive(subscribed);
   const { listing, owner } = buying?.record ?? (await readListing(openHome, subscribed[0]?.versions.link ?? idOrLink));
   if (listing.feed === null) throw cannotBuy('LISTING_IS_DATASET', say`This listing is a dataset, and not a feed.`);
@@ -136,8 +136,8 @@ export async function checkMachine(member: MemberContext, subscriptions: Subscri
   const ownTables = currentFleet === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];
   for (const into of new Set(ownTables))
     warnings.push(say`The table ${into} stays, but gets no further deliveries. They go to the fleet's table.`);
-  const further = listing.columns.slice(1 + suppliedColumns(fleet.template, listing).length).map((column) => column.title);
-  if (further.length > 0) warnings.push(say`These columns stay out of the fleet's table: ${further.join(', ')}.`);
+  const extraColumns = listing.columns.slice(1 + suppliedColumns(fleet.template, listing).length).map((column) => column.title);
+  if (extraColumns.length > 0) warnings.push(say`These columns stay out of the fleet's table: ${extraColumns.join(', ')}.`);
 
   const earlier = known === undefined ? [] : listingsOf(known).filter((other) => other !== listingId);
   const machine: Machine = {
@@ -156,8 +156,8 @@ export async function checkMachine(member: MemberContext, subscriptions: Subscri
   // Choose where a replacement feed starts. A free feed may fill the gaps of the earlier feeds.
   // A paid feed cannot skip single periods, so it starts after their last period.
   const next = 1 + Math.max(table.lastOfOtherFeeds, await lastPaidOf(earlier.flatMap((other) => subscriptions.ofListing(other))));
-  const needed = listing.price !== '0' && next > listing.feed.firstPeriod ? next : undefined;
-  const firstPeriod = isKnownFeed ? known.firstPeriod : needed;
+  const requiredFirstPeriod = listing.price !== '0' && next > listing.feed.firstPeriod ? next : undefined;
+  const firstPeriod = isKnownFeed ? known.firstPeriod : requiredFirstPeriod;
   return {
     fleet,
     machine: firstPeriod === undefined ? machine : { ...machine, firstPeriod },

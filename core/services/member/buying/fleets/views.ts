@@ -130,18 +130,18 @@ type MachineStatus = Awaited<ReturnType<typeof readMachine>>;
 /** Reads what a fleet's summary needs. `current` has the newest subscription of the machine's present feed. */
 async function readMachine({ member, subscriptions }: FleetContext, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
-  const resting = all.map((subscription) => restingState(member, subscription));
-  const viewed: (SubscriptionWithSnapshot & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
+  const idleStates = all.map((subscription) => restingState(member, subscription));
+  const withSnapshots: (SubscriptionWithSnapshot & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
   for (const [index, subscription] of all.entries())
-    viewed.push({ subscription, ...(resting[index] ?? (await settledSnapshot(subscription, { waits: false }))) });
-  const snapshots = viewed.map(({ snapshot }) => snapshot);
-  const error = viewed.find(({ obstacle }) => obstacle !== null)?.obstacle;
+    withSnapshots.push({ subscription, ...(idleStates[index] ?? (await settledSnapshot(subscription, { waits: false }))) });
+  const snapshots = withSnapshots.map(({ snapshot }) => snapshot);
+  const error = withSnapshots.find(({ obstacle }) => obstacle !== null)?.obstacle;
   const gaps = new Map(snapshots.flatMap((snapshot) => [...snapshot.gaps]));
-  const current = viewed.find(({ subscription }) => subscription.listingId === machine.listingId);
+  const current = withSnapshots.find(({ subscription }) => subscription.listingId === machine.listingId);
   const health = current
-    ? (resting[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription))))
+    ? (idleStates[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription))))
     : unsubscribed;
-  const month = await summarizeLastMonth(member, viewed);
+  const month = await summarizeLastMonth(member, withSnapshots);
   const hasLostPeriods = [...gaps.values()].some((reason) => reason !== null);
   const needsAttention = health.needsAttention || hasLostPeriods || month.findings.some((finding) => finding.needsAttention);
   return { machine, current, snapshots, error, health, needsAttention, month, notInTable: gaps.size, ...costOf(snapshots) };

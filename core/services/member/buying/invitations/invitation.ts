@@ -298,8 +298,8 @@ export class Invitation {
   }
 
   async #shouldOrder(): Promise<boolean> {
-    const isUnasked = this.record.askedWith === null || (await this.#order?.view())?.state === 'lapsed';
-    return isUnasked && (await this.#readiness()) === 'waiting';
+    const needsRequest = this.record.askedWith === null || (await this.#order?.view())?.state === 'lapsed';
+    return needsRequest && (await this.#readiness()) === 'waiting';
   }
 
   /** Returns what the member lacks before it can order or subscribe, or `waiting` if it lacks nothing. */

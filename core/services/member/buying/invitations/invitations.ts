@@ -63,8 +63,10 @@ export class Invitations implements Feature<'invitation.'> {
     'invitation.list': (request, { isCommand }) => {
       // A command always gets fresh data. The app gets it for a single share whose owner has confirmed this partner only by name, because
       // the user may be watching that page while the owner confirms the partner's code.
-      const isAwaited = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
-      return mapConcurrently(this.#listed(request), 4, (each) => (isCommand || isAwaited(each) ? refreshedView(each) : each.view()));
+      const awaitsCodeConfirmation = ({ record }: Invitation) => request.shareId !== undefined && isVouched(record);
+      return mapConcurrently(this.#listed(request), 4, (each) =>
+        isCommand || awaitsCodeConfirmation(each) ? refreshedView(each) : each.view(),
+      );
     },
     'invitation.remove': async ({ shareId }, caller) => {
       await this.#mutex(() => this.#remove(this.#require(shareId), caller));
@@ -145,8 +147,8 @@ export class Invitations implements Feature<'invitation.'> {
     const known = await this.#sameInvitation(share, caller);
     if (known?.record.isEnded) return known;
 
-    const rivals = this.#all.filter((other) => other !== known && other.record.share.listingId === share.listingId);
-    for (const rival of rivals) {
+    const sameListingInvitations = this.#all.filter((other) => other !== known && other.record.share.listingId === share.listingId);
+    for (const rival of sameListingInvitations) {
       if (!isOver(await refreshedView(rival))) throw acceptedAlready(rival);
       await rival.task.mutex(() => rival.stop(caller));
     }

@@ -46,8 +46,8 @@ export async function readAcceptedListing(member: MemberContext, accepted: Accep
     throw listingChanged(say`The listing costs ${inCoins(price)} coins, but you accepted ${inCoins(accepted.price)}.`);
   const readVersion = accepted.version ?? version;
   const previous = readVersion === version - 1 ? (await readListing(openHome, accepted.listing, readVersion)).listing : undefined;
-  const isAsRead = readVersion === version || (previous !== undefined && keepsVersion(previous, known.listing));
-  if (!isAsRead) throw listingChanged(say`The owner has changed this listing since you read it.`);
+  const isUnchangedSinceRead = readVersion === version || (previous !== undefined && keepsVersion(previous, known.listing));
+  if (!isUnchangedSinceRead) throw listingChanged(say`The owner has changed this listing since you read it.`);
 
   if (terms !== null && terms !== accepted.terms)
     throw new AppError(

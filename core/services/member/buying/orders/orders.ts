@@ -101,8 +101,8 @@ export class Orders implements Feature<'order.'> {
     const stored = this.#ofListing(listing.listingId);
     for (const order of stored) {
       const { state, offerId } = await order.view();
-      const isSame = order.record.listing.version === listing.version;
-      if (state === 'buying' || (state === 'waiting' && isSame)) return order;
+      const isSameVersion = order.record.listing.version === listing.version;
+      if (state === 'buying' || (state === 'waiting' && isSameVersion)) return order;
       if (state === 'paid' && offerId !== null && (await canSupplyData(member, offerId))) return order;
       if (state !== 'waiting') continue;
       await order.cancel();

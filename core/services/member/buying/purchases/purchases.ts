@@ -136,7 +136,7 @@ export async function advanceBuying(
       remedy: 'Do not buy this offer.',
     });
 
-  const asked = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
+  const requestedColumns = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
   const described = describedHash(proved, words);
   const sealedListing = await sealedListingOf(openHome, work.requestId, request.words);
   const machine = boughtMachine(guarded(tradeTools(openHome, watch, request.market), 'buy', rule && (() => rule(described))), {
@@ -179,7 +179,13 @@ export async function advanceBuying(
 
       await saveOrigin(openHome, id, origin);
       await provedPositions(openHome, id, requirement);
-      const expected = { datasetId, datasetRoot, ciphertextHash, asked, origin: seal && { owner, sealedFor: seal.sealedFor } };
+      const expected = {
+        datasetId,
+        datasetRoot,
+        ciphertextHash,
+        asked: requestedColumns,
+        origin: seal && { owner, sealedFor: seal.sealedFor },
+      };
       const verdict = await tables.receive(id, datasetId, { key, label, innerKey: seal?.innerKey }, expected, transferOf(openHome, watch));
       return verdict.ok ? checkClaims() : verdict.reason;
     },
@@ -258,11 +264,11 @@ export async function exportReceived(
 ): Promise<Exported> {
   const tables = await openHome.tables;
   if (!hasReceived(openHome, offerId)) throw notReceived(offerId);
-  const requested = asRequested ? { forPeople: true, asked: await offeredIn(openHome, offerId) } : {};
+  const requested = asRequested ? { forPeople: true, asked: await readOfferedColumns(openHome, offerId) } : {};
   return tables.export(offerId, { ...target, ...requested }, transferOf(openHome, watch));
 }
 
-async function offeredIn(openHome: ReadingHome, offerId: string): Promise<Offered> {
+async function readOfferedColumns(openHome: ReadingHome, offerId: string): Promise<Offered> {
   const work = await loadPurchase(openHome, offerId);
   const requirement = work && (await requestOfPurchase(openHome, work.requestId)).requirement;
   const positions = requirement && (await provedPositions(openHome, offerId, requirement));

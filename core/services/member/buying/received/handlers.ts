@@ -98,9 +98,9 @@ export async function listReceived(
   return pageOf(found, request);
 }
 
-type FileFacts = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
+type FileMetadata = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
 /** Caches each purchase's file name, size and columns by offer id, because they never change and a search needs them for every purchase. */
-const factsCache = new WeakMap<MemberContext, Map<string, FileFacts>>();
+const metadataCache = new WeakMap<MemberContext, Map<string, FileMetadata>>();
 
 async function receivedView(member: MemberContext, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
   const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
@@ -108,13 +108,13 @@ async function receivedView(member: MemberContext, brief: OfferView, listing: Li
   // that listing. A forged chain could present any purchase as the answer to the order.
   const sealedFor = listing && sealedForOf(listing, null);
   const listingTitle = !sealedFor || (await isReceivedFor(member.openHome, offerId, sealedFor)) ? listing?.title : undefined;
-  const known = factsCache.get(member) ?? new Map<string, FileFacts>();
-  const facts = known.get(offerId) ?? (await fileFacts(member, offerId));
-  factsCache.set(member, known.set(offerId, facts));
+  const known = metadataCache.get(member) ?? new Map<string, FileMetadata>();
+  const facts = known.get(offerId) ?? (await readFileMetadata(member, offerId));
+  metadataCache.set(member, known.set(offerId, facts));
   return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words, ...(listingTitle && { listingTitle }) };
 }
 
-async function fileFacts({ openHome }: MemberContext, offerId: string): Promise<FileFacts> {
+async function readFileMetadata({ openHome }: MemberContext, offerId: string): Promise<FileMetadata> {
   const { original, rows, columns } = await (await openHome.tables).received(offerId);
   return {
     fileName: clipped(original?.name ?? '', 255),

@@ -122,13 +122,13 @@ interface ColumnNotes {
 }
 
 export function columnNotes({ requirement, positions, columns, stated }: Origin): ColumnNotes {
-  const described = (some: readonly Column[]) => some.flatMap((column) => roundingNote(column) ?? []);
+  const roundingNotesOf = (some: readonly Column[]) => some.flatMap((column) => roundingNote(column) ?? []);
   const outliers = outlierNotes(stated.outliers, (position) => columns[position]?.title);
-  if (positions === null) return { doubts: [], outliers, rounding: described(columns), concealed: [] };
+  if (positions === null) return { doubts: [], outliers, rounding: roundingNotesOf(columns), concealed: [] };
   return {
     doubts: askedColumns({ requirement, positions }, columns).flatMap(({ doubt }) => doubt ?? []),
     outliers,
-    rounding: described(columns),
-    concealed: described(concealedIn(stated.rounding, positions, columns)),
+    rounding: roundingNotesOf(columns),
+    concealed: roundingNotesOf(concealedIn(stated.rounding, positions, columns)),
   };
 }

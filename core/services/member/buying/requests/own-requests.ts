@@ -32,8 +32,8 @@ export function matchesRequestQuery(
   { state, offers }: Pick<RequirementView, 'state' | 'offers'>,
   texts: () => string[],
 ): boolean {
-  const waits = state === 'open' ? offers === 0 : state !== 'closed';
-  return (filter === undefined || waits) && (!search || matches(search, ...texts()));
+  const isPending = state === 'open' ? offers === 0 : state !== 'closed';
+  return (filter === undefined || isPending) && (!search || matches(search, ...texts()));
 }
 
 export async function listOwnRequests(
@@ -43,22 +43,22 @@ export async function listOwnRequests(
   const { openHome } = member;
   const { index } = openHome;
   const works = await requests(openHome);
-  const isStored = query.stored === true || works.length === 0;
-  const now = isStored ? BigInt(Math.floor(openHome.clock.nowMs() / 1000)) : await timeNow(member);
+  const usesStoredOnly = query.stored === true || works.length === 0;
+  const now = usesStoredOnly ? BigInt(Math.floor(openHome.clock.nowMs() / 1000)) : await timeNow(member);
   const filter = { openAt: now, buyers: openHome.pseudonyms.map(({ address }) => address) };
   // The number of open requests is part of the cache key, because no chain event announces that a request has expired.
-  const counted = isStored ? null : await whileOnline(() => index.requests(filter, { limit: 0 }), null);
+  const openOnChain = usesStoredOnly ? null : await whileOnline(() => index.requests(filter, { limit: 0 }), null);
 
-  const inputs = counted ? [works, revisionsOf(openHome).own, counted.total] : [works, now];
+  const inputs = openOnChain ? [works, revisionsOf(openHome).own, openOnChain.total] : [works, now];
   const { rows, open } = await ownRows(openHome, inputs, async () => {
     const offers = new Map<Hex, number>();
-    if (counted)
+    if (openOnChain)
       for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
     // Omit the requests that orders and subscriptions have published, because those have their own lists.
     const rows = works
       .filter(({ words }) => orderIn(words) === null)
       .map((work): OwnRow => {
-        const isOpen = counted ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
+        const isOpen = openOnChain ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
         const publishedState = isOpen ? 'open' : 'closed';
         return { work, state: work.state === 'published' ? publishedState : work.state, offers: offers.get(work.requestId) ?? 0 };
       });
@@ -68,7 +68,7 @@ export async function listOwnRequests(
 
   const matching = rows.filter((row) => matchesRequestQuery(query, row, () => requestTexts(row.work.requestId, requirementOf(row.work))));
   const { items, total } = pageOf(matching, query);
-  const views = items.map(({ work }) => (counted ? ownRequestView(member, work, now) : storedRequestView(member, work, now)));
+  const views = items.map(({ work }) => (openOnChain ? ownRequestView(member, work, now) : storedRequestView(member, work, now)));
   return { items: await Promise.all(views), total, all: rows.length, open };
 }
 

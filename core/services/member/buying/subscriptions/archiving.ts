@@ -26,7 +26,7 @@ const BATCH = 200;
  * Progress is shown for at least this many deliveries, because archiving them takes seconds.
  * Such a backlog occurs after an update of the program.
  */
-const SHOWN_MIN = 1000;
+const PROGRESS_MIN_DELIVERIES = 1000;
 /** In these states, a purchase still needs the key of its data. The network gives out that key for only 30 days after the payment. */
 const statesWithoutKey: readonly BoughtWork['state'][] = ['found', 'fetched', 'bought'];
 
@@ -35,7 +35,7 @@ export async function archiveFinished(
   member: MemberContext,
   all: readonly Subscription[],
   signal: AbortSignal,
-  least = BATCH,
+  minCount = BATCH,
 ): Promise<void> {
   const { openHome } = member;
   const archive = archiveOf(openHome.home);
@@ -46,14 +46,14 @@ export async function archiveFinished(
   // Deleting these files first makes room on a full disk.
   await dropCiphertexts(openHome, works.filter(isFinished), signal);
 
-  const periods = await openHome.index.reading(() => waitingPeriods(member, all));
+  const periods = await openHome.index.reading(() => archivablePeriods(member, all));
   const undecryptable = works.filter(({ offerId, state }) => periods.has(offerId) && statesWithoutKey.includes(state));
   await dropCiphertexts(openHome, undecryptable, signal);
 
   const waiting = [...periods];
-  if (waiting.length < least) return;
+  if (waiting.length < minCount) return;
   await openHome.prepareFolders();
-  const task = waiting.length >= SHOWN_MIN ? conversionTask(openHome.home, member.host, 'archive') : undefined;
+  const task = waiting.length >= PROGRESS_MIN_DELIVERIES ? conversionTask(openHome.home, member.host, 'archive') : undefined;
   try {
     for (let done = 0; done < waiting.length; done += BATCH) {
       signal.throwIfAborted();
@@ -71,7 +71,7 @@ export async function archiveFinished(
 }
 
 /** Returns the period of each offer that can be archived. An offer that the user bought from another owner or feed is left out. */
-async function waitingPeriods({ openHome }: MemberContext, all: readonly Subscription[]): Promise<Map<string, number>> {
+async function archivablePeriods({ openHome }: MemberContext, all: readonly Subscription[]): Promise<Map<string, number>> {
   const archive = archiveOf(openHome.home);
   const waiting = new Map<string, number>();
   for (const subscription of all) {

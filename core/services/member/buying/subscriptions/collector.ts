@@ -41,7 +41,7 @@ const STEPS_MAX = 100;
 
 const takenText = say`The table already has this period from another feed of the machine.`;
 
-interface Watched {
+interface WatchedTable {
   readonly target: GrowingTarget;
   readonly watcher: TableWatcher;
 }
@@ -67,7 +67,7 @@ export class Collector implements TableWriter {
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
   readonly #versions = new Map<number, Listing | AppError>();
   readonly #beforeUpkeep: (snapshot: SubscriptionSnapshot) => Promise<void>;
-  #watched: Watched | undefined;
+  #watched: WatchedTable | undefined;
   /** The id of the table's last snapshot that was seen to have all of `#held`. */
   #snapshotId: string | undefined;
   /** The table that was compared last, and whether that table is set to be compacted. */
@@ -186,7 +186,7 @@ export class Collector implements TableWriter {
   }
 
   /** Registers with the watcher of the subscription's current table, and unregisters from the previous watcher if the table has changed. */
-  async #follow(record: SubscriptionRecord): Promise<Watched | undefined> {
+  async #follow(record: SubscriptionRecord): Promise<WatchedTable | undefined> {
     const target = targetOf(record.listing, record) ?? undefined;
     const before = this.#watched?.target;
     if (isDeepStrictEqual(target, before)) return this.#watched;
@@ -209,7 +209,7 @@ export class Collector implements TableWriter {
    * Writes the missing deliveries, and then repairs or compacts the table.
    * Writing comes first, so that a failed compaction delays no delivery.
    */
-  async #reconcile(watched: Watched, snapshot: SubscriptionSnapshot, record: SubscriptionRecord, caller: Caller): Promise<void> {
+  async #reconcile(watched: WatchedTable, snapshot: SubscriptionSnapshot, record: SubscriptionRecord, caller: Caller): Promise<void> {
     const { target, watcher } = watched;
     const { openHome } = this.#member;
     const { signal } = caller;
@@ -255,7 +255,7 @@ export class Collector implements TableWriter {
 
   /** Looks the payments up in the table, and adds each to either `#held` or `gaps`. */
   async #compare(
-    { target, watcher }: Watched,
+    { target, watcher }: WatchedTable,
     payments: readonly PaidPeriod[],
     snapshot: SubscriptionSnapshot,
     record: SubscriptionRecord,

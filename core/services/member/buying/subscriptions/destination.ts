@@ -9,12 +9,12 @@ import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import {
-  type AskedAccess,
   type BucketAccess,
   invalidDestination,
   isBucketAddress,
   isCsvPath,
   parseBucketAddress,
+  type RequestedBucketAccess,
   requireLocalPath,
 } from '../../../../operations/destination.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -46,7 +46,7 @@ export interface Destination {
 interface Choice {
   readonly path?: string | undefined;
   readonly compact?: boolean | 'if-new' | undefined;
-  readonly bucket?: AskedAccess | undefined;
+  readonly bucket?: RequestedBucketAccess | undefined;
   readonly keepDays?: number | null | undefined;
 }
 
@@ -109,7 +109,7 @@ export function checkedPath(path: string): string {
   return path;
 }
 
-function checkedAccess(into: string | null, choice: AskedAccess | undefined, stored: BucketAccess | null): BucketAccess | null {
+function checkedAccess(into: string | null, choice: RequestedBucketAccess | undefined, stored: BucketAccess | null): BucketAccess | null {
   const access = choice ?? stored;
   if (into === null || !isBucketAddress(into)) {
     if (access === null) return null;

@@ -47,13 +47,13 @@ export async function exportFeed(
 ): Promise<Exported> {
   const { listing, owner } = subscription.record;
   const selection = await readWithAge(member.openHome, async (asOfMs) => ({
-    ...(await select([subscription], request, caller)),
+    ...(await selectDeliveries([subscription], request, caller)),
     asOfMs,
   }));
   const latest = selection.offerIds.at(-1);
   const confirmed = latest === undefined ? null : await nameOfPurchase(member.openHome, latest, owner);
   const source = `Feed ${listing.listingId}, received with Vouchsafe. ${english(recordedBy(confirmed))}`;
-  return write(member, selection, { columns: listing.columns, source }, request, caller);
+  return writeExport(member, selection, { columns: listing.columns, source }, request, caller);
 }
 
 /** Exports several machines of a fleet into one file. `machines` maps each machine's name to its subscriptions, newest first. */
@@ -67,14 +67,14 @@ export async function exportMachines(
   const parts: (Selection & { readonly machine: string })[] = [];
   const asOfMs = await readWithAge(member.openHome, async (indexMs) => {
     for (const [machine, subscriptions] of machines)
-      parts.push({ machine, ...(await select(subscriptions.toReversed(), request, caller, true)) });
+      parts.push({ machine, ...(await selectDeliveries(subscriptions.toReversed(), request, caller, true)) });
     return indexMs;
   });
   const selection = { offerIds: parts.flatMap(({ offerIds }) => offerIds), reasons: parts.flatMap(({ reasons }) => reasons), asOfMs };
   const names = parts.flatMap(({ machine, offerIds }) => offerIds.map(() => machine));
   const checks = parts.flatMap((part) => part.checks);
   const shape = { columns: template.columns, machines: names, source: `Fleet "${name}", received with Vouchsafe` };
-  const exported = await write(member, selection, checkColumns ? { ...shape, checks } : shape, request, caller);
+  const exported = await writeExport(member, selection, checkColumns ? { ...shape, checks } : shape, request, caller);
   const missed = checks.filter(({ result }) => result !== 'met').length;
   if (checkColumns || missed === 0) return exported;
   const warning = say`Periods in this file that do not meet the fleet's template: ${missed}. Add the check columns to the fleet's table to see which.`;
@@ -82,7 +82,7 @@ export async function exportMachines(
 }
 
 /** Takes each period once, from the first subscription that can supply it. */
-async function select(
+async function selectDeliveries(
   subscriptions: readonly Subscription[],
   request: ExportRequest,
   { signal }: Caller,
@@ -113,7 +113,7 @@ async function select(
   };
 }
 
-async function write(
+async function writeExport(
   { openHome }: MemberContext,
   { offerIds, reasons, asOfMs }: Omit<Selection, 'checks'> & { readonly asOfMs: number | undefined },
   shape: Omit<FeedStretch, 'fromMs' | 'untilMs'>,
@@ -121,14 +121,18 @@ async function write(
   { signal, onProgress }: Caller,
 ): Promise<Exported> {
   const { path, format, replaces = true } = request;
-  const lacking = [...Map.groupBy(reasons, (reason) => english(reason)).values()].map(
+  const missingPeriodWarnings = [...Map.groupBy(reasons, (reason) => english(reason)).values()].map(
     (same) => say`The export lacks ${same.length} of the delivered periods. ${sentenceOf(same[0] as LocalizedText)}`,
   );
   if (offerIds.length === 0)
-    throw cannotBuy('EXPORT_NOT_POSSIBLE', lacking[0] ?? say`No period in this time range has been delivered.`, say`Choose another time.`);
+    throw cannotBuy(
+      'EXPORT_NOT_POSSIBLE',
+      missingPeriodWarnings[0] ?? say`No period in this time range has been delivered.`,
+      say`Choose another time.`,
+    );
   const stretch = { ...shape, ...rangeOf(request) };
   const options = { signal, onProgress: progressOf('copy', onProgress) };
   const { rows, notes } = await (await openHome.tables).exportDeliveries(offerIds, stretch, { path, format, replaces }, options);
   const age = asOfMs === undefined ? [] : [madeOffline(asOfMs)];
-  return { path, periods: offerIds.length, rows, warnings: [...age, ...lacking, ...notes] };
+  return { path, periods: offerIds.length, rows, warnings: [...age, ...missingPeriodWarnings, ...notes] };
 }

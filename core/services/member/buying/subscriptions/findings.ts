@@ -22,7 +22,7 @@ const skipped: Found = {
 };
 const paused: Found = { kind: 'skipped', why: say`The owner had paused the feed, and does not deliver this period.` };
 /** General reasons for old periods, whose details are not stored any more. */
-const summaries = {
+const genericReasons = {
   outside: say`A value lies outside the template's range.`,
   incomplete: say`The period lacks readings that the template asks for.`,
 };
@@ -32,7 +32,7 @@ export function findingsOf(subscription: Subscription, snapshot: Snapshot, first
   const { fleet } = subscription.record;
   if (fleet === undefined) return [];
   const { results } = subscription.checks;
-  const missed = results === undefined ? [] : missedPeriods(results, first, last);
+  const missed = results === undefined ? [] : periodsFailingTemplate(results, first, last);
   // A machine that has joined by a customer's invitation withholds no period. It only sends an incomplete period late, after newer periods,
   // which would look like a skip. So report no skipped periods for such a machine.
   const withheld = fleet.customer === undefined ? skippedPeriods(subscription, snapshot, first, last) : [];
@@ -44,12 +44,12 @@ export function findingsOf(subscription: Subscription, snapshot: Snapshot, first
     });
 }
 
-function missedPeriods({ periods, misses }: CheckResults, first: number, last: number): Map<number, Found> {
+function periodsFailingTemplate({ periods, misses }: CheckResults, first: number, last: number): Map<number, Found> {
   const found = new Map<number, Found>();
   for (const kind of ['outside', 'incomplete'] as const)
     for (const period of periods[kind].list([first, last])) {
       const noted = misses.get(period);
-      found.set(period, { kind, why: noted === undefined ? summaries[kind] : describeMiss(noted.miss) });
+      found.set(period, { kind, why: noted === undefined ? genericReasons[kind] : describeMiss(noted.miss) });
     }
   return found;
 }
@@ -77,10 +77,10 @@ function skippedPeriods({ record, versions }: Subscription, { subscribed, books 
  * Merges the findings of a machine's subscriptions, which are ordered newest first.
  * A period does not count as skipped if another feed of the machine has delivered it.
  */
-export function machineFindings(viewed: readonly SubscriptionWithSnapshot[], first: number, last: number): PeriodFinding[] {
-  const all = viewed.flatMap(({ subscription, snapshot }) => findingsOf(subscription, snapshot, first, last));
+export function machineFindings(subscriptions: readonly SubscriptionWithSnapshot[], first: number, last: number): PeriodFinding[] {
+  const all = subscriptions.flatMap(({ subscription, snapshot }) => findingsOf(subscription, snapshot, first, last));
   const isDelivered = (atMs: number) =>
-    viewed.some(({ snapshot: { books, subscribed } }) => books.deliveryFor(periodAt(subscribed.cadence, atMs)) !== undefined);
+    subscriptions.some(({ snapshot: { books, subscribed } }) => books.deliveryFor(periodAt(subscribed.cadence, atMs)) !== undefined);
   const valid = all.filter(({ kind, startMs }) => kind !== 'skipped' || !isDelivered(startMs));
   return [...new Map(valid.map((finding) => [finding.startMs, finding])).values()].sort((left, right) => left.startMs - right.startMs);
 }

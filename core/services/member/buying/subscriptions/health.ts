@@ -44,7 +44,7 @@ export function restingState(
 }
 
 type NetworkFacts = Pick<SubscriptionFacts, 'connection' | 'error'>;
-const readingNetwork = new WeakMap<MemberContext, Promise<NetworkFacts>>();
+const pendingNetworkReads = new WeakMap<MemberContext, Promise<NetworkFacts>>();
 
 /** Reads the state of the network. The monitor examines all subscriptions at once, so concurrent calls share one read. */
 function networkFacts(member: MemberContext): Promise<NetworkFacts> {
@@ -52,8 +52,8 @@ function networkFacts(member: MemberContext): Promise<NetworkFacts> {
     connection: await neededParts(member, 'subscription'),
     error: await forkErrorOf(member.openHome.index.provider),
   });
-  const reading = readingNetwork.get(member) ?? read().finally(() => readingNetwork.delete(member));
-  readingNetwork.set(member, reading);
+  const reading = pendingNetworkReads.get(member) ?? read().finally(() => pendingNetworkReads.delete(member));
+  pendingNetworkReads.set(member, reading);
   return reading;
 }
 
@@ -71,8 +71,8 @@ const lastChainFacts = new WeakMap<Subscription, ChainFacts>();
 async function chainFacts({ openHome: { index, memory } }: MemberContext, subscription: Subscription): Promise<ChainFacts> {
   const { task, record, lastSnapshot } = subscription;
   const known = lastChainFacts.get(subscription);
-  const isResting = record.fleet !== undefined && task.status.state === 'waiting' && memory.loss === null;
-  if (isResting && known !== undefined && known.snapshot === lastSnapshot) return known;
+  const isIdle = record.fleet !== undefined && task.status.state === 'waiting' && memory.loss === null;
+  if (isIdle && known !== undefined && known.snapshot === lastSnapshot) return known;
 
   const read = async () => {
     const snapshot = await subscription.snapshot();

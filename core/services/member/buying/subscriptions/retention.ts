@@ -43,11 +43,12 @@ export async function dropExpired(
   const { openHome } = member;
   if (own.record.keepDays === undefined) return;
   const { listingId } = own.record.listing;
-  const sharing = () => all.filter(({ record }) => record.listing.listingId === listingId);
-  const settings = () => JSON.stringify(sharing().map(({ record }) => [record.into, record.keepDays, record.limits.last]));
+  const subscriptionsOfFeed = () => all.filter(({ record }) => record.listing.listingId === listingId);
+  const settings = () => JSON.stringify(subscriptionsOfFeed().map(({ record }) => [record.into, record.keepDays, record.limits.last]));
   const checkedSettings = settings();
   let expired = await expiredCopies(member, own, nowMs);
-  for (const subscription of sharing()) if (expired.length > 0) expired = await releasedBy(member, subscription, expired, nowMs, signal);
+  for (const subscription of subscriptionsOfFeed())
+    if (expired.length > 0) expired = await copiesNotNeededBy(member, subscription, expired, nowMs, signal);
 
   for (let done = 0; done < expired.length && settings() === checkedSettings; done += BATCH) {
     signal.throwIfAborted();
@@ -92,7 +93,13 @@ function periodsCovered(snapshot: Snapshot, copies: readonly Copy[]): Set<number
  * Returns those of `copies` that this subscription does not need any more.
  * The table is read again, because the result of the last comparison with it may be outdated.
  */
-async function releasedBy({ openHome }: MemberContext, subscription: Subscription, copies: Copy[], nowMs: number, signal: AbortSignal) {
+async function copiesNotNeededBy(
+  { openHome }: MemberContext,
+  subscription: Subscription,
+  copies: Copy[],
+  nowMs: number,
+  signal: AbortSignal,
+) {
   const snapshot = await subscription.snapshot();
   const { record } = subscription;
   const needed = periodsCovered(snapshot, copies);

@@ -30,7 +30,7 @@ export interface Snapshot extends SubscriptionSnapshot {
 }
 
 /** The user is warned when only this fraction of the budget or of the time is left. */
-const WARNING_SHARE = 0.1;
+const WARNING_FRACTION = 0.1;
 const WARNING_SECONDS_MAX = 7 * 86_400;
 
 /** Returns the failed deliveries that the user must acknowledge before the subscription buys again. */
@@ -101,13 +101,13 @@ export function warningsOf(snapshot: Snapshot): Map<string, Sentence> {
     warnings.set(`clock ${revision}`, say`The clock of this computer was days ahead, so the owner makes no offers. Set the clock right.`);
   const sold = books.unpaidOf(subscribed.subscriptionId).filter((offer) => offer.state === 'sold');
   const bought = sold.length + books.paidCount(subscribed.subscriptionId);
-  const toCome = last - subscribed.first + 1 - bought;
+  const periodsToCome = last - subscribed.first + 1 - bought;
   const affordable = bought + left;
-  if (left > 0 && left < Math.min(toCome, affordable) && left <= Math.ceil(WARNING_SHARE * affordable))
+  if (left > 0 && left < Math.min(periodsToCome, affordable) && left <= Math.ceil(WARNING_FRACTION * affordable))
     warnings.set(`budget ${revision}`, say`The budget is almost used up. Periods that it still pays for: ${left}.`);
 
   const length = end - periodRange(subscribed.cadence, subscribed.first).fromMs / 1000;
-  if (nowSeconds < end && end - nowSeconds <= Math.min(WARNING_SHARE * length, WARNING_SECONDS_MAX))
+  if (nowSeconds < end && end - nowSeconds <= Math.min(WARNING_FRACTION * length, WARNING_SECONDS_MAX))
     warnings.set(`time ${last}`, say`The subscription ends soon: ${new Date(1000 * end)}.`);
   return warnings;
 }

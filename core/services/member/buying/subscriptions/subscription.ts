@@ -100,7 +100,7 @@ export class Subscription {
     this.contents = new Contents(member.openHome, this.versions);
     this.#events = new DeliveryEvents(member, this);
     this.checks = new TemplateChecks(member, this);
-    this.collector = new Collector(member, this.checks, (standing) => this.#events.send(standing));
+    this.collector = new Collector(member, this.checks, (currentSnapshot) => this.#events.send(currentSnapshot));
     this.task = member.scheduler.add({
       name: `subscription ${record.subscriptionId}`,
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),

@@ -201,8 +201,8 @@ export class Subscriptions implements Feature<'subscription.'> {
 }
 
 /** Returns the only subscription whose id begins with `idPrefix`. */
-function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly One[], typed: string): One {
-  const start = `0x${typed.toLowerCase().replace(/^0x/, '')}`;
+function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly One[], idPrefix: string): One {
+  const start = `0x${idPrefix.toLowerCase().replace(/^0x/, '')}`;
   const [found, other] = start === '0x' ? [] : all.filter(({ subscriptionId }) => subscriptionId.startsWith(start));
   if (found !== undefined && other === undefined) return found;
   const what = found === undefined ? say`You have no such subscription.` : say`The ids of several subscriptions begin like this.`;

@@ -39,11 +39,11 @@ const VIEWERS_MAX = 2 * SERIES_READ_MAX;
 export async function cachedViewer(
   openHome: ReadingHome,
   subject: object,
-  viewed: readonly SubscriptionWithSnapshot[],
+  subscriptions: readonly SubscriptionWithSnapshot[],
   create: () => Viewer,
 ): Promise<Viewer> {
   const { mtimeMs, nlink } = await stat(openHome.receivedFolder(''));
-  const stamp = [mtimeMs, nlink, archiveOf(openHome.home).revision, ...viewed.map(cacheKeyOf)].join();
+  const stamp = [mtimeMs, nlink, archiveOf(openHome.home).revision, ...subscriptions.map(cacheKeyOf)].join();
   const cache = viewers.get(openHome) ?? new Map();
   viewers.set(openHome, cache);
   const known = cache.get(subject);
@@ -112,12 +112,12 @@ export function subscriptionPeriods(subscription: Subscription, snapshot: Snapsh
  * Returns the problems of one machine within a time range, such as skipped periods or values outside their limits.
  * `subscriptions` holds the machine's subscriptions.
  */
-export function findingsWithin(viewed: readonly SubscriptionWithSnapshot[], { from, to }: Range): PeriodFinding[] {
-  const [newest] = viewed;
+export function findingsWithin(subscriptions: readonly SubscriptionWithSnapshot[], { from, to }: Range): PeriodFinding[] {
+  const [newest] = subscriptions;
   if (newest === undefined) return [];
   const { subscribed, nowSeconds } = newest.snapshot;
   const periodOf = (atMs: number) => periodAt(subscribed.cadence, Math.max(0, Math.min(atMs, 1000 * nowSeconds)));
-  const findings = machineFindings(viewed, periodOf(Math.floor(from)), periodOf(Math.ceil(to) - 1));
+  const findings = machineFindings(subscriptions, periodOf(Math.floor(from)), periodOf(Math.ceil(to) - 1));
   return findings.filter(({ endMs }) => endMs > from).slice(-FINDINGS_MAX);
 }
 

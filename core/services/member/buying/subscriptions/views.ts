@@ -169,7 +169,7 @@ export function periodsView(member: MemberContext, subscription: Subscription, p
   return member.openHome.index.reading(async () => {
     const { snapshot } = await settledSnapshot(subscription);
     const periods = await periodPage(member, subscription, snapshot, page);
-    await measure(subscription, snapshot, periods.items, page.withColumns === true);
+    await addCoverageAndRounding(subscription, snapshot, periods.items, page.withColumns === true);
     return periods;
   });
 }
@@ -178,7 +178,12 @@ export function periodsView(member: MemberContext, subscription: Subscription, p
  * Adds to each paid period how complete its readings are (coverage) and which columns were rounded, if its data is stored locally.
  * An error is shown as the period's `reason`.
  */
-async function measure({ collector, contents, record }: Subscription, snapshot: Snapshot, views: DeliveryView[], withColumns: boolean) {
+async function addCoverageAndRounding(
+  { collector, contents, record }: Subscription,
+  snapshot: Snapshot,
+  views: DeliveryView[],
+  withColumns: boolean,
+) {
   const { cadence } = snapshot.subscribed;
   for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
     const paid = snapshot.books.settledFor(periodAt(cadence, view.startMs)) as PaidPeriod;
@@ -227,7 +232,7 @@ export async function periodPage(
     if (offerId === null && books.kept.has(period))
       outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
     const inTable = subscription.collector.isInTable(period);
-    const facts = await offerFacts(member, offerId, endMs);
+    const facts = await readOfferDetails(member, offerId, endMs);
     const finding = findings.get(startMs) ?? null;
     items.push({ startMs, endMs, offerId, ...outcome, finding, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
   }
@@ -284,15 +289,15 @@ function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot,
 
   // These rules refuse an offer for good: wrong owner, version, contents or terms, a missed deadline, or a stopped subscription.
   const { B1, B15, B4, B5, B16, B13 } = purchaseRules;
-  const lasting = refusalOf(offer, snapshot, { B1, B15, B4, B5, B16, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
-  if (lasting !== null) return { state: 'missing', reason: lasting };
+  const permanentRefusal = refusalOf(offer, snapshot, { B1, B15, B4, B5, B16, B13 }) ?? setAside.get(offer.offerId)?.reason ?? null;
+  if (permanentRefusal !== null) return { state: 'missing', reason: permanentRefusal };
   // Ignore the rule that refuses every offer while another period is being bought (rule B7).
   // That wait is normal, unless a delivery has failed its check.
   const { B7: _, ...others } = purchaseRules;
   return { state: 'waiting', reason: refusalOf(offer, snapshot, failedDeliveries(snapshot).length > 0 ? purchaseRules : others) };
 }
 
-async function offerFacts({ openHome }: MemberContext, offerId: string | null, endMs: number) {
+async function readOfferDetails({ openHome }: MemberContext, offerId: string | null, endMs: number) {
   if (offerId === null) return { rows: null, recordedAfterSeconds: null };
   return openHome.index.read((tables) => {
     const offer = tables.offer(BigInt(offerId));

@@ -108,14 +108,14 @@ async function listDatasets(
   const candidates = newestFirst.filter((work) => partsOf !== undefined || archived === (work.archived === true));
   const listed = underSources(candidates, (id) => parts.get(id)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
   const candidateIds = new Set(candidates.map(({ datasetId }) => datasetId));
-  const isLeftOut = (datasetId: Hex) => {
+  const isHiddenPart = (datasetId: Hex) => {
     const part = parts.get(datasetId);
     return withoutOfferParts && part?.forOffer && candidateIds.has(part.sourceId);
   };
   const found = listed.filter(({ datasetId, name }) => {
     const { file, root, part, columns = [] } = known?.get(datasetId) ?? {};
     const sources = part ? [names.get(part.sourceId), root && names.get(root)] : [];
-    return !isLeftOut(datasetId) && matches(search, name, ...sources, file?.name, ...columns.filter((title) => title !== null));
+    return !isHiddenPart(datasetId) && matches(search, name, ...sources, file?.name, ...columns.filter((title) => title !== null));
   });
 
   const { items, total } = pageOf(found, page);
@@ -130,8 +130,9 @@ async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dat
   // Find the datasets whose publishing is stuck.
   // If its first step failed, a dataset is still `imported`, and only the agenda knows of the failure.
   const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
-  const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
-  const views = await mapConcurrently([...atStart, ...halfDone], READS_AT_ONCE, (work) => datasetView(member, work, 0));
+  const failedAtFirstStep =
+    failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
+  const views = await mapConcurrently([...failedAtFirstStep, ...halfDone], READS_AT_ONCE, (work) => datasetView(member, work, 0));
   const stopped = views.filter((view) => view.obstacle !== null && !resumesAutomatically(view));
   return { total: newestFirst.length, stopped: stopped.map(({ datasetId, name }) => ({ datasetId, name })) };
 }

@@ -5,7 +5,7 @@
 
 import { beyondSentences, withoutOriginal } from '../../../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../../../dataset/import/doubts.ts';
-import { sureSpelling } from '../../../../dataset/units/spelling.ts';
+import { unambiguousSpelling } from '../../../../dataset/units/spelling.ts';
 import type { ImportRequest } from '../../../../operations/datasets.ts';
 import type { ResponseOf } from '../../../../operations/table.ts';
 import type { Requirement } from '../../../../proofs/conditions/requirement.ts';
@@ -56,7 +56,7 @@ export async function importDataset(
 
 function expectedUnits({ units = {} }: ImportRequest, requirement?: Requirement): ReadonlyMap<string, string> {
   const expected = new Map(Object.entries(units));
-  for (const slot of requirement?.slots ?? []) if (slot.kind === 'number') expected.set(slot.asks, sureSpelling(slot.unit));
+  for (const slot of requirement?.slots ?? []) if (slot.kind === 'number') expected.set(slot.asks, unambiguousSpelling(slot.unit));
   return expected;
 }
 

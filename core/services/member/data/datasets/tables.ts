@@ -257,11 +257,11 @@ function sendReadings(
   const step = `readings-${deployment.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`;
   return sendOnce(documents, step, transfer.signal, async (shared) => {
     if ((await acceptedSegments(tools, dataset, column, async () => proofs)) >= until) return;
-    const shown = proved.map(({ publicSignals, proof }) => {
+    const proofArguments = proved.map(({ publicSignals, proof }) => {
       const [summary, before, next] = publicSignals as [string, string, string];
       return { summary, before, next, proof };
     });
-    const call = { contract: 'tradeMarket', method: 'proveReadings', arguments: [shown] } as const;
+    const call = { contract: 'tradeMarket', method: 'proveReadings', arguments: [proofArguments] } as const;
     await outbox.perform(step, keysOf(dataset.pseudonymIndex).account, call, shared);
   });
 }

@@ -25,8 +25,8 @@ export async function describeDatasetById(member: MemberContext, datasetId: Hex)
 export async function datasetView(member: MemberContext, work: DatasetWork, offerCount: number): Promise<DatasetView> {
   const { datasetId } = work;
   const job = member.agenda.view({ kind: 'dataset', id: datasetId });
-  const older = work.version === 2 ? undefined : await (await member.openHome.version1)?.views.dataset(datasetId);
-  const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
+  const version1View = work.version === 2 ? undefined : await (await member.openHome.version1)?.views.dataset(datasetId);
+  const file = work.version === 2 ? await readFileMetadata(member, datasetId) : version1View?.file;
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
   // Once a dataset is ready, its job only downloads the keys for making proofs.
@@ -37,7 +37,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork, offe
     datasetId,
     name: work.name,
     ...noFile,
-    ...(older && { hasOriginal: true, isOfVersion1: true }),
+    ...(version1View && { hasOriginal: true, isOfVersion1: true }),
     ...file,
     part: await partView(member, datasetId),
     sealed: work.sealed !== undefined,
@@ -53,7 +53,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork, offe
     headerHash: encrypted?.headerHash ?? null,
     ciphertextHash: encrypted?.ciphertextHash ?? null,
     recordedInBlock: work.state === 'recorded' || work.state === 'ready' ? work.recordedInBlock : null,
-    offers: older?.offers ?? offerCount,
+    offers: version1View?.offers ?? offerCount,
   };
 }
 
@@ -68,10 +68,13 @@ async function partView(member: MemberContext, datasetId: Hex): Promise<DatasetV
   return { sourceId, sourceName: source?.name ?? null, depth, forOffer };
 }
 
-type FileFacts = Pick<DatasetView, 'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
+type FileMetadata = Pick<
+  DatasetView,
+  'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'
+>;
 
 /** The placeholder for a dataset whose files are missing. */
-const noFile: FileFacts = {
+const noFile: FileMetadata = {
   hasOriginal: false,
   zone: null,
   fileName: '',
@@ -82,7 +85,7 @@ const noFile: FileFacts = {
   misreadUnits: [],
 };
 
-async function fileOfTable({ openHome }: MemberContext, datasetId: Hex): Promise<FileFacts | undefined> {
+async function readFileMetadata({ openHome }: MemberContext, datasetId: Hex): Promise<FileMetadata | undefined> {
   const tables = await openHome.tables;
   if (!existsSync(tables.ownFolder(datasetId))) return undefined;
   const { columns, rows, original } = await tables.document(datasetId);

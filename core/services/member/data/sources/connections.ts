@@ -18,7 +18,7 @@ import type { RequestOf } from '../../../../operations/table.ts';
 import type { Documents } from '../../../../sharing/documents/documents.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { Handlers } from '../../work/member-context.ts';
-import { accessAt } from './machine-access.ts';
+import { mergeAccessForAddress } from './machine-access.ts';
 import { ownCertificate, ownCertificateView, saveCertificate } from './own-certificate.ts';
 import { requireSource, type StoredAccess, type StoredSource } from './stored-sources.ts';
 
@@ -116,8 +116,8 @@ export class Connections {
     const generation = this.#generation;
     const before = await this.#machineAt(to);
     const { kind } = before;
-    const address = 'source' in to && to.url !== undefined ? await newAddress(kind, { address: to.url }) : before.address;
-    const access = await accessAt(address, before, given);
+    const address = 'source' in to && to.url !== undefined ? await validateNewAddress(kind, { address: to.url }) : before.address;
+    const access = await mergeAccessForAddress(address, before, given);
 
     if ('connectionId' in to) await this.#end(to.connectionId);
     while (this.#open.size >= CONNECTIONS_MAX) await this.#end(this.#open.keys().next().value as string);
@@ -213,7 +213,7 @@ export function isSameClient({ address, machine }: StoredSource, other: Machine)
 }
 
 /** Checks another address for a stored source. @throws AppError `SOURCE_ADDRESS_INVALID`, `SOURCE_CHOICE_INVALID` */
-export async function newAddress(kind: SourceKindName, given: SourceAddress): Promise<string> {
+export async function validateNewAddress(kind: SourceKindName, given: SourceAddress): Promise<string> {
   const found = await kindAt(given.address);
   if (found?.name === kind) return found.check(given);
   throw choiceInvalid(say`The new address is of another kind than the source.`, say`Check the address, or add a new source for it.`);

@@ -19,11 +19,13 @@ const FILE_BYTES_MAX = 500_000;
  * Merges `given` into a stored login. A new user name does not inherit the password, and a new certificate authority replaces the confirmed
  * fingerprint of the server's certificate. @throws AppError `MACHINE_ACCESS_INVALID`
  */
-export async function accessWith(kind: SourceKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
+export async function mergeAccess(kind: SourceKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
   const { singleLogin } = await loadKind(kind);
-  if (singleLogin && given.identity !== undefined && given.user !== undefined) throw invalid(singleLogin, say`Give only one of them.`);
+  if (singleLogin && given.identity !== undefined && given.user !== undefined)
+    throw invalidAccessError(singleLogin, say`Give only one of them.`);
   const user = given.user ?? (singleLogin && given.identity !== undefined ? undefined : before.user);
-  if (given.password !== undefined && user === undefined) throw invalid(say`A password needs a user's name.`, say`Give the name too.`);
+  if (given.password !== undefined && user === undefined)
+    throw invalidAccessError(say`A password needs a user's name.`, say`Give the name too.`);
   const earlierIdentity = singleLogin && given.user !== undefined ? undefined : before.identity;
   return {
     user,
@@ -43,12 +45,12 @@ export async function accessWith(kind: SourceKindName, before: StoredAccess, giv
  * The consent to an unencrypted connection holds only for the host for which it was given.
  * @throws AppError `MACHINE_PASSWORD_NEEDED`, `MACHINE_ACCESS_INVALID`
  */
-export async function accessAt(
+export async function mergeAccessForAddress(
   address: string,
   before: { readonly kind: SourceKindName; readonly address: string; readonly access: StoredAccess },
   given: MachineAccess = {},
 ): Promise<StoredAccess> {
-  const access = await accessWith(before.kind, before.access, given);
+  const access = await mergeAccess(before.kind, before.access, given);
   if (address === before.address) return access;
 
   const from = new URL(before.address);
@@ -71,7 +73,10 @@ async function readIdentity(files: KeyPair): Promise<KeyPair> {
   const certificate = await readCertificates(files.certificate);
   const key = await readPrivateKey(files.key);
   if (!new X509Certificate(certificate).checkPrivateKey(key))
-    throw invalid(say`The key in ${files.key} does not belong to this certificate.`, say`Choose the key that came with the certificate.`);
+    throw invalidAccessError(
+      say`The key in ${files.key} does not belong to this certificate.`,
+      say`Choose the key that came with the certificate.`,
+    );
   return { certificate, key: key.export({ type: 'pkcs8', format: 'pem' }) as string };
 }
 
@@ -82,7 +87,7 @@ async function readCertificates(path: string): Promise<string> {
   try {
     return blocks.map((block) => new X509Certificate(block).toString()).join('');
   } catch {
-    throw invalid(say`${path} is not a certificate.`, say`Ask the plant's administrator for the certificate in PEM or DER.`);
+    throw invalidAccessError(say`${path} is not a certificate.`, say`Ask the plant's administrator for the certificate in PEM or DER.`);
   }
 }
 
@@ -92,20 +97,23 @@ async function readPrivateKey(path: string): Promise<KeyObject> {
     return createPrivateKey(key.includes('-----BEGIN') ? key : { key, format: 'der', type: 'pkcs8' });
   } catch {
     const what = say`${path} is not a private key, or it has a passphrase.`;
-    throw invalid(what, say`Ask the plant's administrator for the key in PEM, without a passphrase.`);
+    throw invalidAccessError(what, say`Ask the plant's administrator for the key in PEM, without a passphrase.`);
   }
 }
 
 async function readSmallFile(path: string): Promise<Buffer> {
   const unreadable = ({ code }: NodeJS.ErrnoException) => {
-    throw invalid(say`The file ${path} cannot be read (${code ?? say`unknown reason`}).`, 'Check the path and that you may read the file.');
+    throw invalidAccessError(
+      say`The file ${path} cannot be read (${code ?? say`unknown reason`}).`,
+      'Check the path and that you may read the file.',
+    );
   };
   const status = await stat(path).catch(unreadable);
   if (!status.isFile() || status.size > FILE_BYTES_MAX)
-    throw invalid(say`${path} is neither a certificate nor a key.`, 'Check the path and that you may read the file.');
+    throw invalidAccessError(say`${path} is neither a certificate nor a key.`, 'Check the path and that you may read the file.');
   return readFile(path).catch(unreadable);
 }
 
-function invalid(what: LocalizedText, remedy: LocalizedText): AppError {
+function invalidAccessError(what: LocalizedText, remedy: LocalizedText): AppError {
   return new AppError('MACHINE_ACCESS_INVALID', { what, consequence: 'Nothing was done.', remedy });
 }

@@ -106,7 +106,7 @@ export async function withContinuation(
   from: string | null,
 ): Promise<StoredSource> {
   const others = without(source.continued, series);
-  const [target, sender] = [series, from].map((wanted) => contents.series.find(({ name }) => name === wanted));
+  const [target, replacement] = [series, from].map((wanted) => contents.series.find(({ name }) => name === wanted));
   if (target === undefined && ![...soldOf(source), ...(source.continued ?? [])].some((each) => each.series === series))
     throw unknownSeries(series, contents);
   if (from === null) return { ...source, continued: others };
@@ -117,7 +117,7 @@ export async function withContinuation(
       say`A series cannot take over its own readings, and it can replace or be replaced by only one other series.`,
       say`Choose another series, or undo the other continuation.`,
     );
-  if (target && sender && (target.kind !== sender.kind || (target.unit !== null && !isOneUnit(target.unit, sender.unit))))
+  if (target && replacement && (target.kind !== replacement.kind || (target.unit !== null && !isOneUnit(target.unit, replacement.unit))))
     throw choiceInvalid(say`"${from}" has another type or unit than "${series}".`, say`Choose a series with the same type and unit.`);
 
   const changed = { ...source, continued: [...others, { series, from }] };
@@ -126,7 +126,7 @@ export async function withContinuation(
   // The journal cannot know that series until it is picked.
   if (machine !== undefined && machine.picks.length > 0 && (await loadKind(source.kind)).discoversByListening)
     return { ...changed, machine: { ...machine, picks: [...new Set([...machine.picks, from])] } };
-  if (sender === undefined) throw unknownSeries(from, contents);
+  if (replacement === undefined) throw unknownSeries(from, contents);
   return changed;
 }
 

@@ -14,8 +14,8 @@ import { say } from '../../../../base/sentence.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import type { Documents } from '../../../../sharing/documents/documents.ts';
 import { importPresets, requirePreset } from '../datasets/import-presets.ts';
-import { type Connections, isSameClient, type Machine, machineOf, newAddress } from './connections.ts';
-import { accessAt } from './machine-access.ts';
+import { type Connections, isSameClient, type Machine, machineOf, validateNewAddress } from './connections.ts';
+import { mergeAccessForAddress } from './machine-access.ts';
 import { type StoredMachine, type StoredSource, storedSources } from './stored-sources.ts';
 
 /**
@@ -55,7 +55,7 @@ export async function newSource(documents: Documents, request: RequestOf<'source
   if (preset !== undefined) requirePreset(await importPresets(documents), preset);
 
   const address = await found.check({ address: url, tls });
-  const machine = found.explore ? await machineWith({ kind, address, access: {} }, address, choice, connections) : undefined;
+  const machine = found.explore ? await mergeMachineSettings({ kind, address, access: {} }, address, choice, connections) : undefined;
   const { token, tokenHash } = await newToken(kind);
   const id = randomBytes(8).toString('hex');
   const source: StoredSource = { name, id, key: randomKey(), kind, address, tokenHash, keepDays, keepBytes, uses: [], revision: 1 };
@@ -91,7 +91,7 @@ export async function changedSource(
   const { url, tls = before.tls, ...choice } = change;
   if (change.tls !== undefined && before.tokenHash === null)
     throw choiceInvalid(say`A preset or a listener's certificate does not apply to this address.`, say`Leave it out.`);
-  const address = await newAddress(before.kind, { address: url ?? before.address, tls });
+  const address = await validateNewAddress(before.kind, { address: url ?? before.address, tls });
   const after: StoredSource = { ...before, address, tls };
 
   const { access = {}, ...settings } = choice;
@@ -103,7 +103,8 @@ export async function changedSource(
   }
 
   const isForMachine = [...Object.values(access), ...Object.values(settings)].some((value) => value !== undefined);
-  if (before.machine !== undefined || isForMachine) after.machine = await machineWith(machineOf(before), address, choice, connections);
+  if (before.machine !== undefined || isForMachine)
+    after.machine = await mergeMachineSettings(machineOf(before), address, choice, connections);
   requireNoDuplicate(after, await storedSources(documents));
   return after;
 }
@@ -112,7 +113,7 @@ export async function changedSource(
  * Returns the broker's or server's settings with `change` applied. Settings that `change` omits keep their values.
  * @throws AppError `SOURCE_CHOICE_INVALID`
  */
-async function machineWith(
+async function mergeMachineSettings(
   before: Machine & Partial<StoredMachine>,
   address: string,
   change: Omit<SourceChange, 'url' | 'tls'>,
@@ -129,7 +130,7 @@ async function machineWith(
   const timeField = change.timeField === null ? undefined : (change.timeField ?? from.timeField);
   const picks = [...new Set(change.picks ?? before.picks)];
   const rules = change.rules ?? from.rules ?? before.rules;
-  const access = await accessAt(address, from, given);
+  const access = await mergeAccessForAddress(address, from, given);
   const choice = { picks, timeField, historyFromMs, rules, rebirth };
   (await loadKind(before.kind)).checkChoice?.({ ...choice, clientId: access.clientId, alpn: access.alpn });
   if ((change.historyFromMs ?? 0) > Date.now())

@@ -46,8 +46,8 @@ const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
 
 export function openViewer(member: MemberContext, features: Features): Feature<'viewer.'> {
   const { openHome } = member;
-  const orOffline = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true });
-  const patienceOf = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
+  const allowingStaleIndex = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true });
+  const waitLimitMsFor = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
   /** Returns a subscription's state. The cached state is preferred, because zooming must not wait for a blockchain that does not answer. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
 
@@ -87,20 +87,20 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
   const handlerOf =
     <Method extends ViewerMethod>(method: Method) =>
     (request: RequestOf<`viewer.${ViewerMethod}`>, caller: Caller) =>
-      orOffline(async () => {
+      allowingStaleIndex(async () => {
         const { subject } = request;
         const options = { signal: caller.signal, onProgress: progressOf('copy', caller.onProgress) };
         await openHome.prepareFolders();
         if (subject.kind === 'dataset' || subject.kind === 'purchase')
           return openHome.world.viewTable(await folderOf(openHome, subject), method, request, options);
         const viewer = await viewerOf(subject, method === 'describe');
-        return viewer[method](request as never, { ...options, patienceMs: patienceOf(caller) });
+        return viewer[method](request as never, { ...options, patienceMs: waitLimitMsFor(caller) });
       }) as Promise<ResponseOf<`viewer.${Method}`>>;
 
   /** A subscription grows without limit, so this background task makes its summaries in advance. */
-  async function prepare(signal: AbortSignal): Promise<number> {
+  async function precomputeSummaries(signal: AbortSignal): Promise<number> {
     for (const subscription of (await features.subscriptions()).all) {
-      const snapshot = await orOffline(() => lastSnapshot(subscription));
+      const snapshot = await allowingStaleIndex(() => lastSnapshot(subscription));
       if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(openHome, { subscription, snapshot }).prepare(signal);
     }
     return PREPARE_MS.every;
@@ -115,23 +115,23 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
         requireOutsideTables((await features.subscriptions()).tables(), request.path);
         return handlerOf('export')(request, caller);
       },
-      'viewer.periods': ({ subject, ...asked }, caller) =>
-        orOffline(async () => {
-          const range = rangeOf(asked);
-          if (subject.kind === 'feed') return feedPeriods(...(await features.feeds()).find(subject.id), range, patienceOf(caller));
+      'viewer.periods': ({ subject, ...requestedRange }, caller) =>
+        allowingStaleIndex(async () => {
+          const range = rangeOf(requestedRange);
+          if (subject.kind === 'feed') return feedPeriods(...(await features.feeds()).find(subject.id), range, waitLimitMsFor(caller));
           const viewed = await subscriptionsOfSubject(subject);
           const [own] = subject.kind === 'subscription' ? viewed : [];
           const items = own === undefined ? [] : subscriptionPeriods(own.subscription, own.snapshot, range);
           return { items, isComplete: true, findings: findingsWithin(viewed, range) };
         }),
       'viewer.period': ({ subject: { kind, id }, atMs }) =>
-        orOffline(async () => {
+        allowingStaleIndex(async () => {
           if (kind === 'feed') return feedPeriod(...(await features.feeds()).find(id), atMs);
           return kind === 'subscription' ? subscriptionPeriod(member, (await features.subscriptions()).find(id), atMs) : null;
         }),
     },
     begin() {
-      member.scheduler.add({ name: 'summaries', run: prepare }).start(PREPARE_MS.first);
+      member.scheduler.add({ name: 'summaries', run: precomputeSummaries }).start(PREPARE_MS.first);
     },
   };
 }

@@ -53,7 +53,7 @@ const storedSchema = z.strictObject({
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
 const watchDocument = singleDocument('watched-folder', storedSchema);
-type Known = z.infer<typeof knownSchema>;
+type KnownFile = z.infer<typeof knownSchema>;
 type Stored = z.infer<typeof storedSchema>;
 
 export const POLL_MS = 5000;
@@ -91,7 +91,7 @@ interface FileStatus {
 }
 
 /** A file whose present content is not imported. */
-interface Pending extends WatchedFile {
+interface PendingFile extends WatchedFile {
   readonly stamp: string;
   /** The time of the file's last known change. */
   readonly quietSinceMs: number;
@@ -102,7 +102,7 @@ interface Pending extends WatchedFile {
 export class WatchedFolder {
   readonly #ports: WatchPorts;
   readonly #closing = new AbortController();
-  readonly #pending = new Map<string, Pending>();
+  readonly #pending = new Map<string, PendingFile>();
   readonly #cameUnwatched = new Set<string>();
   #stored: Stored;
   #error: AppError | null = null;
@@ -123,7 +123,7 @@ export class WatchedFolder {
    * If that is unreadable, the damage is reported and no folder is watched, so that the member can still trade.
    */
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
-    return new WatchedFolder(ports, (await ports.openHome.record(watchDocument)) ?? unwatched);
+    return new WatchedFolder(ports, (await ports.openHome.record(watchDocument)) ?? initialState);
   }
 
   /** Null while no folder is watched. */
@@ -146,7 +146,7 @@ export class WatchedFolder {
     this.#watching.abort(cancelled());
     try {
       await this.#polling.idle();
-      await this.#save(({ quietSeconds }) => ({ ...unwatched, folder, quietSeconds, known }));
+      await this.#save(({ quietSeconds }) => ({ ...initialState, folder, quietSeconds, known }));
     } finally {
       this.#watching = new AbortController();
     }
@@ -206,7 +206,7 @@ export class WatchedFolder {
    */
   async #skipIgnored(folder: string): Promise<void> {
     const names = new Set(this.#stored.known.map(({ name }) => name));
-    const ignored: Known[] = [];
+    const ignored: KnownFile[] = [];
     for (const { name, stamp } of await filesIn(folder)) {
       if (names.has(name)) continue;
       const wasIgnored = (!this.#stored.knowsArchives && !isNamedAsData(name)) || (await lstat(join(folder, name))).isSymbolicLink();
@@ -230,7 +230,7 @@ export class WatchedFolder {
   /** Returns the files that are new, or whose content is not the known one. */
   async #filesChanged(folder: string, signal: AbortSignal): Promise<readonly FileStatus[]> {
     const entries = new Map(this.#stored.known.map((known) => [known.name, known]));
-    const updated = new Map<Known, Known>();
+    const updated = new Map<KnownFile, KnownFile>();
     const changed: FileStatus[] = [];
     let datasets: readonly FileDataset[] | undefined;
     for (const status of await filesIn(folder)) {
@@ -247,12 +247,12 @@ export class WatchedFolder {
 
       datasets ??= await fileDatasets(this.#ports.openHome);
       const imported = datasets.find(({ datasetId, file }) => datasetId === known.datasetId && file.name === name)?.file.sha256;
-      const now = await hashOfContent(join(folder, name), signal);
+      const currentHash = await hashOfContent(join(folder, name), signal);
       const isUnchanged = (known.stamp ?? stamp) === stamp;
-      if (now === undefined && isUnchanged) continue;
-      const sha256 = known.sha256 ?? imported ?? (isUnchanged ? now : undefined);
-      if (sha256 !== undefined) updated.set(known, { ...known, sha256, ...(sha256 === now ? { stamp } : {}) });
-      if (now === undefined || sha256 !== now) changed.push(status);
+      if (currentHash === undefined && isUnchanged) continue;
+      const sha256 = known.sha256 ?? imported ?? (isUnchanged ? currentHash : undefined);
+      if (sha256 !== undefined) updated.set(known, { ...known, sha256, ...(sha256 === currentHash ? { stamp } : {}) });
+      if (currentHash === undefined || sha256 !== currentHash) changed.push(status);
     }
 
     if (updated.size > 0) await this.#save((stored) => ({ ...stored, known: stored.known.map((known) => updated.get(known) ?? known) }));
@@ -260,12 +260,12 @@ export class WatchedFolder {
     return changed;
   }
 
-  #filesReady(changed: readonly FileStatus[]): readonly Pending[] {
+  #filesReady(changed: readonly FileStatus[]): readonly PendingFile[] {
     const names = new Set(changed.map(({ name }) => name));
     for (const name of this.#pending.keys()) if (!names.has(name) && this.#pending.delete(name)) this.#ports.onGone(name);
 
     const nowMs = this.#ports.openHome.clock.nowMs();
-    const ready: Pending[] = [];
+    const ready: PendingFile[] = [];
     for (const { name, bytes, modifiedMs, stamp } of changed) {
       const before = this.#pending.get(name);
       if (before?.stamp !== stamp) {
@@ -280,7 +280,7 @@ export class WatchedFolder {
     return ready;
   }
 
-  async #importFile(folder: string, file: Pending, stopped: AbortSignal): Promise<void> {
+  async #importFile(folder: string, file: PendingFile, stopped: AbortSignal): Promise<void> {
     const { openHome, publish } = this.#ports;
     const { name } = file;
     const triedWith = JSON.stringify(await importPresets(openHome.documents));
@@ -295,7 +295,7 @@ export class WatchedFolder {
         return await this.#saveKnown({ ...known, stamp: file.stamp });
 
       await this.#save((stored) => ({ ...stored, begun: { name, atMs: openHome.clock.nowMs() } }));
-      const importing: Pending = { ...file, state: 'importing', error: null };
+      const importing: PendingFile = { ...file, state: 'importing', error: null };
       this.#setPending(importing);
       const onProgress = (done: number, total: number) =>
         this.#setPending({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
@@ -315,7 +315,7 @@ export class WatchedFolder {
     return { path: join(folder, name), names: new Set([name, ...this.#stored.known.map((known) => known.name)]) };
   }
 
-  async #saveKnown(known: Known): Promise<void> {
+  async #saveKnown(known: KnownFile): Promise<void> {
     const { name } = known;
     await this.#save((stored) => ({
       ...stored,
@@ -329,11 +329,11 @@ export class WatchedFolder {
     else this.#ports.onChange(this.#importedFile(known));
   }
 
-  #importedFile({ name, datasetId, repeats }: Known): WatchedFile {
+  #importedFile({ name, datasetId, repeats }: KnownFile): WatchedFile {
     return { ...newFile, name, state: 'imported', datasetId, repeats: repeats ?? null, cameUnwatched: this.#cameUnwatched.has(name) };
   }
 
-  #setPending(file: Pending): void {
+  #setPending(file: PendingFile): void {
     this.#pending.set(file.name, file);
     this.#ports.onChange(file);
   }
@@ -348,7 +348,7 @@ export class WatchedFolder {
   }
 }
 
-const unwatched: Stored = { version: 1, folder: null, quietSeconds: 60, known: [], knowsArchives: true, knowsLinks: true, begun: null };
+const initialState: Stored = { version: 1, folder: null, quietSeconds: 60, known: [], knowsArchives: true, knowsLinks: true, begun: null };
 const newFile = { state: 'changing', datasetId: null, repeats: null, error: null, progress: null } as const;
 
 /** Returns a file's SHA-256, or undefined if `signal` aborts or the file cannot be read. A logger may have locked the file. */

@@ -53,7 +53,7 @@ export async function importWatched(
   { signal, onProgress }: TransferOptions,
 ): Promise<Hex> {
   const { path } = file;
-  const { sha256, contained } = await containedIn(file, await fileDatasets(openHome), signal);
+  const { sha256, contained } = await findContainedDatasets(file, await fileDatasets(openHome), signal);
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
   if (same !== undefined) return same.datasetId;
   if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
@@ -116,9 +116,10 @@ export async function resumeWatched(openHome: TradingHome, file: FolderFile, sin
  * Returns the name of the dataset whose rows it repeats, if any.
  */
 export async function adoptWatched(openHome: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
-  const { made, others } = await splitDatasets(openHome, datasetId);
+  const { made, others } = await findDatasetAndOthers(openHome, datasetId);
   await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));
-  const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(openHome, made, newestWithSameName(file, others)));
+  const earlier =
+    (await findContainedDatasets(file, others)).contained[0] ?? (await repeatedBy(openHome, made, newestWithSameName(file, others)));
   if (earlier === undefined) return undefined;
   const related = (await overlapFinder(openHome))(await lineageOf(openHome, earlier.datasetId)).yes;
   const shared = [earlier];
@@ -129,7 +130,7 @@ export async function adoptWatched(openHome: LocalHome, file: FolderFile, datase
 }
 
 async function checkAndPublish(openHome: TradingHome, file: FolderFile, datasetId: Hex, publish: Publish) {
-  const { made, others } = await splitDatasets(openHome, datasetId);
+  const { made, others } = await findDatasetAndOthers(openHome, datasetId);
   const earlier = await repeatedBy(openHome, made, newestWithSameName(file, others));
   if (earlier !== undefined) {
     await removeDataset(openHome, datasetId);
@@ -139,7 +140,7 @@ async function checkAndPublish(openHome: TradingHome, file: FolderFile, datasetI
   await publish(datasetId);
 }
 
-async function splitDatasets(openHome: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
+async function findDatasetAndOthers(openHome: LocalHome, datasetId: Hex): Promise<{ made: FileDataset; others: FileDataset[] }> {
   const all = await fileDatasets(openHome);
   const made = all.find((dataset) => dataset.datasetId === datasetId) as FileDataset;
   return { made, others: all.filter((dataset) => dataset !== made) };
@@ -150,7 +151,7 @@ function newestWithSameName({ path }: FolderFile, datasets: readonly FileDataset
 }
 
 /** Finds the folder's datasets whose whole file is the beginning of this file. Such a file has grown, or was renamed or copied. */
-async function containedIn({ path, names }: FolderFile, datasets: readonly FileDataset[], signal?: AbortSignal) {
+async function findContainedDatasets({ path, names }: FolderFile, datasets: readonly FileDataset[], signal?: AbortSignal) {
   const ofFolder = datasets.filter(({ file }) => names.has(file.name));
   const sizes = ofFolder.map(({ file }) => file.size);
   const { sha256, beginnings } = await hashesOfFile(path, sizes, signal);

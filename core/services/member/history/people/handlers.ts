@@ -42,12 +42,12 @@ async function allPeople(member: MemberContext, refresh: boolean): Promise<Perso
   ];
 
   const confirmed = new Map((await confirmedNames(openHome, { refresh })).map(({ address, name }) => [address, name]));
-  const people = [...Map.groupBy(appearances, ([address]) => address as Hex)].map(([address, met]) => ({
+  const people = [...Map.groupBy(appearances, ([address]) => address as Hex)].map(([address, appearancesOfAddress]) => ({
     ...namesOf(address),
     confirmedName: confirmed.get(address) ?? null,
     mine: own.includes(address),
-    roles: [...new Set(met.flatMap(([, role]) => role ?? []))].sort(),
-    trades: met.reduce((sum, [, , trades]) => sum + trades, 0),
+    roles: [...new Set(appearancesOfAddress.flatMap(([, role]) => role ?? []))].sort(),
+    trades: appearancesOfAddress.reduce((sum, [, , trades]) => sum + trades, 0),
   }));
   return people.filter(({ address }) => BigInt(address) !== 0n);
 }
@@ -55,9 +55,9 @@ async function allPeople(member: MemberContext, refresh: boolean): Promise<Perso
 async function appearancesOnChain(member: MemberContext): Promise<Appearance[]> {
   const { index, pseudonyms, trade } = member.openHome;
   const own = pseudonyms.map(({ address }) => address);
-  const older = (await (await member.openHome.version1)?.views.trades()) ?? [];
+  const version1Trades = (await (await member.openHome.version1)?.views.trades()) ?? [];
   const pairs = await index.read((tables) => tables.tradingPairs(own));
-  const olderPairs = older.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
+  const olderPairs = version1Trades.map(({ owner, consumer }) => ({ owner, buyer: consumer, offers: 1 }));
   return [
     ...[...pairs, ...olderPairs].flatMap(({ owner, buyer, offers }): Appearance[] => [
       [owner, 'owner', offers],

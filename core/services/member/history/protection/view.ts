@@ -26,7 +26,7 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
   const hasValidators = facts.network.chain.genesisHash !== null;
   const consensus = hasValidators ? say`Blockchain with RBFT consensus` : say`External blockchain`;
   // A free trade gets other labels, because members who only share for free never deal with coins or pseudonyms.
-  const isShared = isFree(facts.offer.price);
+  const isFreeTrade = isFree(facts.offer.price);
   return {
     side: facts.offer.side,
     words: facts.offer.words,
@@ -36,14 +36,14 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
     isOffline: facts.isOffline,
     parties: describeParties(facts),
     steps: [
-      stepView('request', say`Request`, isShared ? say`Public conditions` : say`Pseudonym`, describeRequest(facts)),
+      stepView('request', say`Request`, isFreeTrade ? say`Public conditions` : say`Pseudonym`, describeRequest(facts)),
       stepView('encryption', say`Encryption`, say`Identity-based encryption`, describeEncryption(facts)),
       stepView('record', say`Record`, say`Signed commitment`, describeRecord(facts)),
       stepView('proof', say`Proof`, say`Zero-knowledge proof (Groth16)`, describeProof(facts)),
       stepView('verification', say`Verification`, say`Smart contract`, describeVerification(facts)),
       stepView('re-encryption', say`Re-encryption`, say`Proxy re-encryption`, describeReEncryption(facts)),
       stepView('decryption', say`Decryption`, say`Comparison with the record`, describeDecryption(facts)),
-      stepView('payment', isShared ? say`Completion` : say`Payment`, consensus, describePayment(facts)),
+      stepView('payment', isFreeTrade ? say`Completion` : say`Payment`, consensus, describePayment(facts)),
     ],
     limits: [...limitsOfProof(facts), ...limitsOfNetwork(facts)],
   };
@@ -106,8 +106,8 @@ function describeReaders({ network, market, version, sealedBy }: TradeFacts): Se
     return say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
   if (sealedBy === 'chain') return say`The offer says that the data is sealed, but no record of your own confirms that here.`;
   const { names, needed } = judgesOf(network);
-  const isSole = needed === 1 || version === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
-  return isSole
+  const hasSingleAuthority = needed === 1 || version === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
+  return hasSingleAuthority
     ? say`The operator could read this data, because it runs the service that issues the keys.`
     : say`${needed} of the ${names.length} authorities together could read this data.`;
 }

@@ -27,23 +27,23 @@ type EndingStep = keyof typeof steps;
  * the step asks for. `resume` advances the member's own sale or purchase.
  */
 export async function endTrade(openHome: TradingHome, step: EndingStep, offerId: string, resume: () => Promise<void>): Promise<TradeOffer> {
-  const recorded = () => recordedOffer(openHome, offerId);
+  const readOffer = () => recordedOffer(openHome, offerId);
   if (step === 'refund') {
-    const before = await recorded();
+    const before = await readOffer();
     // Fail now if no refund is possible. Otherwise `resume` would download the data of a running sale.
     if (!nextTurn('buyer', before, await openHome.trade.timeSeconds()).actions.includes('settle')) requireDone(step, before);
     await resume();
-    return recorded();
+    return readOffer();
   }
 
   const work = await requireSale(openHome, offerId);
   // After an offer has ended unsold, the owner may have made a new draft with the same id.
   // Skip `resume` in that case, because it would publish the draft.
-  if ((await recorded()).state !== 'unsold' || work.state === 'offered') await resume();
+  if ((await readOffer()).state !== 'unsold' || work.state === 'offered') await resume();
   // Take the offer back only once the local record shows it as sent. Otherwise the sale's workflow would send it again.
-  if (step === 'revoke' && (await recorded()).state === 'open' && (await requireSale(openHome, offerId)).state === 'offered')
+  if (step === 'revoke' && (await readOffer()).state === 'open' && (await requireSale(openHome, offerId)).state === 'offered')
     await takeBack(openHome, offerId, resume);
-  return recorded();
+  return readOffer();
 }
 
 /** Throws unless the offer is in a state in which the step has succeeded. @throws AppError `OFFER_TOO_EARLY`, `OFFER_WRONG_STATE` */

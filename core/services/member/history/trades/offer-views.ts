@@ -26,7 +26,7 @@ import { blockingErrorOf, isQueued, type MemberContext, secondsView, whileOnline
 import type { Caller } from '../../work/progress.ts';
 import { type OwnTrade, pricedOffer, sidesIn } from './own-trades.ts';
 
-const nobody: Hex = `0x${'00'.repeat(20)}`;
+const zeroAddress: Hex = `0x${'00'.repeat(20)}`;
 const bothSides = ['owner', 'consumer'] as const;
 
 /**
@@ -52,8 +52,8 @@ export function briefView(member: MemberContext, trade: OwnTrade, now: bigint, r
     ...(hasQueuedStep(member, trade) && { isQueued: true }),
     ...(work && 'listed' in work && work.listed?.seal && { sealed: true }),
     dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
-    owner: offer?.owner ?? nobody,
-    consumer: offer?.buyer ?? nobody,
+    owner: offer?.owner ?? zeroAddress,
+    consumer: offer?.buyer ?? zeroAddress,
     price: String(price),
     deposit: String(depositOf({ price })),
     words: null,
@@ -134,8 +134,8 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
   const price = known?.request.price ?? BigInt(view.price);
   // For received data, show the stored owner whose address was used to check that data.
   // The stored owner is also used if the chain lacks the offer, as for a draft, or a purchase lost in a restore of the network.
-  const origin = view.received || view.owner === nobody ? await loadOrigin(member.openHome, offerId) : undefined;
-  const owned = view.owner === nobody ? (dataset ?? origin) : (origin ?? view);
+  const origin = view.received || view.owner === zeroAddress ? await loadOrigin(member.openHome, offerId) : undefined;
+  const owned = view.owner === zeroAddress ? (dataset ?? origin) : (origin ?? view);
   const { sale } = view;
   // The market does not record why an offer ended unsold.
   // Up to the request's deadline, only the owner can end it, so it must have been taken back.
@@ -144,7 +144,7 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
     ...(await withSeal(member, view)),
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
     datasetName: (dataset ?? (await loadDeletion(member.openHome.documents, ownId)))?.name ?? null,
-    owner: owned?.owner ?? nobody,
+    owner: owned?.owner ?? zeroAddress,
     consumer: known?.request.buyer ?? view.consumer,
     price: String(price),
     deposit: String(depositOf({ price })),
@@ -197,8 +197,11 @@ export async function findTrade(
   const trade = { offerId, side, requestId: subject.requestId, datasetId: subject.datasetId, offer, work: works[side] };
   const view = await listedView(member, briefView(member, trade, now, isReceived(member, offerId)));
   // A member sees the trades of its delegates (its homes on unattended computers), but only the delegate can take steps in them.
-  const watching = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
-  return { view: { ...view, ...watching, ...(seen?.isSealed && !view.received && { sealed: true }), answer: columnsView(seen) }, seen };
+  const readOnlyOverrides = delegated.length > 0 && { possibleSteps: [], waitsFor: view.waitsFor === 'me' ? side : view.waitsFor };
+  return {
+    view: { ...view, ...readOnlyOverrides, ...(seen?.isSealed && !view.received && { sealed: true }), answer: columnsView(seen) },
+    seen,
+  };
 }
 
 export function columnsView(seen: DescribedOffer | null): OfferView['answer'] {

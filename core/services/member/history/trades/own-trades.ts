@@ -102,16 +102,16 @@ class TradeCache {
     const { pseudonyms, index } = this.#openHome;
     const archive = archiveOf(this.#openHome.home);
     if (this.#archiveRevision !== archive.revision) this.#followArchive(archive);
-    const isWhole = this.#pseudonyms === pseudonyms.length;
+    const isCacheComplete = this.#pseudonyms === pseudonyms.length;
     const changed = [...this.#changed];
-    if (isWhole && changed.length === 0) return this.#offers;
+    if (isCacheComplete && changed.length === 0) return this.#offers;
 
     // Reset first, because a block can arrive during the reads below.
     this.#changed.clear();
     this.#pseudonyms = pseudonyms.length;
     try {
-      const offers = new Map(isWhole ? this.#offers : []);
-      if (isWhole)
+      const offers = new Map(isCacheComplete ? this.#offers : []);
+      if (isCacheComplete)
         for (const offerId of changed) {
           const offer = await pricedOffer(this.#openHome, offerId);
           if (offer !== null && sidesIn(this.#openHome, offer).length > 0) offers.set(String(offerId), offer);

@@ -50,7 +50,7 @@ export async function ownListing(openHome: TradingHome, datasetId: Hex): Promise
 }
 
 /** Like {@link ownListing}, for a dataset that need not be stored locally. */
-export async function entryOf(openHome: TradingHome, dataset: Owned): Promise<Listing | null> {
+export async function entryOf(openHome: TradingHome, dataset: OwnedDataset): Promise<Listing | null> {
   return listingIn((await ownEntry(openHome, dataset))?.words ?? '');
 }
 
@@ -99,22 +99,22 @@ export async function unlistDataset(openHome: TradingHome, datasetId: Hex): Prom
   await replaceEntry(openHome, await requireReadyDataset(openHome, datasetId), '');
 }
 
-type Owned = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
+type OwnedDataset = Pick<DatasetWork, 'datasetId' | 'owner' | 'pseudonymIndex'>;
 
 /**
  * Withdraws the entry of a deleted dataset. Nothing is sent if there is no entry, because a withdrawal counts against the owner's quota.
  * @throws AppError `CATALOGUE_UNREACHABLE`, `STORAGE_NODES_TOO_FEW`
  */
-export async function withdrawEntry(openHome: TradingHome, dataset: Owned): Promise<void> {
+export async function withdrawEntry(openHome: TradingHome, dataset: OwnedDataset): Promise<void> {
   if ((await ownEntry(openHome, dataset))?.words) await replaceEntry(openHome, dataset, '');
 }
 
-async function ownEntry(openHome: TradingHome, dataset: Owned): Promise<Entry | undefined> {
+async function ownEntry(openHome: TradingHome, dataset: OwnedDataset): Promise<Entry | undefined> {
   return (await readEntries(catalogueSources(openHome, dataset.pseudonymIndex), dataset.datasetId)).get(entryName(dataset));
 }
 
 /** Signs and sends a new entry for a dataset. `words` is its JSON description, and an empty text withdraws the entry. */
-async function replaceEntry(openHome: TradingHome, dataset: Owned, words: string): Promise<void> {
+async function replaceEntry(openHome: TradingHome, dataset: OwnedDataset, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(openHome, pseudonymIndex);
   // Of several entries for a dataset, the one with the highest serial number wins.

@@ -34,13 +34,13 @@ export function catalogueHandlers(
    */
   const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(openHome);
   let cached: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
-  const catalogue = async ({ isCommand }: CallContext) => {
+  const readCachedCatalogue = async ({ isCommand }: CallContext) => {
     if (!isCommand && cached !== undefined && openHome.clock.nowMs() < cached.untilMs) return cached.entries;
     const entries = await readCatalogue(openHome);
     cached = entries.length > PAGE_ENTRIES ? { entries, untilMs: openHome.clock.nowMs() + CACHE_MS } : undefined;
     return entries;
   };
-  const changing = <Result>(context: CallContext, work: () => Promise<Result>) => {
+  const applyChange = <Result>(context: CallContext, work: () => Promise<Result>) => {
     refuseCommandOnVersion1(context);
     // Notify the windows even after a failure, because the change may have reached some storage nodes.
     return work().finally(() => {
@@ -52,7 +52,7 @@ export function catalogueHandlers(
   return {
     'catalogue.list': async ({ search, datasetId, owner, ...page }, context) => {
       const names = search ? await searchedNames(member) : undefined;
-      const found = (await catalogue(context)).filter(
+      const found = (await readCachedCatalogue(context)).filter(
         (entry) =>
           (datasetId === undefined || entry.datasetId === datasetId) &&
           (owner === undefined || entry.owner === owner) &&
@@ -70,10 +70,10 @@ export function catalogueHandlers(
       // Text that was pasted into a form can contain invisible characters.
       const clean = (text: string) => (context.isCommand ? text : visibleText(text));
       const chosen = { keywords: keywords.map(clean), ...(title !== undefined && { title: clean(title) }) };
-      return withTerms(await changing(context, () => listDataset(openHome, datasetId as Hex, chosen)));
+      return withTerms(await applyChange(context, () => listDataset(openHome, datasetId as Hex, chosen)));
     },
     'catalogue.remove': async ({ datasetId }, context) => {
-      await changing(context, () => unlistDataset(openHome, datasetId as Hex));
+      await applyChange(context, () => unlistDataset(openHome, datasetId as Hex));
       return {};
     },
     'terms.attached': async ({ datasetId }, context) => {
@@ -82,7 +82,7 @@ export function catalogueHandlers(
       return termsView(await termsOfDataset(openHome, datasetId as Hex));
     },
     'terms.attach': async ({ datasetId, text }, context) =>
-      termsView(await changing(context, () => attachTerms(openHome, datasetId as Hex, text))),
+      termsView(await applyChange(context, () => attachTerms(openHome, datasetId as Hex, text))),
     'terms.text': async ({ hash }) => ({ text: await termsText(openHome, hash as Hex) }),
     'market.requests': (query) => pastRequests(openHome, query),
     'market.prices': ({ words }) => pastPrices(openHome, words),

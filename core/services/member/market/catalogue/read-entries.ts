@@ -94,9 +94,9 @@ async function entriesAt(
   let from: Hex = only ?? `0x${'00'.repeat(32)}`;
   for (let page = 0; page < ENTRIES_MAX / PAGE_ENTRIES && !timeout.aborted; page++) {
     const { entries, next } = await proxy.cataloguePage(from);
-    const wanted = entries.filter(({ datasetId }) => only === undefined || datasetId === only);
-    if (!wanted.every(isSigned)) return null;
-    found.push(...wanted);
+    const matchingEntries = entries.filter(({ datasetId }) => only === undefined || datasetId === only);
+    if (!matchingEntries.every(isSigned)) return null;
+    found.push(...matchingEntries);
     if (next === null || only !== undefined) return found;
     from = next;
   }

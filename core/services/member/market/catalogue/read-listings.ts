@@ -79,7 +79,7 @@ export function unknownListing(): AppError {
 export async function newestCopies(sources: CatalogueSources, listingId: Hex, version?: number): Promise<SignedListing[]> {
   // The nodes usually have the same copy, whose signature is checked once.
   const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.deployment), new Set());
-  const copies = await fromNodes(sources, async (node, signal) => {
+  const copies = await queryAllNodes(sources, async (node, signal) => {
     const signed = await node.listing(listingId, version, signal);
     if (signed === null) return [];
     if (signed.listingId !== listingId || signed.version !== (version ?? signed.version)) return null;
@@ -97,7 +97,7 @@ export async function newestListings(sources: CatalogueSources, whose: 'all' | '
   const before = verifiedIn.get(sources.documents);
   const verified = new Set<string>();
   const isSigned = cachingVerifier((signed: SignedListing) => isListingSigned(signed, sources.deployment), verified, before);
-  const copies = await fromNodes(sources, async (node, signal) => {
+  const copies = await queryAllNodes(sources, async (node, signal) => {
     const found: SignedListing[] = [];
     let from: Hex | null = `0x${'00'.repeat(32)}`;
     for (let page = 0; from !== null; page++) {
@@ -114,7 +114,7 @@ export async function newestListings(sources: CatalogueSources, whose: 'all' | '
 }
 
 /** Joins the answers of all nodes. `ask` returns null for a node that lies. A node that is too slow counts as silent. */
-async function fromNodes(
+async function queryAllNodes(
   sources: CatalogueSources,
   ask: (node: CatalogueProxy, signal: AbortSignal) => Promise<SignedListing[] | null>,
 ): Promise<SignedListing[]> {

@@ -131,10 +131,10 @@ export async function uploadPreview(openHome: TradingHome, work: SaleWork, reque
 /** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING`, a node's error */
 export function fetchPreview(openHome: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   const key = JSON.stringify([String(offer.offerId), claim]);
-  return fetchedPreviews(openHome, key, () => fromNodes(openHome, offer, pseudonymIndex, claim));
+  return fetchedPreviews(openHome, key, () => downloadPreview(openHome, offer, pseudonymIndex, claim));
 }
 
-async function fromNodes(openHome: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
+async function downloadPreview(openHome: TradingHome, offer: TradeOffer, pseudonymIndex: number, claim: PreviewClaim): Promise<Preview> {
   const keys = openHome.keysOf(pseudonymIndex);
   const nodes = tradeTools(openHome, {}, offer.market).proxies(keys);
   const failures: AppError[] = [];

@@ -111,17 +111,17 @@ export function marketOfRequest({ network: { markets, chain } }: LocalHome, { re
 }
 
 /** Caches the latest results by hash and description, because one check takes some milliseconds. */
-const checked = new Map<string, Requirement | null>();
+const verificationCache = new Map<string, Requirement | null>();
 const CHECKED_MAX = 5000;
 
 /** Returns the conditions of a request, or null if its description does not match its hash. */
 export async function verifiedRequirement({ requirementHash, words }: PublishedRequest): Promise<Requirement | null> {
   const key = `${requirementHash} ${words}`;
-  const known = checked.get(key);
+  const known = verificationCache.get(key);
   if (known !== undefined) return known;
   const requirement = readPublishedRequirement(words, requirementHash, await loadPoseidon());
-  if (checked.size >= CHECKED_MAX) checked.delete(checked.keys().next().value as string);
-  checked.set(key, requirement);
+  if (verificationCache.size >= CHECKED_MAX) verificationCache.delete(verificationCache.keys().next().value as string);
+  verificationCache.set(key, requirement);
   return requirement;
 }
 
@@ -135,7 +135,7 @@ export interface CheckedRequest {
  * Checks the descriptions of the given open requests.
  * The index stores the results, so the next start of the program need not repeat the work.
  */
-export async function checkedOpen({ index }: ReadingHome, open: readonly IndexedRequest[]): Promise<CheckedRequest[]> {
+export async function verifyOpenRequests({ index }: ReadingHome, open: readonly IndexedRequest[]): Promise<CheckedRequest[]> {
   if (open.length === 0) return [];
   const hash = await loadPoseidon();
   const passed = new Set(

@@ -17,7 +17,7 @@ function delivery(state: ShareDeliveryView['state'], cause: Cause, why: Localize
   return { state, cause, why, remedy: remedy ?? null };
 }
 
-const lacking = (cause: Cause, { what, remedy }: Shortage) => delivery('blocked', cause, what, remedy);
+const blockedByShortage = (cause: Cause, { what, remedy }: Shortage) => delivery('blocked', cause, what, remedy);
 const keepRunning = say`Keep Vouchsafe running and online.`;
 
 export const allDelivered = delivery('working', 'delivered', say`The shared data has arrived.`);
@@ -78,12 +78,12 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
     return delivery('blocked', 'partner-left', why, say`Ask your partner to accept the invitation again, or end the share.`);
   }
 
-  const own = offer === null ? await shortages.owner() : null;
-  if (own !== null) return lacking('owner-coins', own);
+  const ownShortage = offer === null ? await shortages.owner() : null;
+  if (ownShortage !== null) return blockedByShortage('owner-coins', ownShortage);
   // Even a free share is traded at the market's minimum price.
   // The owner sends the partner that amount together with the offer, so the partner's coins matter only once an offer is open.
-  const partners = offer === 'open' || (offer === null && !facts.isFree) ? await shortages.partner() : null;
-  if (partners !== null) return lacking('partner-coins', partners);
+  const partnerShortage = offer === 'open' || (offer === null && !facts.isFree) ? await shortages.partner() : null;
+  if (partnerShortage !== null) return blockedByShortage('partner-coins', partnerShortage);
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
 
   if (facts.hasDelivered && overdueSinceMs === null) return flowing;
@@ -113,7 +113,7 @@ export interface PartnerFacts {
 }
 
 /** The causes with which a subscription's health only says that the network has not answered. */
-const unreached: readonly string[] = ['offline', 'unknown'];
+const offlineCauses: readonly string[] = ['offline', 'unknown'];
 
 export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages): Promise<ShareDeliveryView> {
   const { offer, health, refusal, obstacle } = facts;
@@ -122,16 +122,16 @@ export async function partnerDelivery(facts: PartnerFacts, shortages: Shortages)
     return facts.isConfirmed ? unknown : { ...unknown, remedy: say`Check this computer's connection, or ask the operator.` };
   if (health?.state === 'working' && obstacle === null) return flowing;
 
-  const owners = offer === null ? await shortages.owner() : null;
-  if (owners !== null) return lacking('owner-coins', owners);
-  const own = offer === 'open' ? await shortages.partner() : null;
-  if (own !== null) return lacking('partner-coins', own);
+  const ownerShortage = offer === null ? await shortages.owner() : null;
+  if (ownerShortage !== null) return blockedByShortage('owner-coins', ownerShortage);
+  const ownShortage = offer === 'open' ? await shortages.partner() : null;
+  if (ownShortage !== null) return blockedByShortage('partner-coins', ownShortage);
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
   if (refusal !== null) return failed(refusal);
 
   // Say only that nothing has arrived. An owner with version 0.3.0 does not announce confirmations, so it may have confirmed anyway.
   if (!facts.isConfirmed) return delivery('waiting', 'confirmation', say`No confirmation from the owner has arrived.`);
-  if (health !== null && unreached.includes(health.cause)) return delivery('waiting', 'offline', health.why, health.remedy);
+  if (health !== null && offlineCauses.includes(health.cause)) return delivery('waiting', 'offline', health.why, health.remedy);
   if (health !== null && health.cause !== 'waiting')
     return delivery('blocked', health.cause === 'overdue' ? 'overdue' : 'error', health.why, health.remedy);
   if (offer !== null) return delivery('waiting', 'partner', say`The owner has offered the data.`, keepRunning);

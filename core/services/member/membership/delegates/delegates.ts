@@ -34,7 +34,7 @@ import { type DelegateRecord, delegatesIn, requireDelegate } from './records.ts'
 const DELIVERIES_SHOWN = 5;
 const POLL_MS = 60_000;
 /** The least time between two payments of earnings. */
-const PASS_ON_MS = 60 * 60_000;
+const PAYOUT_INTERVAL_MS = 60 * 60_000;
 
 /** Starts a background task, unless one with this name exists. `title` is the title of the notice that reports a failure. */
 type StartTask = (name: string, title: Sentence, run: () => Promise<NextRun>) => void;
@@ -71,8 +71,8 @@ export function openDelegates(member: MemberContext): Feature<'delegate.'> {
       }));
     },
     'delegate.add': async ({ name, workingBalance, pseudonymIndex, payout }) => {
-      const wanted = { name, coins: BigInt(workingBalance), pseudonymIndex, payout: payout as Hex | undefined };
-      return view(await withMutex(openHome, () => reserveDelegate(openHome, wanted)));
+      const settings = { name, coins: BigInt(workingBalance), pseudonymIndex, payout: payout as Hex | undefined };
+      return view(await withMutex(openHome, () => reserveDelegate(openHome, settings)));
     },
     'delegate.change': ({ number, workingBalance }, { signal }) =>
       update(number, (record) => changeWorkingBalance(openHome, record, BigInt(workingBalance), signal)),
@@ -137,7 +137,7 @@ async function checkEnrolment({ membership, clock }: OpenHome): Promise<NextRun>
 async function passOnEarnings({ openHome, closing, changed }: MemberContext): Promise<NextRun> {
   if (!(await payOutEarnings(openHome, closing))) return POLL_MS;
   changed('identity');
-  return PASS_ON_MS;
+  return PAYOUT_INTERVAL_MS;
 }
 
 async function delegateView(openHome: OpenHome, record: DelegateRecord, task: Task | undefined): Promise<DelegateView> {

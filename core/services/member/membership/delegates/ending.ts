@@ -14,7 +14,7 @@ import { feeReserve } from './payments.ts';
 import { type DelegateRecord, saveDelegate } from './records.ts';
 
 /** While trades are running, the delegate keeps enough coins for this many transaction fees. It needs them to settle and to withdraw. */
-const LATER_FEES = 50n;
+const RESERVED_FEE_COUNT = 50n;
 
 /** Revokes the delegate, ends its trades and returns its coins. The delegate stays `ending` while one of its trades is running. */
 export async function endDelegate(openHome: OpenHome, known: DelegateRecord, signal: AbortSignal): Promise<void> {
@@ -40,7 +40,7 @@ export async function endDelegate(openHome: OpenHome, known: DelegateRecord, sig
     if ((await openHome.credit(account.address)) > 0n) await openHome.withdraw(account, record.payout);
   });
   await attempt(async () => {
-    const reserve = (await feeReserve(openHome)) * (isTrading || failures.length > 0 ? LATER_FEES : 1n);
+    const reserve = (await feeReserve(openHome)) * (isTrading || failures.length > 0 ? RESERVED_FEE_COUNT : 1n);
     const value = (await openHome.coins(account.address)) - reserve;
     if (value > reserve)
       await openHome.outbox.performAgain(`empty-delegate-${record.number}`, account, { method: 'transfer', to: record.payout, value });

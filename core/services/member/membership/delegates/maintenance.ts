@@ -50,9 +50,9 @@ export interface NewDelegate {
  * Stores the record of a new delegate under the next free number, without sending a transaction.
  * If a delegate of this name is already starting or working, returns that delegate instead.
  */
-export async function reserveDelegate(openHome: OpenHome, wanted: NewDelegate): Promise<DelegateRecord> {
+export async function reserveDelegate(openHome: OpenHome, settings: NewDelegate): Promise<DelegateRecord> {
   const { documents } = openHome;
-  const isLive = ({ name, state }: DelegateRecord) => name === wanted.name && (state === 'starting' || state === 'working');
+  const isLive = ({ name, state }: DelegateRecord) => name === settings.name && (state === 'starting' || state === 'working');
   const same = (await delegatesIn(documents)).find(isLive);
   if (same !== undefined) return same;
 
@@ -63,20 +63,21 @@ export async function reserveDelegate(openHome: OpenHome, wanted: NewDelegate): 
   if (number > (enrolled.at(-1)?.record.number ?? -1) + DELEGATE_GAP)
     throw new AppError('DELEGATES_UNSTARTED', {
       what: say`The last ${DELEGATE_GAP} delegates of this home are unfinished: they were never registered in the network.`,
-      consequence: 'No delegate was added, because after so many unfinished delegates, a restore from your recovery phrase would not find the new one.',
+      consequence:
+        'No delegate was added, because after so many unfinished delegates, a restore from your recovery phrase would not find the new one.',
       remedy: 'Finish creating one of them first.',
     });
 
-  const funder = await funderFor(openHome, wanted);
+  const funder = await funderFor(openHome, settings);
   return saveDelegate(documents, {
     number,
-    name: wanted.name,
+    name: settings.name,
     address: openHome.delegateKeys(number).account.address,
     state: 'starting',
     pseudonymIndex: funder.index,
-    payout: wanted.payout ?? funder.address,
-    workingBalance: String(wanted.coins),
-    topUpsMax: String(2n * wanted.coins),
+    payout: settings.payout ?? funder.address,
+    workingBalance: String(settings.coins),
+    topUpsMax: String(2n * settings.coins),
   });
 }
 
@@ -98,12 +99,12 @@ async function funderFor(openHome: OpenHome, { coins, pseudonymIndex }: NewDeleg
 }
 
 function insufficientFunds(account: Hex, needed: bigint, held: bigint): AppError {
-  const wanted = { decimal: formatCoins(needed) };
-  const had = { decimal: formatCoins(held) };
+  const neededCoins = { decimal: formatCoins(needed) };
+  const heldCoins = { decimal: formatCoins(held) };
   return new AppError(
     'CHAIN_INSUFFICIENT_FUNDS',
     {
-      what: say`This needs ${wanted} coins, but your account (pseudonym) ${account} has ${had}.`,
+      what: say`This needs ${neededCoins} coins, but your account (pseudonym) ${account} has ${heldCoins}.`,
       consequence: 'No coins were sent.',
       remedy: 'Choose a smaller amount, or ask the operator to send coins to that address.',
     },

@@ -35,24 +35,24 @@ const pending: Status = { version: 1, state: 'pending', reason: '' };
 async function identityView(member: MemberContext, { isCommand }: Caller): Promise<IdentityView> {
   const { openHome } = member;
   const { applied, membership } = openHome;
-  const ask = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
+  const readOrFallback = <Result, Other>(question: () => Promise<Result>, otherwise: Other) =>
     isCommand ? question() : whileOnline(question, otherwise);
-  const terms = await ask(() => membership.terms(), []);
-  if (openHome.delegate !== undefined) await ask(() => membership.readRoles(), undefined);
+  const terms = await readOrFallback(() => membership.terms(), []);
+  if (openHome.delegate !== undefined) await readOrFallback(() => membership.readRoles(), undefined);
 
   const isEnrolled = openHome.pseudonyms.length > 0;
   const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
   const stored = await openHome.documents.load(statusDocument);
   const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
   const unsent = await membership.unsent();
-  const applying = status?.state ?? (openHome.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
-  const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applying;
+  const applicationState = status?.state ?? (openHome.applied.applicationId !== null ? 'pending' : unsent ? 'sending' : 'not-applied');
+  const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : applicationState;
 
   // For a user who is not enrolled yet, the window asks the chain only if the chain has answered recently.
   // Otherwise the window would show an outdated state while it waits.
   const mayAskChain = !isEnrolled && (isCommand || (await openHome.connection.recentView()).chain.state === 'working');
   const isOffline = !isCommand && openHome.connection.view().chain.state === 'down';
-  const coins = isOffline ? [] : await ask(() => openHome.balances(openHome.pseudonyms.map(({ address }) => address)), []);
+  const coins = isOffline ? [] : await readOrFallback(() => openHome.balances(openHome.pseudonyms.map(({ address }) => address)), []);
   const problem = openHome.delegate === undefined ? membership.problem?.error : delegateWarning(terms, openHome.clock.nowMs());
   const roleRequest = await openRoleRequest(member);
 
@@ -70,8 +70,8 @@ async function identityView(member: MemberContext, { isCommand }: Caller): Promi
       const [balance, credit] = held === undefined ? [null, null] : [String(held.coins), String(held.credit)];
       return { index, address, balance, credit, expires: term?.expires ?? null, isRevoked: term?.isRevoked ?? false };
     }),
-    isRestorable: mayAskChain && (await ask(() => wasEnrolled(member), false)),
-    isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
+    isRestorable: mayAskChain && (await readOrFallback(() => wasEnrolled(member), false)),
+    isRenewalDue: (await readOrFallback(() => membership.due(), [])).length > 0,
     problem: problem === undefined ? null : viewOfError(problem),
   };
 }

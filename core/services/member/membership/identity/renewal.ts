@@ -97,7 +97,7 @@ export async function enrolIfApproved(member: MemberContext): Promise<boolean> {
 /** Returns a task's step that sends a saved application, and polls its status until the member has pseudonyms. */
 function admissionPoll(member: MemberContext): () => Promise<NextRun> {
   const { openHome, host } = member;
-  let known = 'pending';
+  let lastState = 'pending';
   return async () => {
     if (openHome.pseudonyms.length > 0) return null;
     if ((await openHome.membership.unsent()) !== undefined)
@@ -105,8 +105,8 @@ function admissionPoll(member: MemberContext): () => Promise<NextRun> {
     if (openHome.applied.applicationId === null) return POLL_MS;
 
     const { state, companies } = await openHome.membership.application();
-    if (state !== known || companies.length > 1) member.changed('identity');
-    known = state;
+    if (state !== lastState || companies.length > 1) member.changed('identity');
+    lastState = state;
     if (state !== 'approved') return state === 'pending' ? POLL_MS : SLOW_MS;
 
     const isNew = await enrolFirst(member).catch((error: unknown) => {

@@ -43,7 +43,7 @@ export function maintainRoles(member: MemberContext): void {
       return null;
     }
 
-    const { role, state } = await advance(member, before.role, false);
+    const { role, state } = await advanceRoleRequest(member, before.role, false);
     if (state === 'pending') return POLL_MS;
     const body =
       state === 'added' ? say`You can now trade as ${roleLabels[role]}.` : say`Your request to trade as ${roleLabels[role]} was refused.`;
@@ -55,7 +55,7 @@ export function maintainRoles(member: MemberContext): void {
 
 /** Asks for a role, and enrols it if it is approved. Safe to repeat. @throws AppError `ROLES_UNSUPPORTED`, `DELEGATE_CANNOT` */
 export function addRole(member: MemberContext, role: RoleName, again = false): Promise<RoleRequestView> {
-  return advance(member, role, again).finally(() => tasks.get(member)?.wake(POLL_MS));
+  return advanceRoleRequest(member, role, again).finally(() => tasks.get(member)?.wake(POLL_MS));
 }
 
 /** Returns the member's request for a role, unless there is none or the role has already been added. */
@@ -66,7 +66,7 @@ export async function openRoleRequest(member: MemberContext): Promise<IdentityVi
 }
 
 /** Takes a request one step further: asks the authorities, and enrols the role once they approve. */
-function advance(member: MemberContext, role: RoleName, again: boolean): Promise<RoleRequestView> {
+function advanceRoleRequest(member: MemberContext, role: RoleName, again: boolean): Promise<RoleRequestView> {
   const { openHome } = member;
   const { membership, pkg } = openHome;
   return withMutex(openHome, async () => {
@@ -90,9 +90,9 @@ async function enrolAll(member: MemberContext, role: RoleName): Promise<void> {
   const { pseudonyms, delegates } = await accountsWithout(openHome, role);
   const failures: unknown[] = [];
   // An account without coins for its fee must not hold up the others.
-  const defer = (error: unknown) => failures.push(error);
-  await openHome.membership.enrolAgain(pseudonyms.map(({ index }) => index)).catch(defer);
-  for (const delegate of delegates) await enrolDelegate(openHome, delegate, closing).catch(defer);
+  const collectFailure = (error: unknown) => failures.push(error);
+  await openHome.membership.enrolAgain(pseudonyms.map(({ index }) => index)).catch(collectFailure);
+  for (const delegate of delegates) await enrolDelegate(openHome, delegate, closing).catch(collectFailure);
   await publishRoles(member);
   changed('identity', 'people', 'delegates');
 

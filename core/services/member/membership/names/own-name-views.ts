@@ -45,6 +45,8 @@ async function revealedBy({ documents, keysOf, pseudonyms }: LocalHome, { addres
   for (const { name } of linked)
     revealed.push(say`The trades and subscriptions of the delegate ${name}, because payments link it to this name.`);
   if (pseudonyms.length > 1)
-    revealed.push(say`Probably your other pseudonyms (accounts) and their trades, because others can compare the times at which the accounts were registered.`);
+    revealed.push(
+      say`Probably your other pseudonyms (accounts) and their trades, because others can compare the times at which the accounts were registered.`,
+    );
   return revealed;
 }

@@ -123,17 +123,20 @@ async function requestNames(openHome: OpenHome, request: RequestOf<'naming.reque
 async function reconcile({ openHome, host, changed }: MemberContext): Promise<NextRun> {
   const before = await activeRecords(openHome);
   const failures: unknown[] = [];
-  for (const record of before.filter(isWanted)) await reconcileName(openHome, record).catch((error: unknown) => failures.push(error));
+  for (const record of before.filter(shouldPursue)) await reconcileName(openHome, record).catch((error: unknown) => failures.push(error));
 
   const after = await activeRecords(openHome);
   if (!isDeepStrictEqual(before, after)) changed('identity', 'people');
-  const moved = after.filter(({ holder, state }) => before.some((old) => old.holder.address === holder.address && old.state !== state));
-  for (const state of new Set(moved.map((record) => record.state))) host.notify('notice', { about: aboutMembership, ...notices[state] });
+  const changedRecords = after.filter(({ holder, state }) =>
+    before.some((old) => old.holder.address === holder.address && old.state !== state),
+  );
+  for (const state of new Set(changedRecords.map((record) => record.state)))
+    host.notify('notice', { about: aboutMembership, ...notices[state] });
   if (failures.length > 0) throw failures[0];
 
   if (after.some(({ state }) => state === 'pending')) return POLL_MS;
   const isComplete = (record: NameRecord) => signersOf(openHome, record).length === openHome.network.authorities?.members.length;
-  return after.filter(isWanted).every(isComplete) ? null : SLOW_RETRY_MS;
+  return after.filter(shouldPursue).every(isComplete) ? null : SLOW_RETRY_MS;
 }
 
 async function reconcileName(openHome: OpenHome, record: NameRecord): Promise<NameRecord> {
@@ -148,7 +151,7 @@ async function reconcileName(openHome: OpenHome, record: NameRecord): Promise<Na
  * Whether the background task should keep working on a name.
  * After a refusal, the user may rely on staying unnamed, so only a new request resumes a refused name that nobody has signed.
  */
-const isWanted = (record: NameRecord) => record.state !== 'refused' || isFixed(record);
+const shouldPursue = (record: NameRecord) => record.state !== 'refused' || isFixed(record);
 
 async function activeRecords(openHome: OpenHome): Promise<NameRecord[]> {
   const live = [];

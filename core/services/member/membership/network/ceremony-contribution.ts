@@ -24,7 +24,7 @@ import {
   keysId,
   usesPublicFile,
 } from '../../../../sharing/network/ceremony.ts';
-import { checkFiles, requireListed } from '../../../ceremony/checks.ts';
+import { checkFiles, requireSameContributors } from '../../../ceremony/checks.ts';
 import { addContribution } from '../../../ceremony/contribution.ts';
 import { ceremonyNotOpen } from '../../../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../../../ceremony/hosts.ts';
@@ -121,21 +121,21 @@ export async function contribute(
 
   const { open, client } = found;
   const { replaces, isRehearsal } = open;
-  const space = workspaceOf(openHome);
+  const workspace = workspaceOf(openHome);
   const store = (own: Contributor, isAccepted: boolean) => storeOwn(openHome, { ...own, replaces, isRehearsal, isAccepted });
-  const contribution = { open, client, space, name: name.trim(), store: (made: Contributor) => store(made, false) };
+  const contribution = { open, client, space: workspace, name: name.trim(), store: (made: Contributor) => store(made, false) };
   const own = (await confirmListed(openHome, open)) ?? (await addContribution(contribution, watch));
   await store(own, true);
-  await space.clear();
+  await workspace.clear();
   return { ...own, isRehearsal };
 }
 
 /** Downloads the latest files of an open ceremony and runs the full check (checks.ts) on them. @throws AppError `CEREMONY_*` */
 export async function checkOpenCeremony(openHome: OpenHome, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
   if (open.phase === 1 && open.contributors.length === 0) return;
-  const space = workspaceOf(openHome);
-  requireListed((await checkFiles(space, open, watch)).contributors, open.contributors);
-  await space.clear();
+  const workspace = workspaceOf(openHome);
+  requireSameContributors((await checkFiles(workspace, open, watch)).contributors, open.contributors);
+  await workspace.clear();
 }
 
 function workspaceOf(openHome: OpenHome): Workspace {

@@ -45,72 +45,76 @@ const helpTexts = {
   disk_free_bytes: 'Free space on the disk that holds the home folder.',
 };
 
-type Put = (name: keyof typeof helpTexts | `chain_${string}`, value: number | boolean, labels?: Readonly<Record<string, string>>) => void;
+type SetGauge = (
+  name: keyof typeof helpTexts | `chain_${string}`,
+  value: number | boolean,
+  labels?: Readonly<Record<string, string>>,
+) => void;
 
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
 /** The functions that read each group of metrics. If one fails, its key appears in the label `part` of `member_unreadable`. */
-const collectors: Readonly<Record<string, (call: Call, put: Put) => Promise<void>>> = {
-  async identity(call, put) {
+const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge) => Promise<void>>> = {
+  async identity(call, setGauge) {
     const { pseudonyms } = await call('identity.get', {});
     // Without the chain, these values are unknown. A zero would raise a false alarm.
     if (pseudonyms.some(({ balance, expires }) => balance === null || expires === null))
-      return put('member_unreadable', true, { part: 'identity' });
+      return setGauge('member_unreadable', true, { part: 'identity' });
     const wei = pseudonyms.reduce((sum, { balance, credit }) => sum + BigInt(balance ?? 0) + BigInt(credit ?? 0), 0n);
-    put('member_balance_coins', coins(wei));
+    setGauge('member_balance_coins', coins(wei));
     const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
-    put('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
+    setGauge('member_expiry_timestamp_seconds', ends.length === 0 ? 0 : Math.min(...ends));
   },
-  async chain(call, put) {
+  async chain(call, setGauge) {
     const view = await call('network.verification', {});
-    for (const [name, , read] of verificationGauges) put(name, read(view));
+    for (const [name, , read] of verificationGauges) setGauge(name, read(view));
   },
-  async health(call, put) {
+  async health(call, setGauge) {
     for (const { about, health } of await call('health.list', {})) {
       const labels = { kind: about.kind, name: about.kind === 'subscription' ? about.id.slice(0, 10) : about.id };
-      for (const state of healthView.shape.state.options) put('member_health', state === health.state, { ...labels, state });
-      if (health.sinceMs !== null) put('member_health_since_timestamp_seconds', health.sinceMs / 1000, labels);
-      put('member_health_needs_attention', health.needsAttention && health.cause !== 'source', labels);
+      for (const state of healthView.shape.state.options) setGauge('member_health', state === health.state, { ...labels, state });
+      if (health.sinceMs !== null) setGauge('member_health_since_timestamp_seconds', health.sinceMs / 1000, labels);
+      setGauge('member_health_needs_attention', health.needsAttention && health.cause !== 'source', labels);
     }
   },
-  async sources(call, put) {
+  async sources(call, setGauge) {
     for (const { name: source, state, readings, lastMs, lastArrivalMs, setAside } of await call('source.list', {})) {
-      put('member_source_readings', readings, { source });
-      if (lastMs !== null) put('member_source_last_reading_timestamp_seconds', lastMs / 1000, { source });
-      if (lastArrivalMs !== null) put('member_source_last_arrival_timestamp_seconds', lastArrivalMs / 1000, { source });
+      setGauge('member_source_readings', readings, { source });
+      if (lastMs !== null) setGauge('member_source_last_reading_timestamp_seconds', lastMs / 1000, { source });
+      if (lastArrivalMs !== null) setGauge('member_source_last_arrival_timestamp_seconds', lastArrivalMs / 1000, { source });
       const setAsideCount = setAside.reduce((sum, { count }) => sum + count, 0);
-      put('member_source_set_aside', setAsideCount, { source });
-      put('member_source_blocked', state === 'full' || state === 'failed', { source });
+      setGauge('member_source_set_aside', setAsideCount, { source });
+      setGauge('member_source_blocked', state === 'full' || state === 'failed', { source });
     }
   },
-  async feeds(call, put) {
+  async feeds(call, setGauge) {
     for (const { name: feed, state, recent, subscribers, earned, obstacle } of await call('feed.list', {})) {
       if (state === 'ended') continue;
       for (const state of ['open', 'no-data', 'outside', 'waiting', 'sold', 'overdue', 'off-hours'])
-        put('member_feed_periods', recent.filter((period) => period.state === state).length, { feed, state });
+        setGauge('member_feed_periods', recent.filter((period) => period.state === state).length, { feed, state });
       const deliveries = subscribers.reduce((sum, { paid }) => sum + paid, 0);
-      put('member_feed_deliveries', deliveries, { feed });
-      put('member_feed_earned_coins', coins(earned), { feed });
-      put('member_feed_blocked', obstacle !== null, { feed });
+      setGauge('member_feed_deliveries', deliveries, { feed });
+      setGauge('member_feed_earned_coins', coins(earned), { feed });
+      setGauge('member_feed_blocked', obstacle !== null, { feed });
     }
   },
-  async subscriptions(call, put) {
+  async subscriptions(call, setGauge) {
     for (const { subscriptionId, state, recent, paid, budget, spent, obstacle } of await call('subscription.list', { brief: true })) {
       if (state === 'stopped' || state === 'ended') continue;
       const subscription = subscriptionId.slice(0, 10);
       for (const state of ['paid', 'waiting', 'missing', 'refused', 'off-hours'])
-        put('member_subscription_periods', recent.filter((period) => period.state === state).length, { subscription, state });
-      put('member_subscription_deliveries', paid, { subscription });
-      put('member_subscription_budget_left_coins', coins(BigInt(budget) - BigInt(spent)), { subscription });
-      put('member_subscription_blocked', state !== 'running' || obstacle !== null, { subscription });
+        setGauge('member_subscription_periods', recent.filter((period) => period.state === state).length, { subscription, state });
+      setGauge('member_subscription_deliveries', paid, { subscription });
+      setGauge('member_subscription_budget_left_coins', coins(BigInt(budget) - BigInt(spent)), { subscription });
+      setGauge('member_subscription_blocked', state !== 'running' || obstacle !== null, { subscription });
     }
   },
-  async delegates(call, put) {
+  async delegates(call, setGauge) {
     for (const { number, state, balance, obstacle } of await call('delegate.list', {})) {
       if (state === 'ended') continue;
-      if (balance === null) return put('member_unreadable', true, { part: 'delegates' });
-      put('member_delegate_balance_coins', coins(balance), { delegate: String(number) });
-      put('member_delegate_blocked', obstacle !== null, { delegate: String(number) });
+      if (balance === null) return setGauge('member_unreadable', true, { part: 'delegates' });
+      setGauge('member_delegate_balance_coins', coins(balance), { delegate: String(number) });
+      setGauge('member_delegate_blocked', obstacle !== null, { delegate: String(number) });
     }
   },
 };
@@ -125,28 +129,28 @@ export async function memberMetrics(home: string, call: Call): Promise<string> {
       new Gauge({ name: `vouchsafe_${name}`, help, labelNames, registers: [registry] }),
     ]),
   );
-  const put: Put = (name, value, labels) => gauges.get(name)?.set({ home: basename(home), ...labels }, Number(value));
+  const setGauge: SetGauge = (name, value, labels) => gauges.get(name)?.set({ home: basename(home), ...labels }, Number(value));
 
   const connection = await call('network.connection', {});
   for (const part of connectionParts) {
     const { state: present, answeredAtMs } = connection[part];
-    for (const state of connectionPartView.shape.state.options) put('member_connection', state === present, { part, state });
-    if (answeredAtMs !== null) put('member_connection_last_answer_timestamp_seconds', answeredAtMs / 1000, { part });
+    for (const state of connectionPartView.shape.state.options) setGauge('member_connection', state === present, { part, state });
+    if (answeredAtMs !== null) setGauge('member_connection_last_answer_timestamp_seconds', answeredAtMs / 1000, { part });
   }
 
-  const late = Promise.withResolvers<false>();
-  const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => late.resolve(false), OFFLINE_TIMEOUT_MS);
+  const timeout = Promise.withResolvers<false>();
+  const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => timeout.resolve(false), OFFLINE_TIMEOUT_MS);
   const readings = Object.entries(collectors).map(async ([part, read]) => {
-    put('member_unreadable', false, { part });
-    const reading = read(call, put).then(
+    setGauge('member_unreadable', false, { part });
+    const reading = read(call, setGauge).then(
       () => true,
       (error: unknown) => (isAppError(error) ? false : Promise.reject(error)),
     );
-    if (!(await Promise.race([reading, late.promise]))) put('member_unreadable', true, { part });
+    if (!(await Promise.race([reading, timeout.promise]))) setGauge('member_unreadable', true, { part });
   });
   await Promise.all(readings).finally(() => clearTimeout(timer));
 
   const { bavail, bsize } = await statfs(home);
-  put('disk_free_bytes', bavail * bsize);
+  setGauge('disk_free_bytes', bavail * bsize);
   return registry.metrics();
 }

@@ -7,7 +7,7 @@
 
 import { type DatasetWork, datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { marketOutcomes } from '../../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
+import { commonSaleFields, type SaleWork, saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { allDeletions, saveDeletion } from '../../data/datasets/deletion-records.ts';
 import { feedDocument } from '../../selling/feeds/records.ts';
 import { markListingsUnsent } from '../../selling/listings/own-listings.ts';
@@ -55,12 +55,12 @@ async function compareDatasets({ home, chain, report, writes }: Comparison): Pro
 async function compareSale({ home, chain, report, writes }: Comparison, sale: SaleWork): Promise<void> {
   const { offerId, requestId, datasetId } = sale;
   const state = chain.offer(BigInt(offerId))?.state;
-  const known = sale.state === 'ended' ? sale.outcome : undefined;
-  if (state !== undefined && state === known) return;
+  const storedOutcome = sale.state === 'ended' ? sale.outcome : undefined;
+  if (state !== undefined && state === storedOutcome) return;
   if (state === undefined || state === 'unsold') {
     // A lost request may be published again with the same id but other terms, so even a draft of an offer is removed (rule L5).
     writes.push(() => home.documents.remove(saleDocument(offerId)));
-    if (sale.listed !== undefined || known === 'unsold') return;
+    if (sale.listed !== undefined || storedOutcome === 'unsold') return;
     const dataset = await home.record(datasetDocument(datasetId));
     if (dataset !== undefined) report.offers.push({ requestId, datasetId, name: dataset.name });
     return;
@@ -68,10 +68,11 @@ async function compareSale({ home, chain, report, writes }: Comparison, sale: Sa
 
   // If the chain has the offer while the home has only an early draft, that draft was meant to replace an offer that the user had
   // withdrawn.
-  const wasTakenBack = known === 'unsold' || (isDraft(sale) && sale.state !== 'granted');
-  if (state === 'open' && wasTakenBack) report.unwanted.push(offerId);
+  const wasWithdrawn = storedOutcome === 'unsold' || (isDraft(sale) && sale.state !== 'granted');
+  if (state === 'open' && wasWithdrawn) report.unwanted.push(offerId);
   if (sale.state === 'offered') return;
   const outcome = marketOutcomes.find((each) => each === state);
-  const next: SaleWork = outcome === undefined ? { ...saleFacts(sale), state: 'offered' } : { ...saleFacts(sale), state: 'ended', outcome };
+  const next: SaleWork =
+    outcome === undefined ? { ...commonSaleFields(sale), state: 'offered' } : { ...commonSaleFields(sale), state: 'ended', outcome };
   writes.push(() => home.documents.save(saleDocument(offerId), next));
 }

@@ -68,8 +68,11 @@ export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal
     const follower = provider.follower as Follower;
     const isOnChain = async (block: Network['checkpoint']) => block === undefined || (await follower.hashAt(block.height)) === block.hash;
     await follower.freshFromNow();
-    const named = network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
-    const isInForce = named ? named === networkFileHash(file.text) : file.signer === membership.identity.networkSigner;
+    const approvedFileHash =
+      network.authorities && (await createAuthoritiesReader(provider, network.authorities.contract, 0).state()).networkFile;
+    const isInForce = approvedFileHash
+      ? approvedFileHash === networkFileHash(file.text)
+      : file.signer === membership.identity.networkSigner;
     if (!isInForce || !(await isOnChain(file.network.checkpoint))) throw olderFileRefused(say`The network does not use this file.`);
     await requireOnChain(network, { access });
 
@@ -77,12 +80,12 @@ export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal
     if (await dropsPurchases(openHome, provider, network))
       throw olderFileRefused(say`The file lacks a market on which you have bought data.`);
 
-    const own = index.provider.follower as Follower;
-    await own.status();
+    const homeFollower = index.provider.follower as Follower;
+    await homeFollower.status();
     const dropCheckpoint = !(await isOnChain(held.network.checkpoint));
-    const hasLostAnchor = dropCheckpoint || !(await isOnChain(own.anchor));
+    const hasLostAnchor = dropCheckpoint || !(await isOnChain(homeFollower.anchor));
     await memory.noteLoss(index.status().blockSeconds ?? 0);
-    if (hasLostAnchor) await own.reset({ dropCheckpoint });
+    if (hasLostAnchor) await homeFollower.reset({ dropCheckpoint });
     await openHome.replaceNetworkFile(file.text);
   } finally {
     provider.destroy();

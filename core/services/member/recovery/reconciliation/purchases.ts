@@ -47,15 +47,16 @@ export async function comparePurchases(comparison: Comparison): Promise<void> {
 async function comparePurchase({ home, chain, loss, report, writes }: Comparison, work: BoughtWork): Promise<void> {
   const { documents } = home;
   const { version, offerId, requestId, datasetId, pseudonymIndex, keyDelivery } = work;
-  const facts = { version, offerId, requestId, datasetId, pseudonymIndex };
+  const baseFields = { version, offerId, requestId, datasetId, pseudonymIndex };
   const save = (next: BoughtWork) => writes.push(() => documents.save(boughtDocument(offerId), next));
   const state = chain.offer(BigInt(offerId))?.state ?? 'none';
-  const known = work.state === 'ended' ? work.outcome : undefined;
+  const storedOutcome = work.state === 'ended' ? work.outcome : undefined;
   const isBought = state === 'sold' || state === 'paid';
-  if (state === known || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
+  if (state === storedOutcome || (isBought && (work.state === 'received' || work.state === 'refused'))) return;
 
   const hasData = hasReceived(home, offerId);
-  const isOwed = known === 'paid' ? hasPassedCheck(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
+  const isOwed =
+    storedOutcome === 'paid' ? hasPassedCheck(work) : hasData && !isBought && (work.state === 'opened' || work.state === 'received');
   if (isOwed) {
     const payment = await lostPaymentOf(home, chain, work, hasData);
     report.purchases.push(offerId);
@@ -70,7 +71,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
     const decided = { accept: false, confirm: false };
     const job = { kind: 'purchase', id: offerId, paused: false, decided, sinceMs: Math.floor(loss.foundAtMs) } as const;
     if (!(await hasDocument(documents, jobDocument(job)))) writes.push(() => saveJob(documents, job));
-    save({ ...facts, state: 'found' });
+    save({ ...baseFields, state: 'found' });
     return;
   }
 
@@ -78,7 +79,7 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   const outcome = marketOutcomes.find((each) => each === state) ?? 'unsold';
   const received = hasPassedCheck(work) || isOwed;
   if (received || hasData || outcome !== 'unsold')
-    save({ ...facts, state: 'ended', outcome, received, ...(keyDelivery && { keyDelivery }) });
+    save({ ...baseFields, state: 'ended', outcome, received, ...(keyDelivery && { keyDelivery }) });
   else writes.push(() => removeRecord(documents, boughtDocument(offerId)));
 }
 

@@ -66,7 +66,7 @@ export const repeaters: Readonly<Record<RepeatStep, Step>> = {
 
   async grants({ openHome }, report, { signal }) {
     for (const { offer, pseudonymIndex } of await earlierOffers(openHome, report))
-      await secureOffer(openHome, offer, pseudonymIndex, signal);
+      await handleLostGrant(openHome, offer, pseudonymIndex, signal);
   },
 
   async deletions(member, _, caller) {
@@ -149,7 +149,7 @@ async function earlierOffers({ index, pseudonyms }: OpenHome, { block }: Report)
  * The offer is withdrawn, or its files are uploaded again if it is already sold.
  * Otherwise a buyer could get both the dataset's key and a refund, because the judges, who decide unconfirmed sales, would lack the file.
  */
-async function secureOffer(openHome: OpenHome, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
+async function handleLostGrant(openHome: OpenHome, offer: IndexedOffer, pseudonymIndex: number, signal: AbortSignal): Promise<void> {
   const tools = tradeTools(openHome, { signal }, offer.market);
   const nodes = tools.proxies(openHome.keysOf(pseudonymIndex));
   const failures = new Map<SaleProxy, AppError>();

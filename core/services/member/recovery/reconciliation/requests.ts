@@ -29,7 +29,7 @@ export async function compareRequests(comparison: Comparison): Promise<void> {
 
 const isClosed = (work: RequestWork | undefined) => work?.state === 'published' && work.isClosed === true;
 
-function factsOf({ version, requestId, salt, pseudonymIndex, buyer, words, terms }: RequestWork) {
+function baseFieldsOf({ version, requestId, salt, pseudonymIndex, buyer, words, terms }: RequestWork) {
   return { version, requestId, salt, pseudonymIndex, buyer, words, terms };
 }
 
@@ -40,7 +40,7 @@ function factsOf({ version, requestId, salt, pseudonymIndex, buyer, words, terms
 function draftOf(home: LocalHome, work: RequestWork): RequestWork {
   const { chain, contracts } = home.network;
   const market = marketOfRequest(home, work) ?? (contracts.tradeMarket as Hex);
-  return { ...factsOf(work), state: 'drafted', requestId: tradeRequestId(BigInt(chain.chainId), market, work.buyer, work.salt) };
+  return { ...baseFieldsOf(work), state: 'drafted', requestId: tradeRequestId(BigInt(chain.chainId), market, work.buyer, work.salt) };
 }
 
 /**
@@ -49,7 +49,7 @@ function draftOf(home: LocalHome, work: RequestWork): RequestWork {
  */
 function saveRequest({ home, chain, writes }: Comparison, work: RequestWork): void {
   const publishedInBlock = chain.request(work.requestId)?.blockNumber;
-  const next: RequestWork = publishedInBlock === undefined ? work : { ...factsOf(work), state: 'published', publishedInBlock };
+  const next: RequestWork = publishedInBlock === undefined ? work : { ...baseFieldsOf(work), state: 'published', publishedInBlock };
   writes.push(() => home.documents.save(requestDocument(work.requestId), next));
 }
 
@@ -97,9 +97,10 @@ async function compareOrders(comparison: Comparison, works: ReadonlyMap<Hex, Req
  * The remaining subscriptions publish their requests again by themselves.
  */
 async function compareSubscriptions({ home, chain, writes }: Comparison, works: readonly RequestWork[]): Promise<void> {
-  const idsIn = (some: readonly { readonly words: string }[]) => new Set(some.map(({ words }) => orderIn(words)?.subscription?.id));
-  const onChain = idsIn(chain.requests({ buyers: home.pseudonyms.map(({ address }) => address) }).items);
-  const closed = idsIn(works.filter(isClosed));
+  const subscriptionIdsIn = (some: readonly { readonly words: string }[]) =>
+    new Set(some.map(({ words }) => orderIn(words)?.subscription?.id));
+  const onChain = subscriptionIdsIn(chain.requests({ buyers: home.pseudonyms.map(({ address }) => address) }).items);
+  const closed = subscriptionIdsIn(works.filter(isClosed));
   const all = await home.records(subscriptionDocument);
   for (const record of all.filter(({ isStopped }) => !isStopped)) {
     const { subscriptionId, listing, sinceMs } = record;

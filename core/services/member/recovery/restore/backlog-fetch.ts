@@ -52,13 +52,13 @@ export async function fetchBacklog(openHome: OpenHome, options: BacklogOptions):
   const { remaining, total } = await remainingUpTo(openHome, backlog.lastBlock);
 
   let done = total - remaining.length;
-  let shown = -1;
+  let reportedPercent = -1;
   for (let start = 0; start < remaining.length; start += BATCH_SIZE) {
     const percent = Math.floor((100 * done) / total);
-    if (percent !== shown) {
+    if (percent !== reportedPercent) {
       await saveBacklog(openHome.documents, backlog.lastBlock, percent);
       options.onProgress(done, total);
-      shown = percent;
+      reportedPercent = percent;
     }
     done += await fetchBatch(openHome, remaining.slice(start, start + BATCH_SIZE), options);
   }

@@ -71,18 +71,22 @@ export async function restoreSale(openHome: ReadingHome, { keys, item }: Keyed<b
   const { requestId, datasetId, state } = offer;
   const { words, answer } = await trade.publishedOffer(item);
   const { requirement } = await requirePublishedRequest(openHome, requestId);
-  const read = readPublishedMapping(words, requirement, answer, await loadPoseidon());
+  const mapping = readPublishedMapping(words, requirement, answer, await loadPoseidon());
   const preview = bindingClaimIn(words)?.level;
   await savePreviewSent(openHome, datasetId, words);
 
   const listingId = orderIn(await trade.requestDescription(requestId))?.listing;
   const delivery = deliveryIn(words);
   const listed = listingId && { listingId, terms: statedIn(words).terms, ...(delivery && { delivery }) };
-  const more = { ...(preview && { preview }), ...(listed && { listed }) };
-  const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index, ...more };
-  const positions = read?.columns.map(({ position }) => position) ?? [];
+  const optionalFields = { ...(preview && { preview }), ...(listed && { listed }) };
+  const baseFields = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index, ...optionalFields };
+  const positions = mapping?.columns.map(({ position }) => position) ?? [];
   const outcome = marketOutcomes.find((ended) => ended === state);
-  const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };
+  const work = {
+    ...baseFields,
+    positions,
+    ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }),
+  };
   await documents.save(saleDocument(offerId), work);
 
   const dataset = (await documents.load(datasetDocument(datasetId))) ?? (await loadDeletion(documents, datasetId));
@@ -99,8 +103,8 @@ export async function restoreBought(openHome: TradingHome, { keys, item }: Keyed
     const offer = await trade.offer(item);
     if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
     const { requestId, datasetId } = offer;
-    const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
-    await documents.save(boughtDocument(offerId), { ...facts, state: 'found' });
+    const baseFields = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
+    await documents.save(boughtDocument(offerId), { ...baseFields, state: 'found' });
   }
   // This fetches and decrypts data that is already bought. It pays nothing.
   const { state } = await advanceBuying(openHome, item, { buy: false, confirm: false }, signal ? { signal } : {});

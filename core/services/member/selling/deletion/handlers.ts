@@ -39,10 +39,10 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
     'deletion.list': (request) => listDeletions(openHome, request, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
     'received.delete': async ({ offerId }) => {
       const version1 = await openHome.version1;
-      const older = (await version1?.owns({ offerId })) ? await version1?.views.trade(offerId) : undefined;
+      const version1Trade = (await version1?.owns({ offerId })) ? await version1?.views.trade(offerId) : undefined;
       // Deleting received data must work offline.
       // We pass an empty caller, so the lookup of the offer does not require the chain, even on the command line.
-      await deleteReceived(openHome, older ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
+      await deleteReceived(openHome, version1Trade ?? (await requireOfferView(member, offerId, { side: 'consumer' }, {})));
       changed('received', 'offers');
       return {};
     },

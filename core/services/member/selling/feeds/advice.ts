@@ -70,7 +70,7 @@ export function suggestedPromise(
 export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
   const { periodSeconds, zone } = layout.cadence;
   const fastest = layout.rates.reduce((best, rate) => (readingsPerMs(rate) > readingsPerMs(best) ? rate : best));
-  const why = untidyRows(layout, fastest);
+  const why = reasonForFixedInterval(layout, fastest);
   if (why === null) return null;
 
   const cycleMs = fastest.intervalMs ?? 1000;
@@ -84,7 +84,7 @@ export function suggestedEvery(layout: Layout): FeedPlanView['suggestedEvery'] {
 }
 
 /** Says why the owner should choose an interval for the rows, or returns null. */
-function untidyRows({ columns, cadence: { periodSeconds, every }, rates }: Layout, fastest: Rate): LocalizedText | null {
+function reasonForFixedInterval({ columns, cadence: { periodSeconds, every }, rates }: Layout, fastest: Rate): LocalizedText | null {
   const periodMs = 1000 * periodSeconds;
   const cycles = Math.round(periodMs * readingsPerMs(fastest));
   const rawRows = Math.round(cycles * rowsPerReading(rates, fastest));

@@ -79,14 +79,17 @@ export function columnsOf(
   return columns;
 }
 
-export function cadenceOf({ periodSeconds, zone: typed, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
+export function cadenceOf({ periodSeconds, zone: zoneText, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
   // Periods must be whole minutes, because the store of incoming readings (the journal) groups new arrivals by the minute.
   if (!isPeriodLength(periodSeconds) || periodSeconds % 60 !== 0)
     throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day.');
-  const read = typed === undefined ? undefined : readZone(typed);
-  if (read?.ok === false)
-    throw invalidChoice(say`The time zone "${typed ?? ''}" is unknown, or has several meanings.`, say`Use a name such as Europe/Berlin.`);
-  const zone = read === undefined || read.value.name === 'UTC' ? null : read.value.name;
+  const parsedZone = zoneText === undefined ? undefined : readZone(zoneText);
+  if (parsedZone?.ok === false)
+    throw invalidChoice(
+      say`The time zone "${zoneText ?? ''}" is unknown, or has several meanings.`,
+      say`Use a name such as Europe/Berlin.`,
+    );
+  const zone = parsedZone === undefined || parsedZone.value.name === 'UTC' ? null : parsedZone.value.name;
   if (zone !== null && periodSeconds !== DAY_SECONDS)
     throw invalidChoice('Only periods of a day can follow a time zone. Shorter periods count from midnight UTC.');
   if (every !== undefined && !isRowLength(every.ms, periodSeconds, zone))

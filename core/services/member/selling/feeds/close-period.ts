@@ -36,10 +36,10 @@ interface ClosingContext {
 export async function closePeriod(context: ClosingContext, period: number): Promise<PeriodTable | 'incomplete' | null> {
   const { member, closed, journal, feed, promised, cursor } = context;
   if (closed.has(period)) return closeAgain(context, period);
-  const made = await periodTable(journal, feed, promised, period, cursor);
-  if (made?.table && (await awaitsReadings(feed, made.table, period, member.openHome.clock.nowMs()))) return 'incomplete';
-  if (made !== null) await closed.save(await withDataset(context, period, made));
-  return made;
+  const built = await periodTable(journal, feed, promised, period, cursor);
+  if (built?.table && (await awaitsReadings(feed, built.table, period, member.openHome.clock.nowMs()))) return 'incomplete';
+  if (built !== null) await closed.save(await withDataset(context, period, built));
+  return built;
 }
 
 /**
@@ -68,11 +68,11 @@ async function closeAgain(context: ClosingContext, period: number): Promise<Peri
   // They may have expired, or been lost through the reset of a series or a restored backup.
   if (!before?.table || columns.some(({ values }, position) => values > (before.check.columns[position]?.values ?? 0))) return null;
 
-  const made = await periodTable(journal, feed, promised, period, cursor);
-  if (!made?.table || (earlier.late === 0 && isDeepStrictEqual(made.table, before.table))) return null;
+  const built = await periodTable(journal, feed, promised, period, cursor);
+  if (!built?.table || (earlier.late === 0 && isDeepStrictEqual(built.table, before.table))) return null;
   // Keep the time of the first closing, because it decides when the period is deleted.
-  const next = { ...(await withDataset(context, period, made)), closedAtMs: earlier.closedAtMs };
-  if (await selling.betweenRounds(() => closed.replace(next))) return made;
+  const next = { ...(await withDataset(context, period, built)), closedAtMs: earlier.closedAtMs };
+  if (await selling.betweenRounds(() => closed.replace(next))) return built;
   if (next.datasetId !== null) await deletePeriodDataset(member, next.datasetId);
   return null;
 }

@@ -25,13 +25,13 @@ const SLOW = { minutes: 30_000, readings: 20 };
 export async function observeRoles(journal: JournalReader, columns: readonly FeedColumn[]): Promise<ColumnRole[]> {
   const numbers = new Map(columns.filter(({ kind }) => kind === 'number').map((column) => [column.series, column]));
   const roles = new Map([...numbers].map(([name, column]) => [name, roleOf(column)]));
-  let wanted = (await journal.series()).filter(({ name }) => numbers.has(name));
-  const toMs = 1 + Math.max(0, ...wanted.map(({ lastMs }) => lastMs));
+  let remainingSeries = (await journal.series()).filter(({ name }) => numbers.has(name));
+  const toMs = 1 + Math.max(0, ...remainingSeries.map(({ lastMs }) => lastMs));
   const counts = new Map<string, number>();
 
   for (const minutes of [...WINDOW_MINUTES, SLOW.minutes]) {
-    const countMax = minutes === SLOW.minutes ? SLOW.readings : READINGS_MAX / wanted.length;
-    const names = wanted.map(({ name }) => name).filter((name) => (counts.get(name) ?? 0) < countMax);
+    const countMax = minutes === SLOW.minutes ? SLOW.readings : READINGS_MAX / remainingSeries.length;
+    const names = remainingSeries.map(({ name }) => name).filter((name) => (counts.get(name) ?? 0) < countMax);
     const fromMs = toMs - 60_000 * minutes;
     const read = names.length === 0 ? null : await readIfPossible(journal, names, fromMs, toMs);
     if (read === null) break;
@@ -44,7 +44,7 @@ export async function observeRoles(journal: JournalReader, columns: readonly Fee
       counts.set(name, values.length);
       if (roleByValues(values) !== 'measurement') undecided.add(name);
     }
-    wanted = wanted.filter(({ name, firstMs }) => undecided.has(name) && firstMs < fromMs);
+    remainingSeries = remainingSeries.filter(({ name, firstMs }) => undecided.has(name) && firstMs < fromMs);
   }
   return columns.map(({ series }) => roles.get(series) ?? 'measurement');
 }
@@ -73,14 +73,14 @@ export function withRules(chosen: readonly FeedColumn[], every: Cadence['every']
       throw invalidChoice(say`You chose how to combine the readings of the column "${title}", but no interval to combine them over.`);
     if (every === null || column.kind === 'text') return column;
 
-    const ruled = { ...column, take: take ?? every.take };
-    if (role === 'measurement' || ruled.take !== 'mean') return ruled;
+    const columnWithRule = { ...column, take: take ?? every.take };
+    if (role === 'measurement' || columnWithRule.take !== 'mean') return columnWithRule;
     if (take !== undefined || roleByName(column) !== role) {
       suggestedTakes.push({ title, take: 'last' });
       warnings.push(meanWarning(title, role));
-      return ruled;
+      return columnWithRule;
     }
-    warnings.push(listed([looksLike(title, role), say`It gets the last value of each interval instead of the mean.`], ' '));
+    warnings.push(listed([describeRole(title, role), say`It gets the last value of each interval instead of the mean.`], ' '));
     return { ...column, take: 'last' };
   });
   return { columns, warnings, suggestedTakes };
@@ -103,10 +103,10 @@ export function meanWarnings(columns: readonly FeedColumn[], every: Cadence['eve
 }
 
 function meanWarning(title: string, role: Exclude<ColumnRole, 'measurement'>) {
-  return listed([looksLike(title, role), say`Its mean can be a value that the machine never sent.`], ' ');
+  return listed([describeRole(title, role), say`Its mean can be a value that the machine never sent.`], ' ');
 }
 
-function looksLike(title: string, role: Exclude<ColumnRole, 'measurement'>) {
+function describeRole(title: string, role: Exclude<ColumnRole, 'measurement'>) {
   return {
     counter: say`"${title}" looks like a counter.`,
     code: say`"${title}" looks like a code.`,

@@ -68,10 +68,10 @@ async function healthFacts(ports: FeedPorts, feed: Feed, nowMs: number): Promise
 
 async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }: Feed): Promise<ErrorView | null> {
   if (recorder?.error) return viewOfError(recorder.error);
-  const own = await selling.own(stored.listingId);
-  if (own?.obstacle) return own.obstacle;
-  const lost = own && lostColumnError(stored, own.listing);
-  if (lost) return viewOfError(lost);
+  const ownListing = await selling.own(stored.listingId);
+  if (ownListing?.obstacle) return ownListing.obstacle;
+  const lostColumn = ownListing && lostColumnError(stored, ownListing.listing);
+  if (lostColumn) return viewOfError(lostColumn);
   // Also search the running jobs, because the listing reports only offers that have failed, and not those that wait for a service.
   for (const { entry, error } of member.agenda.views()) {
     if (entry.kind !== 'offer' || !isTransient(error)) continue;

@@ -44,11 +44,11 @@ export async function periodTable(
   try {
     const found = new Map((await journal.read(seriesOf(columns), fromMs, toMs, untilCursor)).map((each) => [each.name, each]));
     const readings = columns.map(({ series }) => (series === null ? undefined : found.get(series)) ?? noReadings);
-    const asRead = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
-    if (asRead === null) return null;
-    const table = convertedTable(asRead, columns);
+    const unconverted = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
+    if (unconverted === null) return null;
+    const table = convertedTable(unconverted, columns);
     // A feed without conditions sends even a badly rounded period, because an extreme value is exactly what the partner wants to see.
-    const reason = unpromised ? null : grossRounding(asRead, readings);
+    const reason = unpromised ? null : excessiveRoundingReason(unconverted, readings);
     return { table, check: await checkPeriod(readableTable(table), promised, period), reason };
   } catch (error) {
     if (isUnreadable(error)) return { table: null, check: null, reason: error.sentences.what };
@@ -63,7 +63,7 @@ const DIGITS_KEPT = 3;
  * All values of a column are stored with the same precision. One extreme value, such as a device's error code, can therefore force a
  * rounding that ruins the others. Returns an explanation in that case, and otherwise null.
  */
-function grossRounding({ columns }: MadeTable, readings: readonly SeriesReadings[]): LocalizedText | null {
+function excessiveRoundingReason({ columns }: MadeTable, readings: readonly SeriesReadings[]): LocalizedText | null {
   for (const [index, { title, decimals, rounded }] of columns.slice(1).entries()) {
     if (!rounded) continue;
     const { values: read = [], timesNs = [], held = [] } = readings[index] ?? {};

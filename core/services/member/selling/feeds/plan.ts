@@ -63,13 +63,18 @@ export interface Plan extends Shape {
  * If `existingColumns` is given, those columns of a running feed replace the chosen ones.
  * @throws AppError `FEED_INVALID`
  */
-export async function planFeed(journal: JournalReader, choice: PlannedChoice, nowMs: number, kept?: FeedColumn[]): Promise<Plan> {
+export async function planFeed(
+  journal: JournalReader,
+  choice: PlannedChoice,
+  nowMs: number,
+  existingColumns?: FeedColumn[],
+): Promise<Plan> {
   const known = await journal.series();
   const { template, unpromised } = choice;
-  const unruled =
-    kept ?? requireFitInOffers(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
-  const roles = await observeRoles(journal, unruled);
-  const { columns, ...rules } = withRules(unruled, choice.every ?? null, roles);
+  const columnsWithoutRules =
+    existingColumns ?? requireFitInOffers(template ? templatedColumns(template, choice.columns, known) : columnsOf(choice.columns, known));
+  const roles = await observeRoles(journal, columnsWithoutRules);
+  const { columns, ...rules } = withRules(columnsWithoutRules, choice.every ?? null, roles);
   const names = new Set(seriesOf(columns));
   const chosen = known.filter(({ name }) => names.has(name));
 

@@ -79,13 +79,13 @@ export async function revisedColumns(
   const all = template ? templatedColumns(template, chosen, known, earlier) : columnsOf(chosen, known, earlier);
   const added = all.slice(earlier.length);
   const roles = await observeRoles(journal, added);
-  const ruled = withRules(added, every, roles).columns.map((column, index): FeedColumn => {
+  const addedWithRules = withRules(added, every, roles).columns.map((column, index): FeedColumn => {
     const position = earlier.length + index;
     if (every !== null && position < before.columns.length - 1) return { ...column, take: before.feed?.takes?.[position] ?? every.take };
     const isSuggested = column.take === 'mean' && added[index]?.take === undefined && roles[index] !== 'measurement';
     return isSuggested ? { ...column, take: 'last' } : column;
   });
-  return [...all.slice(0, earlier.length), ...ruled];
+  return [...all.slice(0, earlier.length), ...addedWithRules];
 }
 
 /**

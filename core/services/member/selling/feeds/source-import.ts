@@ -31,8 +31,8 @@ export async function tableOfStretch(
 ): Promise<MadeTable> {
   const known = await journal.series();
   const within = known.filter(({ firstMs, lastMs }) => firstMs < toMs && lastMs >= fromMs);
-  const unruled = columnsOf(chosen ?? within.map((series) => ({ series: series.name })), known);
-  const { columns } = withRules(unruled, every ?? null, rolesByName(unruled));
+  const columnsWithoutRules = columnsOf(chosen ?? within.map((series) => ({ series: series.name })), known);
+  const { columns } = withRules(columnsWithoutRules, every ?? null, rolesByName(columnsWithoutRules));
   const names = seriesOf(columns);
   const readings = fromMs < toMs && within.length > 0 ? await journal.read(names, fromMs, toMs) : [];
   const table = tableOfReadings(columns, readings, { fromMs, every: every ?? null, zone: null });
@@ -45,7 +45,7 @@ export async function tableOfStretch(
 }
 
 /** Returns `table` if it fits into one message. A cell counts as 8 bytes, and a character as 2. @throws AppError `READINGS_TOO_MANY` */
-export function fitForMessage(table: MadeTable): MadeTable {
+export function requireFitInMessage(table: MadeTable): MadeTable {
   let bytes = 8 * table.rows * table.cells.length;
   for (const cells of table.cells) if (!(cells instanceof BigInt64Array)) for (const text of cells) bytes += 2 * text.length;
   if (bytes <= MESSAGE_MIB_MAX * 2 ** 20) return table;

@@ -42,21 +42,27 @@ export function templatedColumns(
     const title = (choice.title ?? choice.series ?? '').normalize('NFC').trim();
     const absentAt = columns.findIndex((column) => column.series === null && column.title === title);
     const position = absentAt < 0 ? columns.length : absentAt;
-    const wanted = template.columns[position];
-    if (wanted?.title === title && wanted.optional && choice.series === null) {
-      columns[position] = absentColumn(template, wanted);
+    const templateColumn = template.columns[position];
+    if (templateColumn?.title === title && templateColumn.optional && choice.series === null) {
+      columns[position] = absentColumn(template, templateColumn);
       continue;
     }
 
-    if (wanted?.title !== title && template.columns.some((column) => column.title === title))
+    if (templateColumn?.title !== title && template.columns.some((column) => column.title === title))
       throw invalidChoice(
         say`The column "${title}" already has a series, or cannot be added at the position that it has in the template.`,
         say`To change that, add a new feed.`,
       );
     const found = byName.get(choice.series ?? '');
     const checked = columnsOf([choice], found ? [found] : known, columns.toSpliced(position, 1));
-    if (wanted?.title !== title) columns = [...columns, ...checked.slice(-1)];
-    else columns[position] = matchedColumn(template, wanted, found ?? { name: choice.series ?? '', kind: wanted.kind, unit: null }, choice);
+    if (templateColumn?.title !== title) columns = [...columns, ...checked.slice(-1)];
+    else
+      columns[position] = matchedColumn(
+        template,
+        templateColumn,
+        found ?? { name: choice.series ?? '', kind: templateColumn.kind, unit: null },
+        choice,
+      );
   }
   if (seriesOf(columns).length === 0) throw invalidChoice(say`A feed needs a series for at least one column.`);
   return columns;
@@ -70,18 +76,18 @@ export function withAbsentColumns(template: Template, columns: readonly FeedColu
   return [...columns, ...(canGrow ? lacking.map((column) => absentColumn(template, column)) : [])];
 }
 
-function absentColumn({ cadence }: Template, wanted: TemplateColumn): FeedColumn {
-  const { title, unit, kind } = wanted;
-  const take = takeOf(wanted, cadence);
+function absentColumn({ cadence }: Template, templateColumn: TemplateColumn): FeedColumn {
+  const { title, unit, kind } = templateColumn;
+  const take = takeOf(templateColumn, cadence);
   return { series: null, title, unit, kind, ...(take && { take }) };
 }
 
-function matchedColumn(template: Template, wanted: TemplateColumn, series: Series, answers: SeriesAnswers): FeedColumn {
-  const match = matchSeries(wanted, series, answers);
+function matchedColumn(template: Template, templateColumn: TemplateColumn, series: Series, answers: SeriesAnswers): FeedColumn {
+  const match = matchSeries(templateColumn, series, answers);
   if (match.fit === 'differs') throw invalidChoice(match.why, say`Choose another series, or correct its unit.`);
   if (match.fit === 'unsure')
     throw invalidChoice(
-      say`The source does not show that "${series.name}" has ${contentOf(wanted)}.`,
+      say`The source does not show that "${series.name}" has ${contentOf(templateColumn)}.`,
       say`Check the unit, and confirm it.`,
     );
   if (match.fit === 'difference')
@@ -89,7 +95,11 @@ function matchedColumn(template: Template, wanted: TemplateColumn, series: Serie
       differenceQuestion(series.name),
       say`Say whether the values are temperatures or temperature differences (--difference).`,
     );
-  return { ...absentColumn(template, wanted), series: series.name, ...(match.fit === 'converts' && { converted: match.conversion }) };
+  return {
+    ...absentColumn(template, templateColumn),
+    series: series.name,
+    ...(match.fit === 'converts' && { converted: match.conversion }),
+  };
 }
 
 /** Returns the choice from which {@link templatedColumns} or `columnsOf` makes this column again. */

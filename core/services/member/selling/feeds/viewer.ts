@@ -71,15 +71,15 @@ export async function feedPeriods(ports: FeedPorts, feed: Feed, range: Range, ti
   const periods = [];
   let deadlineMs: number | undefined;
   for (const period of within) {
-    const known = await closed.get(period);
+    const closedPeriod = await closed.get(period);
     const sales = sold(period);
-    let reason = known?.reason ?? known?.verdicts?.[key]?.reason;
-    if (known !== undefined && reason === undefined && sales === 0) {
+    let reason = closedPeriod?.reason ?? closedPeriod?.verdicts?.[key]?.reason;
+    if (closedPeriod !== undefined && reason === undefined && sales === 0) {
       deadlineMs ??= performance.now() + timeoutMs;
       if (performance.now() > deadlineMs) continue;
       reason = (await closed.verdict(period, promised)).reason;
     }
-    const facts = { sales, isClosed: known !== undefined, isOutside: Boolean(reason), timing: timings.get(period) };
+    const facts = { sales, isClosed: closedPeriod !== undefined, isOutside: Boolean(reason), timing: timings.get(period) };
     periods.push({ period, state: periodState(feed, period, nowMs, facts) });
   }
   return { items: joinPeriods(stored.cadence, periods.reverse()), isComplete: periods.length === within.length };

@@ -33,26 +33,26 @@ const skippedText = say`The feed was paused during this period, and you chose no
 export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> {
   const recent = (await periodViews(ports, feed, { limit: PERIODS_SHOWN })).items.toReversed();
   const { name, source, state, listingId, cadence, firstPeriod, columns, template } = feed.stored;
-  const own = await ports.selling.own(listingId);
-  if (own === undefined) throw unknownListing();
-  const { version, price, admits, everyReading, description, terms, conditions } = own.listing;
+  const ownListing = await ports.selling.own(listingId);
+  if (ownListing === undefined) throw unknownListing();
+  const { version, price, admits, everyReading, description, terms, conditions } = ownListing.listing;
   const subscribers = await ports.selling.buyersOf(listingId);
-  const lost = state === 'ended' ? null : lostColumnError(feed.stored, own.listing);
-  const promise = promiseOf(own.listing);
-  const shifts = shiftAdvice(own.listing.feed?.hours, cadence, promise, ports.member.openHome.clock.nowMs());
+  const lostColumn = state === 'ended' ? null : lostColumnError(feed.stored, ownListing.listing);
+  const promise = promiseOf(ownListing.listing);
+  const shifts = shiftAdvice(ownListing.listing.feed?.hours, cadence, promise, ports.member.openHome.clock.nowMs());
 
   return {
     name,
     source,
     state,
     listingId,
-    link: own.link,
+    link: ownListing.link,
     version,
     price,
     admits,
-    needsApproval: needsApproval(own.listing),
-    partnersOnly: own.listing.partnersOnly === true,
-    sealed: own.listing.sealedData === true,
+    needsApproval: needsApproval(ownListing.listing),
+    partnersOnly: ownListing.listing.partnersOnly === true,
+    sealed: ownListing.listing.sealedData === true,
     needsConsent: newPublicConditions(conditions),
     template: template?.name ?? null,
     everyReading,
@@ -60,11 +60,11 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     conditions,
     promise,
     columns,
-    columnNotes: columnNotes(own.listing),
+    columnNotes: columnNotes(ownListing.listing),
     ...settingsOf(feed.stored),
     gapWaitSeconds: feed.stored.unpromised?.gapWaitSeconds ?? null,
     terms: terms && { hash: terms, licence: licenceOf(terms) },
-    cadence: { ...cadence, ...rulesAndHours(own.listing), firstMs: periodRange(cadence, firstPeriod).fromMs },
+    cadence: { ...cadence, ...rulesAndHours(ownListing.listing), firstMs: periodRange(cadence, firstPeriod).fromMs },
     recordWithinSeconds: feed.stored.recordWithinSeconds ?? null,
     subscribers,
     earned: String(subscribers.reduce((sum, { earned }) => sum + BigInt(earned), 0n)),
@@ -73,8 +73,10 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     isKeptGoing: feed.task.isActive,
     health: await ports.member.health.of(feedSubject(ports, feed)),
     warnings:
-      state === 'ended' ? [] : [...misfitWarnings(feed.stored, own.listing), ...meanWarnings(columns, cadence.every), ...shifts.warnings],
-    obstacle: feed.task.blockingError ?? own.obstacle ?? (lost && viewOfError(lost)),
+      state === 'ended'
+        ? []
+        : [...misfitWarnings(feed.stored, ownListing.listing), ...meanWarnings(columns, cadence.every), ...shifts.warnings],
+    obstacle: feed.task.blockingError ?? ownListing.obstacle ?? (lostColumn && viewOfError(lostColumn)),
   };
 }
 
@@ -96,12 +98,12 @@ export async function periodViews(
 
   const items = await mapConcurrently(shown, 1, async (period): Promise<FeedPeriodView> => {
     const { fromMs: startMs, toMs: endMs } = periodRange(cadence, period);
-    const known = await closed.get(period);
+    const closedPeriod = await closed.get(period);
     const sales = sold(period);
-    const { rows, late } = known ?? { rows: 0, late: 0 };
+    const { rows, late } = closedPeriod ?? { rows: 0, late: 0 };
     const { reason: miss, coverage, longestGapMs } = await closed.verdict(period, promised);
     const columns = page.withColumns ? (await closed.check(period, promised)).columns : [];
-    const facts = { sales, isClosed: known !== undefined, isOutside: miss !== null, timing: timings.get(period) };
+    const facts = { sales, isClosed: closedPeriod !== undefined, isOutside: miss !== null, timing: timings.get(period) };
     const state = periodState(feed, period, nowMs, facts);
     const why =
       state === 'overdue' ? say`This period was not recorded by ${new Date(deadlineMs(stored, period))}, so it is not sent.` : miss;

@@ -142,16 +142,16 @@ export class Book {
     const owners = this.#openHome.pseudonyms.map(({ address }) => address);
     const of = [...owners, ...listingIds].join();
     return this.#openHome.index.read((tables, { seconds }) => {
-      const known = this.#cached?.of === of ? this.#cached.book : undefined;
-      const book = known ?? emptyBook(listingIds);
+      const cachedBook = this.#cached?.of === of ? this.#cached.book : undefined;
+      const book = cachedBook ?? emptyBook(listingIds);
       // Drop the cache during the update, so the next call rebuilds the book if the code below fails.
       this.#cached = undefined;
 
-      const requests = known ? [...this.#requests].map((id) => tables.request(id)) : allItems((page) => tables.requests({}, page));
+      const requests = cachedBook ? [...this.#requests].map((id) => tables.request(id)) : allItems((page) => tables.requests({}, page));
       const notSummarised = { owners, states: ['open', 'sold', 'unsold'] } as const;
-      const offers = known ? [...this.#offers].map((id) => tables.offer(id)) : allItems((page) => tables.offers(notSummarised, page));
+      const offers = cachedBook ? [...this.#offers].map((id) => tables.offer(id)) : allItems((page) => tables.offers(notSummarised, page));
       for (const request of requests) if (request !== undefined) noteRequest(book, request);
-      for (const owner of known ? [] : owners) for (const sales of tables.endedSales(owner)) noteSales(book, sales);
+      for (const owner of cachedBook ? [] : owners) for (const sales of tables.endedSales(owner)) noteSales(book, sales);
       for (const offer of offers) if (offer !== undefined && owners.includes(offer.owner)) noteOffer(book, tables, offer);
 
       forgetOld(book, BigInt(seconds));

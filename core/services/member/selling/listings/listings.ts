@@ -28,7 +28,7 @@ import {
   knownListing,
   type ListingDraft,
   loadListing,
-  noteInHome,
+  markFeaturesInHome,
   type OwnListing,
   sendListing,
   storeApproval,
@@ -105,10 +105,10 @@ export class Selling implements Feature<'listing.'> {
   async endShare(listingId: Hex, shareId: Hex): Promise<void> {
     const { openHome, changed } = this.#member;
     const stored = await storeShareEnd(openHome, listingId, shareId);
-    const takeBack = async () => {
+    const withdrawStaleOffers = async () => {
       this.#findings = await this.#responder.round(await storedListings(openHome), () => false);
     };
-    await Promise.all([this.#announce(stored), whileOnline(() => this.betweenRounds(takeBack), undefined)]);
+    await Promise.all([this.#announce(stored), whileOnline(() => this.betweenRounds(withdrawStaleOffers), undefined)]);
     changed('shares', 'feeds');
   }
 
@@ -196,9 +196,9 @@ export class Selling implements Feature<'listing.'> {
     const { openHome } = this.#member;
     const known = knownListing(openHome, stored);
     const { listingId, price, ended } = known.listing;
-    const isTooDear = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(openHome));
+    const exceedsDepositLimit = !ended && depositOf({ price: chainPrice(price) }) > (await depositLimit(openHome));
     const unsent = isSent(openHome, stored) ? undefined : this.#unsent.get(listingId);
-    const blockingError = unsent ?? (isTooDear ? depositLimitError() : this.#findings.get(listingId)?.error);
+    const blockingError = unsent ?? (exceedsDepositLimit ? depositLimitError() : this.#findings.get(listingId)?.error);
     return { ...known, link: linkOf({ listingId, secret: known.secret }), obstacle: blockingError ? viewOfError(blockingError) : null };
   }
 
@@ -219,7 +219,7 @@ export class Selling implements Feature<'listing.'> {
       // In that case, send a corrected version.
       if (newestListing(stored).partnersOnly && !isSent(openHome, await storePartners(openHome, listingId)))
         stored = await sendListing(openHome, listingId);
-      await noteInHome(openHome, newestListing(stored));
+      await markFeaturesInHome(openHome, newestListing(stored));
       this.#unsent.delete(listingId);
       this.#compared.add(listingId);
       return stored;

@@ -154,7 +154,7 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
     const isHidden = claim === null && listing.admits === 'link';
     assert(!listing.partnersOnly || isHidden, 'a listing for partners is unlisted, and has no preview');
 
-    await noteInHome(openHome, listing);
+    await markFeaturesInHome(openHome, listing);
     if (isDeepStrictEqual(listing, before)) return isDeepStrictEqual(stored, loaded) ? stored : save(openHome, stored);
     if (preview && claim) {
       const text = await ownPreview(openHome, preview.datasetId, preview.level);
@@ -169,7 +169,7 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
  * Marks the home if the listing uses newer features.
  * Older versions of Vouchsafe then refuse to open the home, instead of ignoring those rules.
  */
-export async function noteInHome({ membership }: OpenHome, listing: Listing): Promise<void> {
+export async function markFeaturesInHome({ membership }: OpenHome, listing: Listing): Promise<void> {
   const { needsApproval, sealedData, absent, converted, skipped } = listing;
   if (absent || converted || skipped) await membership.noteAdaptedFeeds();
   if (needsApproval) await membership.noteShares();
@@ -430,22 +430,22 @@ function notSentError(failure: AppError): AppError {
 async function rebase(openHome: TradingHome, stored: StoredListing): Promise<StoredListing> {
   const own = newestListing(stored);
   const copies = await newestCopies(catalogueSources(openHome, stored.pseudonymIndex), own.listingId);
-  const foreign = copies.find(({ signature }) => !stored.versions.some(({ signed }) => signed.signature === signature));
+  const remoteVersion = copies.find(({ signature }) => !stored.versions.some(({ signed }) => signed.signature === signature));
   const sent = stored.sent?.version ?? 0;
-  if (foreign === undefined || foreign.version <= sent) return stored;
+  if (remoteVersion === undefined || remoteVersion.version <= sent) return stored;
 
-  const found = await versionsUpTo(openHome, stored.pseudonymIndex, foreign, sent + 1);
-  if (found.at(-1)?.signed !== foreign) return stored;
+  const found = await versionsUpTo(openHome, stored.pseudonymIndex, remoteVersion, sent + 1);
+  if (found.at(-1)?.signed !== remoteVersion) return stored;
   const next = { ...stored, versions: [...stored.versions.filter(({ signed }) => signed.version <= sent), ...found] };
   const base = stored.versions.find(({ signed }) => signed.version === sent)?.listing;
   const newer = newestListing(next);
   if (own.version > sent && !newer.ended)
-    return withVersion(openHome, next, foreign.salt, withStrictest(mergeChange(base, own, newer), own, newer));
-  const adopted = { ...next, sent: stored.sent && { ...stored.sent, version: foreign.version } };
+    return withVersion(openHome, next, remoteVersion.salt, withStrictest(mergeChange(base, own, newer), own, newer));
+  const adopted = { ...next, sent: stored.sent && { ...stored.sent, version: remoteVersion.version } };
   // The nodes may have hidden this version while this home ended the listing or a share. An end must never be undone, so we apply it again.
   const merged = newer.partnersOnly ? withStrictest(newer, newer, own) : newer;
   const strictest = { ...merged, ended: merged.ended || own.ended };
-  return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(openHome, adopted, foreign.salt, strictest);
+  return newer.ended || isDeepStrictEqual(strictest, newer) ? adopted : withVersion(openHome, adopted, remoteVersion.salt, strictest);
 }
 
 /**
@@ -497,7 +497,7 @@ export async function restoreListings(openHome: OpenHome): Promise<void> {
       if (newest.owner !== address || (await loadListing(openHome, newest.listingId)) !== undefined) continue;
       const versions = await versionsUpTo(openHome, pseudonymIndex, newest, 1);
       const sent = { version: newest.version, market: tradeTools(openHome).deployment.market.address };
-      for (const { listing } of versions.slice(-1)) await noteInHome(openHome, listing);
+      for (const { listing } of versions.slice(-1)) await markFeaturesInHome(openHome, listing);
       if (versions.at(-1)?.signed === newest) await save(openHome, { version: 1, pseudonymIndex, versions, sent, buyers: {} });
     }
 }

@@ -67,7 +67,7 @@ interface Round {
 const jobOf = (id: string) => ({ kind: 'offer', id }) as const;
 const isAutomaticIn = ({ storedSales }: Round, { offerId }: RunningOffer) =>
   !storedSales.has(offerId) || storedSales.get(offerId)?.listed !== undefined;
-const lockedIn = ({ running }: Round) => [...running.values()].reduce((sum, { deposit }) => sum + deposit, 0n);
+const lockedDeposits = ({ running }: Round) => [...running.values()].reduce((sum, { deposit }) => sum + deposit, 0n);
 const hasPaidIn = ({ book }: Round, { buyer, asks }: Buyer) =>
   asks !== undefined && hasPaidFor(asks.request.price, book.highestPaid.get(buyer));
 const unsoldToday = ({ book, now }: Round, key: string) =>
@@ -160,33 +160,33 @@ export class Responder {
     // An offer that was restored from the recovery phrase looks manual, but all offers of a share are automatic.
     const isAutomatic = (offer: RunningOffer) => partnersOnly || isAutomaticIn(round, offer);
     const open = () => [...round.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
-    const own = () => open().filter((offer) => offer.listingId === listingId);
-    const stale = staleOffers(own().filter(isAutomatic), asks?.request.requestId);
+    const listingOffers = () => open().filter((offer) => offer.listingId === listingId);
+    const stale = staleOffers(listingOffers().filter(isAutomatic), asks?.request.requestId);
     for (const offer of stale) await this.#takeBack(round, stored, offer);
     // After withdrawing an offer, wait for the next round, which will know whether the buyer bought it at the last moment.
     if (stale.length > 0 || asks === undefined || !mayOffer) return;
 
     const errors: unknown[] = [];
-    for (const offer of own().filter(isAutomatic)) errors.push(await this.#resumeJob(round, offer));
-    const counted = asks.listing.feed === null ? open().length : countedOffers(open().length, own().length);
+    for (const offer of listingOffers().filter(isAutomatic)) errors.push(await this.#resumeJob(round, offer));
+    const counted = asks.listing.feed === null ? open().length : countedOffers(open().length, listingOffers().length);
     const buyerRoom = roomForOffers(counted, hasPaidIn(round, buyer), ownerLimits, unsoldToday(round, buyer.buyer));
     const room = buyerRoom === 0 && partnersOnly && buyer.claimed ? shareRoom(round, listingId, buyer.claimed.share.shareId) : buyerRoom;
     const deposit = depositOf(asks.request);
 
-    const nameOf = (period: number | null) => `${asks.request.requestId} ${period}`;
+    const failureKeyOf = (period: number | null) => `${asks.request.requestId} ${period}`;
     const isPaused = (period: number | null) => {
-      const failure = this.#recentFailure(nameOf(period));
+      const failure = this.#recentFailure(failureKeyOf(period));
       errors.push(failure?.error);
       return failure !== undefined;
     };
-    const items = room === 0 ? [] : await this.#dueItems(asks, buyer, own(), room, isPaused);
+    const items = room === 0 ? [] : await this.#dueItems(asks, buyer, listingOffers(), room, isPaused);
     for (const item of items.length > 0 && (await this.#isLive(buyer, round.now)) ? items : []) {
       if (asks.listing.sealedData) await this.#requireJudges(asks.request.market);
       await this.#makeRoom(round, buyer, deposit);
       if (partnersOnly && item === items[0]) await fundShare(this.#member.openHome, stored, buyer.buyer, asks.listing.price);
       await this.#offer(round, asks, buyer.claimed, item).catch((error: unknown) => {
         if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
-        this.#failed.set(nameOf(item.delivery?.period ?? null), { atMs: this.#member.openHome.clock.nowMs(), error });
+        this.#failed.set(failureKeyOf(item.delivery?.period ?? null), { atMs: this.#member.openHome.clock.nowMs(), error });
         errors.push(error);
       });
     }
@@ -201,7 +201,7 @@ export class Responder {
    * @throws AppError `LISTING_DEPOSIT_LIMIT`
    */
   async #makeRoom(round: Round, buyer: Buyer, deposit: bigint): Promise<void> {
-    const fits = () => roomForDeposits(deposit, lockedIn(round), round.limit) > 0;
+    const fits = () => roomForDeposits(deposit, lockedDeposits(round), round.limit) > 0;
     if (fits()) return;
     const open = [...round.running.values()].filter(({ isSold }) => !isSold);
     const unsoldAt = [...(round.book.unsold.get(buyer.buyer)?.values() ?? [])].map(Number);
@@ -212,7 +212,7 @@ export class Responder {
     };
 
     const automatic = open.filter((offer) => isAutomaticIn(round, offer));
-    for (const offer of displacedOffers(automatic, lockedIn(round) + deposit - round.limit, waiting, Number(round.now))) {
+    for (const offer of displacedOffers(automatic, lockedDeposits(round) + deposit - round.limit, waiting, Number(round.now))) {
       round.displaced.add(offer.buyer);
       await this.#takeBack(
         round,
@@ -306,8 +306,8 @@ export class Responder {
     const load = () => openHome.documents.load(saleDocument(offerId));
     await agenda.remove(jobOf(offerId));
     // After a restored backup, the offer may have no local document, so we build a minimal one.
-    const facts = { offerId, requestId, datasetId, pseudonymIndex, positions: [0], listed: { listingId, terms: null } };
-    const work: SaleWork = (await load()) ?? { version: 2, state: 'offered', ...facts };
+    const baseFields = { offerId, requestId, datasetId, pseudonymIndex, positions: [0], listed: { listingId, terms: null } };
+    const work: SaleWork = (await load()) ?? { version: 2, state: 'offered', ...baseFields };
     try {
       if (await withdrawSale(openHome, work, closing)) round.running.delete(offerId);
     } finally {

@@ -68,10 +68,10 @@ export async function offerContents(openHome: OpenHome, query: RequestOf<'offer.
   const contents = await (await openHome.tables).cutContents(source.datasetId, planned.cut);
 
   const { request } = await requirePublishedRequest(openHome, requestId);
-  const isMade = existing && (await loadActiveSale(openHome, tradeOfferId(requestId, existing.datasetId).toString()));
+  const existingOffer = existing && (await loadActiveSale(openHome, tradeOfferId(requestId, existing.datasetId).toString()));
   const { yes, unknown } = await overlapping(openHome, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
-  const blocker = isMade ? null : await whileOnline(() => blockerAmong(openHome, request, among), null);
+  const blocker = existingOffer ? null : await whileOnline(() => blockerAmong(openHome, request, among), null);
 
   const titles = positions.map((position) => contents.columns[position]?.title ?? '');
   const hasTerms = (await termsOfDataset(openHome, (existing ?? source).datasetId)) !== null;
@@ -102,8 +102,10 @@ export async function originalOf(openHome: LocalHome, { source, plan, footprint 
   const { original, columns, rows } = await (await openHome.tables).document(source.datasetId);
   if (original === null) return null;
   const { beyond } = await lineageOf(openHome, source.datasetId);
-  const left = columns.filter((_, position) => plan.columns.every((column) => column.source !== position)).map(({ title }) => title);
-  const known = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
+  const omittedTitles = columns
+    .filter((_, position) => plan.columns.every((column) => column.source !== position))
+    .map(({ title }) => title);
+  const fileExtras = beyond ?? { sheets: [], columns: [], lines: 0, isExcerpt: false };
   const otherRows = rows - (plan.endRow - plan.firstRow);
   const isCoarser = plan.every !== null || plan.columns.some(({ source: at, column }) => column.decimals !== columns[at]?.decimals);
   return {
@@ -111,7 +113,7 @@ export async function originalOf(openHome: LocalHome, { source, plan, footprint 
     bytes: original.size,
     isIncluded: footprint.hasOriginal,
     beyond: [
-      ...beyondSentences({ ...known, columns: [...left, ...known.columns] }),
+      ...beyondSentences({ ...fileExtras, columns: [...omittedTitles, ...fileExtras.columns] }),
       ...(otherRows > 0 ? [say`Rows outside the time range: ${otherRows}.`] : []),
       ...(isCoarser ? [say`The readings before they were rounded or thinned out.`] : []),
       ...(beyond === null ? [say`Any sheets, columns, rows and digits of the file that this dataset lacks.`] : []),

@@ -46,7 +46,7 @@ export async function loadDatasetUses(openHome: ReadingHome): Promise<DatasetUse
 }
 
 async function readUses(openHome: ReadingHome, all: readonly SaleWork[]): Promise<DatasetUses> {
-  const made = Map.groupBy(
+  const offersByRequest = Map.groupBy(
     all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold'),
     ({ requestId }) => requestId,
   );
@@ -59,29 +59,29 @@ async function readUses(openHome: ReadingHome, all: readonly SaleWork[]): Promis
 
   return {
     hasOffer: (requestId, datasetId) =>
-      made.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
+      offersByRequest.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
     verdictOf: ({ request, requirement }, datasetId, { columns, ...match }, now) => {
-      const offers = made.get(request.requestId) ?? [];
-      const own = origins.get(datasetId);
-      const file = match.verdict === 'no-unit' ? own?.file?.sha256 : undefined;
+      const offers = offersByRequest.get(request.requestId) ?? [];
+      const lineage = origins.get(datasetId);
+      const file = match.verdict === 'no-unit' ? lineage?.file?.sha256 : undefined;
       const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && origins.get(offered)?.file?.sha256 === file);
       if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && sourcesOf(sale).some(isSame)))
         return { verdict: 'answered' };
 
       // An offer that is being prepared does not conflict with itself.
-      if (own === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId)))
+      if (lineage === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId)))
         return match;
-      const whole = wholeUses.get(datasetId) ?? jointUseOf(own);
+      const whole = wholeUses.get(datasetId) ?? jointUseOf(lineage);
       wholeUses.set(datasetId, whole);
       if (exclusiveConflict(whole, request, now) === null) return match;
-      const conflict = exclusiveConflict(jointUseOf(askedFootprint(own, columns, askedPeriod(requirement))), request, now);
+      const conflict = exclusiveConflict(jointUseOf(requestedFootprint(lineage, columns, askedPeriod(requirement))), request, now);
       return conflict === null ? { ...match, onlyAsPart: true } : { verdict: conflict };
     },
   };
 }
 
 /** Narrows the readings of a dataset to those that a request asks for, without reading the table. */
-function askedFootprint(
+function requestedFootprint(
   whole: Footprint,
   positions: DatasetMatch['columns'],
   { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod,
@@ -97,11 +97,11 @@ function askedFootprint(
 
 /** Returns a function that sums up the offers of all datasets that are known to overlap some readings. */
 async function jointUseFinder(openHome: ReadingHome, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
-  const single = new Map<Hex, DatasetUse>();
+  const usageByDataset = new Map<Hex, DatasetUse>();
   await whileOnline(async () => {
-    for (const datasetId of offered) single.set(datasetId, await openHome.trade.usageOf(datasetId));
+    for (const datasetId of offered) usageByDataset.set(datasetId, await openHome.trade.usageOf(datasetId));
   }, undefined);
-  if (single.size === 0) return () => jointUse([]);
-  const overlapping = await overlapFinder(openHome, single.keys());
-  return (footprint) => jointUse(overlapping(footprint).yes.flatMap((datasetId) => single.get(datasetId) ?? []));
+  if (usageByDataset.size === 0) return () => jointUse([]);
+  const overlapping = await overlapFinder(openHome, usageByDataset.keys());
+  return (footprint) => jointUse(overlapping(footprint).yes.flatMap((datasetId) => usageByDataset.get(datasetId) ?? []));
 }

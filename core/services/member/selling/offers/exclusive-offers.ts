@@ -92,7 +92,7 @@ async function copyOnSale(openHome: LocalHome, request: Terms, among: readonly H
  * Checks that an offer does not conflict with an exclusive offer or sale. `datasetId` is null for a part that has not been made yet.
  * @throws AppError `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `CHAIN_UNREACHABLE`
  */
-export async function requireFree(
+export async function requireNoExclusiveConflict(
   openHome: TradingHome,
   request: Terms,
   { datasetId, footprint }: { readonly datasetId: Hex | null; readonly footprint: Footprint },

@@ -94,9 +94,13 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
 
   // Refuse to change the preview while the offer's job is running.
   // The job would overwrite the new draft, and send the preview that the owner no longer wants.
-  const known = await loadActiveSale(openHome, tradeOfferId(requestId as Hex, work.datasetId).toString());
-  if (known && known.preview !== query.preview && member.agenda.view({ kind: 'offer', id: known.offerId })?.state === 'running')
-    throw otherPreviewError(known);
+  const existingOffer = await loadActiveSale(openHome, tradeOfferId(requestId as Hex, work.datasetId).toString());
+  if (
+    existingOffer &&
+    existingOffer.preview !== query.preview &&
+    member.agenda.view({ kind: 'offer', id: existingOffer.offerId })?.state === 'running'
+  )
+    throw otherPreviewError(existingOffer);
 
   const { offerId } = await draftSale(openHome, requestId as Hex, work.datasetId, { ...choices, columns: positions, records });
   member.changed('offers', 'datasets');

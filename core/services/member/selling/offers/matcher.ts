@@ -80,10 +80,10 @@ export class Matcher {
       ({ datasetId, archived, sealed }) => !archived && !sealed && !this.#indexes.has(datasetId) && !isSkipped(datasetId),
     );
     const reasons = await mapConcurrently(unread, READS_AT_ONCE, (work) => this.#read(work));
-    const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
+    const withoutTable = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
 
-    return this.#candidates(this.#openHome, [works, left, this.#indexes.size], async () => {
-      const reasonOf = new Map(left);
+    return this.#candidates(this.#openHome, [works, withoutTable, this.#indexes.size], async () => {
+      const reasonOf = new Map(withoutTable);
       return works
         .filter(({ archived }) => !archived)
         .flatMap(({ datasetId, name, state }) => {

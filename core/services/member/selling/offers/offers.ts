@@ -42,7 +42,7 @@ import { claimOf, isDraftUsable, requirePreviewNodes, uploadPreview } from '../.
 import { type KnownRequest, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { requireOwnName } from '../../membership/names/demands.ts';
 import { breaksShare } from '../listings/partners.ts';
-import { guardedOutbox, requireFree } from './exclusive-offers.ts';
+import { guardedOutbox, requireNoExclusiveConflict } from './exclusive-offers.ts';
 import { askedFacts, readKnownColumns } from './requested-part.ts';
 import { describeSealedOffer, requireSealKept } from './sealed-offers.ts';
 
@@ -69,8 +69,8 @@ export async function tryRequest(
   const dataset = await requireDataset(openHome, datasetId);
   const { columns } = await (await openHome.tables).document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
-  const known = await (part ? askedFacts(openHome, datasetId, requirement, positions, part) : readKnownColumns(openHome, dataset));
-  const slots = tryColumns(requirement, known, positions);
+  const existingOffer = await (part ? askedFacts(openHome, datasetId, requirement, positions, part) : readKnownColumns(openHome, dataset));
+  const slots = tryColumns(requirement, existingOffer, positions);
   return { holds: isMet(slots), slots, columns };
 }
 
@@ -98,7 +98,7 @@ export async function requireOfferable(
   published: KnownRequest,
   { datasetId, owner, pseudonymIndex }: DatasetWork,
   choices: OfferChoices & { readonly part?: PartChoice | undefined },
-  offered: Parameters<typeof requireFree>[2],
+  offered: Parameters<typeof requireNoExclusiveConflict>[2],
 ): Promise<number[]> {
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
   const { request, requirement } = published;
@@ -112,7 +112,7 @@ export async function requireOfferable(
   const { slots } = await tryRequest(openHome, published, datasetId, columns, part);
   if (!isMet(slots, acceptUnits)) throw notMetError(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
   if (!breaksExclusive && !choices.listed?.skipsOverlaps)
-    await whileOnline(() => requireFree(openHome, request, offered, acceptOverlap), undefined);
+    await whileOnline(() => requireNoExclusiveConflict(openHome, request, offered, acceptOverlap), undefined);
   if (choices.preview !== undefined) await requirePreviewNodes(openHome, request.market);
   return slots.map(({ position }) => position as number);
 }
@@ -127,8 +127,8 @@ export function notMetError(doubt?: Sentence | null): AppError {
 
 /** Loads the record of an offer. Returns undefined if there is none, or if the offer ended unsold and can be made again. */
 export async function loadActiveSale({ documents }: LocalHome, offerId: string): Promise<SaleWork | undefined> {
-  const known = await documents.load(saleDocument(offerId));
-  return known?.state === 'ended' && known.outcome === 'unsold' ? undefined : known;
+  const existingOffer = await documents.load(saleDocument(offerId));
+  return existingOffer?.state === 'ended' && existingOffer.outcome === 'unsold' ? undefined : existingOffer;
 }
 
 /** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
@@ -137,10 +137,10 @@ export async function draftSale(openHome: OpenHome, requestId: Hex, datasetId: H
   const dataset = await (choices.records ? requireDataset : requireReadyDataset)(openHome, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const { preview, listed, acceptOverlap } = choices;
-  const known = await loadActiveSale(openHome, offerId);
-  if (known !== undefined && (await isDraftUsable(openHome, known, preview))) {
-    if (!acceptOverlap || known.state === 'offered' || known.state === 'ended') return known;
-    const confirmed: SaleWork = { ...known, acceptsOverlap: true };
+  const existingOffer = await loadActiveSale(openHome, offerId);
+  if (existingOffer !== undefined && (await isDraftUsable(openHome, existingOffer, preview))) {
+    if (!acceptOverlap || existingOffer.state === 'offered' || existingOffer.state === 'ended') return existingOffer;
+    const confirmed: SaleWork = { ...existingOffer, acceptsOverlap: true };
     await documents.save(saleDocument(offerId), confirmed);
     return confirmed;
   }
@@ -211,7 +211,7 @@ export async function advanceSale(openHome: TradingHome, offerId: string, watch:
     leaveTerms: (description) => uploadTerms(openHome, work.pseudonymIndex, statedIn(description).terms),
     leavePreview: (description) => uploadPreview(openHome, work, request, description),
     requireStillWanted: async () => {
-      if (await breaksShare(openHome, work)) throw shareOver();
+      if (await breaksShare(openHome, work)) throw shareEndedError();
       watch.signal?.throwIfAborted();
     },
     proveReadings: async ({ positions }) => {
@@ -222,7 +222,7 @@ export async function advanceSale(openHome: TradingHome, offerId: string, watch:
   return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
 }
 
-function shareOver(): AppError {
+function shareEndedError(): AppError {
   return new AppError('SHARE_ENDED', {
     what: 'The share of this offer has ended, or needs a new confirmation.',
     consequence: 'The offer was not sent.',

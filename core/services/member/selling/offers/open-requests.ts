@@ -12,10 +12,10 @@ import { isPast } from '../../../../sharing/trade/deadline.ts';
 import { memoized, revisionsOf } from '../../home/memo.ts';
 import {
   type CheckedRequest,
-  checkedOpen,
   type KnownRequest,
   requirePublishedRequest,
   verifiedRequirement,
+  verifyOpenRequests,
 } from '../../market/requests/published-requests.ts';
 import { copiedRequests } from '../../market/requests/request-copies.ts';
 import { publishedRequestView, timeNow } from '../../market/requests/views.ts';
@@ -41,7 +41,7 @@ const rankings = { all: memoized<readonly Row[]>(), ofDataset: memoized<readonly
 export async function openRequests(member: MemberContext, query: RequestOf<'requirement.open'>): Promise<ResponseOf<'requirement.open'>> {
   const { search, filter, unranked } = query;
   const now = await timeNow(member);
-  const open = await openAt(member, now);
+  const open = await requestsOpenAt(member, now);
   const rows = unranked
     ? open.map((each): Row => ({ ...each, fit: 'no', best: null, isOffered: false }))
     : await ranking(member, open, now, query.datasetId as Hex | undefined);
@@ -78,7 +78,7 @@ export async function requestMatches(
 /** Counts, for each dataset, the open requests that it could be offered for. */
 export async function wantedCounts(member: MemberContext, datasetIds: readonly string[]): Promise<number[]> {
   const now = await timeNow(member);
-  const others = (await openAt(member, now)).filter(({ request }) => !isOwn(member, request.buyer));
+  const others = (await requestsOpenAt(member, now)).filter(({ request }) => !isOwn(member, request.buyer));
   if (others.length === 0) return datasetIds.map(() => 0);
   const { candidates, uses } = await matchContext(member, now);
 
@@ -98,11 +98,11 @@ export async function wantedCounts(member: MemberContext, datasetIds: readonly s
 
 /** Returns the user's best dataset that could be offered for the request, or null. */
 export async function bestMatch(member: MemberContext, known: KnownRequest): Promise<MatchView | null> {
-  return (await rowOf(member, known, await matchContext(member, await timeNow(member)))).best;
+  return (await findBestFit(member, known, await matchContext(member, await timeNow(member)))).best;
 }
 
 /** Returns the requests that accept offers, oldest first. Returns the same array until one of them changes. */
-async function openAt({ openHome }: MemberContext, now: bigint): Promise<Open> {
+async function requestsOpenAt({ openHome }: MemberContext, now: bigint): Promise<Open> {
   const { index, network } = openHome;
   const markets = network.markets.flatMap(({ address }) => (isEarlierMarket(network, address) ? [] : address));
   const filter = { openAt: now, markets };
@@ -114,7 +114,7 @@ async function openAt({ openHome }: MemberContext, now: bigint): Promise<Open> {
       // Omit requests whose JSON description (`words`) orders a specific listing, that is, one owner's priced data.
       // That owner answers them, so other owners would lock a deposit in vain.
       const { orderIn } = await import('../../../../sharing/listings/order.ts');
-      return checkedOpen(openHome, items.filter(({ words }) => orderIn(words) === null).reverse());
+      return verifyOpenRequests(openHome, items.filter(({ words }) => orderIn(words) === null).reverse());
     });
   const copies = (await copiedRequests(openHome)).filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market));
   return Promise.all(copies.map(async (request) => ({ request, requirement: await verifiedRequirement(request) })));
@@ -135,7 +135,8 @@ async function ranking(member: MemberContext, open: Open, now: bigint, only?: He
     Matcher.of(member.openHome).retainOnly(new Set(open.map(({ request }) => request.requestId)));
     const rows: Row[] = [];
     for (const { request, requirement } of open)
-      if (requirement !== null) rows.push({ request, requirement, ...(await rowOf(member, { request, requirement }, context, only)) });
+      if (requirement !== null)
+        rows.push({ request, requirement, ...(await findBestFit(member, { request, requirement }, context, only)) });
     const fitRank = ({ fit }: Row) => fits.indexOf(fit === 'offered' ? 'no' : fit);
     return rows.sort((left, right) => fitRank(left) - fitRank(right) || Number(left.request.deadline - right.request.deadline));
   });
@@ -145,7 +146,7 @@ async function ranking(member: MemberContext, open: Open, now: bigint, only?: He
  * Finds the user's best dataset for a request, and how well it fits.
  * With `only`, `best` is the match of that dataset, even if it cannot be offered.
  */
-async function rowOf(member: MemberContext, known: KnownRequest, context: MatchContext, only?: Hex) {
+async function findBestFit(member: MemberContext, known: KnownRequest, context: MatchContext, only?: Hex) {
   const { candidates, uses } = context;
   const { request } = known;
   if (isOwn(member, request.buyer)) return { fit: 'no', best: null, isOffered: false } as const;

@@ -29,15 +29,20 @@ export async function readKnownColumns(openHome: LocalHome, work: DatasetWork): 
  * Combines the owner's choice with the request's columns and time range into one cut.
  * `requestedPositions` lists the columns that answer the request.
  */
-export function askedCut(requirement: Requirement, columns: readonly Column[], asked: readonly number[], part: PartChoice): CutChoice {
-  const { original: _, ...own } = part;
+export function askedCut(
+  requirement: Requirement,
+  columns: readonly Column[],
+  requestedPositions: readonly number[],
+  part: PartChoice,
+): CutChoice {
+  const { original: _, ...ownerChoice } = part;
   // A table without a time column cannot be cut by time. It simply fails such a request, and the dry run reports that.
   const period = columns.some(({ kind }) => kind === 'time') ? askedPeriod(requirement) : {};
   return {
-    ...own,
-    columns: [...asked, ...(own.columns ?? [])],
-    ...(period.fromMs !== undefined && { fromMs: Math.max(period.fromMs, own.fromMs ?? -Infinity) }),
-    ...(period.latestMs !== undefined && { latestMs: Math.min(period.latestMs, own.latestMs ?? Infinity) }),
+    ...ownerChoice,
+    columns: [...requestedPositions, ...(ownerChoice.columns ?? [])],
+    ...(period.fromMs !== undefined && { fromMs: Math.max(period.fromMs, ownerChoice.fromMs ?? -Infinity) }),
+    ...(period.latestMs !== undefined && { latestMs: Math.min(period.latestMs, ownerChoice.latestMs ?? Infinity) }),
   };
 }
 
@@ -54,12 +59,15 @@ export async function askedFacts(
 ): Promise<KnownColumn[]> {
   const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
-  const asked = positions.filter((position): position is number => position !== null && position < columns.length);
-  const isAsked = ({ column }: { readonly column: number }) => asked.includes(column);
+  const requestedPositions = positions.filter((position): position is number => position !== null && position < columns.length);
+  const isRequested = ({ column }: { readonly column: number }) => requestedPositions.includes(column);
   // Ignore the owner's extra columns, unless the part is reduced to one row per interval.
   // In that case, they decide which intervals have a row.
-  const narrowed = part.every ? part : { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
-  const cut = asked.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, asked, narrowed));
+  const narrowed = part.every
+    ? part
+    : { ...part, columns: [], round: part.round?.filter(isRequested), rename: part.rename?.filter(isRequested) };
+  const cut =
+    requestedPositions.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, requestedPositions, narrowed));
   return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
 }
 

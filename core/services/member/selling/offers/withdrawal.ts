@@ -5,7 +5,7 @@
 
 import type { Hex } from '../../../../base/bytes.ts';
 import type { MarketOutcome, TradeOffer } from '../../../../sharing/trade/market.ts';
-import { type SaleWork, saleDocument, saleFacts } from '../../../../sharing/trade/offer-workflow.ts';
+import { commonSaleFields, type SaleWork, saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { endOf } from '../../../../sharing/trade/tools.ts';
 import { submitOrAcceptDone } from '../../../../sharing/workflows/workflow.ts';
 import type { LocalHome, TradingHome } from '../../home/ports.ts';
@@ -40,7 +40,7 @@ export async function withdrawSale(openHome: TradingHome, sale: SaleWork, signal
     return isDraft(sale);
   }
   const outcome = await withdrawOffer(openHome, offer, pseudonymIndex);
-  const facts = saleFacts(sale);
+  const facts = commonSaleFields(sale);
   const next: SaleWork = outcome === undefined ? { ...facts, state: 'offered' } : { ...facts, state: 'ended', outcome };
   if (next.state !== sale.state) await documents.save(saleDocument(offerId), next);
   return outcome !== undefined;

@@ -48,7 +48,7 @@ export async function planDatasetShare(member: MemberContext, selling: Selling, 
   const title = source.name.slice(0, TITLE_LENGTH_MAX).toWellFormed();
 
   const sealed = wantsSeal(choice);
-  const unagreed = sealed && !choice.publicConditions ? conditions : undefined;
+  const conditionsNeedingConsent = sealed && !choice.publicConditions ? conditions : undefined;
 
   const warnings = original ? [...((await originalOf(openHome, planned))?.beyond ?? [])] : [];
   if (warnings.length > 0) warnings.unshift(say`Your partner also gets the original file, which holds more than the table:`);
@@ -68,12 +68,12 @@ export async function planDatasetShare(member: MemberContext, selling: Selling, 
       columns: columns.map((column) => column.title),
       isPriceFixed: false,
       exposure: sealed ? null : exposure,
-      needsConsent: unagreed ? newPublicConditions(unagreed) : null,
+      needsConsent: conditionsNeedingConsent ? newPublicConditions(conditionsNeedingConsent) : null,
       becomesPublic: becomesPublic(planned, conditions?.slots[0]?.asks, sealed),
       warnings,
     },
     async add(partner, caller) {
-      if (unagreed) requireNoNewPublicColumns(unagreed);
+      if (conditionsNeedingConsent) requireNoNewPublicColumns(conditionsNeedingConsent);
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [planned.footprint]);
       const draftOf = async (datasetId: Hex): Promise<ListingDraft> => {
         member.changed('datasets');
@@ -81,9 +81,14 @@ export async function planDatasetShare(member: MemberContext, selling: Selling, 
         const draft = await draftOfDataset(member, { ...request, acceptUnsealed: choice.acceptUnsealed }, caller, { partnersOnly: true });
         return { ...draft, sourceId: datasetId === sourceId ? undefined : sourceId };
       };
-      const made = await (sealed ? sealedDraft : unsealedDraft)(openHome, { planned, partner, draftOf, watch: watchFor(caller, 'cut') });
-      if ('versions' in made) return firstShareOf(newestListing(made)).shareId;
-      const { listing } = await selling.publish(made);
+      const listingOrDraft = await (sealed ? sealedDraft : unsealedDraft)(openHome, {
+        planned,
+        partner,
+        draftOf,
+        watch: watchFor(caller, 'cut'),
+      });
+      if ('versions' in listingOrDraft) return firstShareOf(newestListing(listingOrDraft)).shareId;
+      const { listing } = await selling.publish(listingOrDraft);
       const share = { ...firstShareOf(listing), with: partner, createdAtMs: openHome.clock.nowMs(), fromMs, untilMs };
       await storeShare(openHome, listing.listingId, share);
       return share.shareId;

@@ -13,7 +13,7 @@ import type { Footprint } from '../../../../sharing/trade/overlap.ts';
 import { lineageOf } from '../../data/datasets/lineage.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import { queuedSeals } from '../queue/records.ts';
-import { footprintComparer, hasSeals, isStillAtHome, profileOutlets } from './outlets.ts';
+import { footprintComparer, hasSeals, isNotYetUploaded, profileOutlets } from './outlets.ts';
 
 const NAMES_SHOWN = 5;
 
@@ -68,7 +68,7 @@ export async function requireAgreement(
  */
 export async function requireAgreementFor(member: MemberContext, hasAgreed: boolean | undefined, work: DatasetWork, hasNewPreview = false) {
   const { openHome } = member;
-  if (!hasSeals(openHome) || work.sealed || work.ofFeed || !(isStillAtHome(work) || hasNewPreview)) return;
+  if (!hasSeals(openHome) || work.sealed || work.ofFeed || !(isNotYetUploaded(work) || hasNewPreview)) return;
   await requireAgreement(member, hasAgreed, [await lineageOf(openHome, work.datasetId)]);
 }
 

@@ -11,7 +11,7 @@ import { feedSuggestions } from '../../../../base/defaults.ts';
 import { gapWaitSetting } from '../../../../base/feed-settings.ts';
 import { say } from '../../../../base/sentence.ts';
 import { roleByName } from '../../../../dataset/column-role.ts';
-import { settingsUnder, templateChoice, unpromisedChoice } from '../../../../operations/feeds.ts';
+import { settingsForTemplate, templateChoice, unpromisedChoice } from '../../../../operations/feeds.ts';
 import type { ShareChoice } from '../../../../operations/shares.ts';
 import { inheritedSkipped, type Listing, SHARES_MAX } from '../../../../sharing/listings/listing.ts';
 import { type Cadence, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
@@ -56,31 +56,31 @@ export async function planFeedShare(
   const feed = choice.feed === undefined ? undefined : requireUnended(feeds.find(choice.feed)[1].stored);
   const stored = feed && (await requireListing(openHome, feed.listingId));
   const listed = stored && newestListing(stored);
-  const wanted = feed && listed ? twinOf(feed, listed) : await feedOfSource(sources, choice);
+  const requestedFeed = feed && listed ? copyFeedSettings(feed, listed) : await feedOfSource(sources, choice);
   const terms = listed?.terms ?? (choice.terms as Hex | undefined) ?? null;
-  const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(openHome, feeds, wanted, terms))];
+  const candidates = [...(listed?.partnersOnly ? [listed] : []), ...(await partnerFeeds(openHome, feeds, requestedFeed, terms))];
   const named = candidates.filter(({ title }) => title === (choice.feedName ?? title));
-  const existing = joinedFeed(named, choice);
+  const existing = chooseFeedToReuse(named, choice);
   const price = priceOf(choice, existing);
   const sealed = existing === undefined ? wantsSeal(choice) : existing.sealedData === true;
 
-  const { template, unpromised } = wanted;
-  const joined = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
-  const hasDeadline = Boolean(template?.recordWithinSeconds) && !(joined ?? wanted).unpromised;
+  const { template, unpromised } = requestedFeed;
+  const reusedFeed = feeds.running().find(({ listingId }) => listingId === existing?.listingId);
+  const hasDeadline = Boolean(template?.recordWithinSeconds) && !(reusedFeed ?? requestedFeed).unpromised;
   // A feed can promise to record each period on the chain within a deadline.
   // Such a feed cannot meet the deadline for past periods, so it starts now at the earliest.
-  const fromMs = hasDeadline && existing === undefined ? Math.max(wanted.fromMs, openHome.clock.nowMs()) : wanted.fromMs;
-  const bounds = boundsOf({ ...wanted, fromMs }, existing, choice);
-  const name = existing?.title ?? choice.feedName ?? freeName(feeds, wanted.name);
+  const fromMs = hasDeadline && existing === undefined ? Math.max(requestedFeed.fromMs, openHome.clock.nowMs()) : requestedFeed.fromMs;
+  const bounds = boundsOf({ ...requestedFeed, fromMs }, existing, choice);
+  const name = existing?.title ?? choice.feedName ?? freeName(feeds, requestedFeed.name);
   const promised = template ? (unpromised ? unpromisedChoice : templateChoice)(template) : { between: [], checkOnDelivery: true };
-  const settings = settingsUnder(hasDeadline ? (template ?? null) : null, wanted);
-  const fresh: PlannedChoice = { ...wanted, ...promised, ...settings, fromMs, name, price, chart: false, admits: 'link' };
+  const settings = settingsForTemplate(hasDeadline ? (template ?? null) : null, requestedFeed);
+  const newFeedChoice: PlannedChoice = { ...requestedFeed, ...promised, ...settings, fromMs, name, price, chart: false, admits: 'link' };
 
   const { warnings, conditions } =
     existing === undefined
-      ? await planOf(feeds, fresh, sealed)
-      : { warnings: misfitWarnings(joined ?? wanted, existing), conditions: existing.conditions };
-  const unagreed = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
+      ? await planOf(feeds, newFeedChoice, sealed)
+      : { warnings: misfitWarnings(reusedFeed ?? requestedFeed, existing), conditions: existing.conditions };
+  const conditionsNeedingConsent = sealed && existing === undefined && !choice.publicConditions ? conditions : undefined;
   if (listed?.partnersOnly && listed.listingId !== existing?.listingId)
     warnings.push(
       say`An existing feed cannot switch between sealed and unsealed. Your partner therefore gets the feed "${name}", which has the same series as "${listed.title}".`,
@@ -91,12 +91,12 @@ export async function planFeedShare(
         ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
         : say`Others can subscribe to "${listed.title}", so you could not end it for just one partner. Your partner therefore gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
-  if (joined?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
+  if (reusedFeed?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
   // A new feed with a deadline uploads every period, even those outside the share's time range.
   const uploadsAll = hasDeadline && existing === undefined && !sealed;
   const span = uploadsAll ? { fromMs, untilMs: null } : { ...bounds, fromMs: bounds.fromMs ?? fromMs };
-  const footprint = footprintOfSeries(wanted.source, seriesOf(wanted.columns), span);
+  const footprint = footprintOfSeries(requestedFeed.source, seriesOf(requestedFeed.columns), span);
   const exposure = await exposureWarning(member, sealed, [footprint]);
   if (exposure !== null) warnings.push(exposure);
 
@@ -106,12 +106,13 @@ export async function planFeedShare(
       kind: 'feed',
       title: name,
       price,
-      periodSeconds: wanted.periodSeconds,
+      periodSeconds: requestedFeed.periodSeconds,
       ...bounds,
-      columns: existing?.columns.slice(1).map(({ title }) => title) ?? wanted.columns.map(({ series, title }) => title ?? series ?? ''),
+      columns:
+        existing?.columns.slice(1).map(({ title }) => title) ?? requestedFeed.columns.map(({ series, title }) => title ?? series ?? ''),
       isPriceFixed: existing !== undefined,
       exposure: sealed ? null : exposure,
-      needsConsent: unagreed ? newPublicConditions(unagreed) : null,
+      needsConsent: conditionsNeedingConsent ? newPublicConditions(conditionsNeedingConsent) : null,
       becomesPublic: [
         publicTrade,
         sealed
@@ -120,15 +121,15 @@ export async function planFeedShare(
         ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
         ...(hasDeadline ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
         seenWithInvitation,
-        ...((existing ? existing.feed?.hours : wanted.hours) ? [say`The invitation also shows the working hours.`] : []),
+        ...((existing ? existing.feed?.hours : requestedFeed.hours) ? [say`The invitation also shows the working hours.`] : []),
       ],
       warnings,
     },
     async add(partner) {
-      if (unagreed) requireNoNewPublicColumns(unagreed);
+      if (conditionsNeedingConsent) requireNoNewPublicColumns(conditionsNeedingConsent);
       if (!sealed) await requireAgreement(member, choice.acceptUnsealed, [footprint]);
       const pauses = inheritedSkipped(choice.skipped, ...(stored?.versions ?? []).map(({ listing }) => listing.skipped));
-      const listingId = existing?.listingId ?? (await feeds.addForPartners(fresh, { terms, ...pauses }, sealed));
+      const listingId = existing?.listingId ?? (await feeds.addForPartners(newFeedChoice, { terms, ...pauses }, sealed));
       return addShare(openHome, await requireListing(openHome, listingId), partner, bounds);
     },
   };
@@ -155,7 +156,7 @@ async function planOf(feeds: OpenFeeds, choice: PlannedChoice, isSealed: boolean
 }
 
 /** Describes a feed with the same series and periods as `feed`. */
-function twinOf(feed: StoredFeed, listing: Listing): WantedFeed {
+function copyFeedSettings(feed: StoredFeed, listing: Listing): WantedFeed {
   const { name, source, cadence, pseudonymIndex, template } = feed;
   return {
     name,
@@ -184,11 +185,11 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
   const { feedName, template, hours, gapWaitSeconds = gapWaitSetting.default } = choice;
   // If the owner names the feed, other shares will not reuse it, so it needs no periods from before this share.
   const fromMs = Math.max(0, firstMs, feedName === undefined ? 0 : (choice.fromMs ?? 0));
-  const wanted = { name: feedName ?? source, source, columns, periodSeconds, every, hours, fromMs, pseudonymIndex: 0 };
-  if (template === undefined) return wanted;
+  const requestedFeed = { name: feedName ?? source, source, columns, periodSeconds, every, hours, fromMs, pseudonymIndex: 0 };
+  if (template === undefined) return requestedFeed;
   const { zone, every: rows, periodSeconds: length } = templateChoice(template);
   return {
-    ...wanted,
+    ...requestedFeed,
     template,
     zone,
     every: rows,
@@ -202,24 +203,29 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
  * Chooses the existing feed that a share reuses, if any. If the owner has chosen neither a price nor to go without a seal (end-to-end
  * encryption), a feed with a price also qualifies, and the new partner pays that price.
  */
-function joinedFeed(candidates: readonly Listing[], choice: ShareChoice): Listing | undefined {
+function chooseFeedToReuse(candidates: readonly Listing[], choice: ShareChoice): Listing | undefined {
   if (!wantsSeal(choice)) return candidates.find(({ sealedData }) => !sealedData);
   return candidates.find(({ sealedData, price }) => sealedData || (choice.price === undefined && price !== '0'));
 }
 
 /** Returns the listings of the feeds for partners that deliver exactly what is wanted. */
-async function partnerFeeds(openHome: LocalHome, feeds: OpenFeeds, wanted: WantedFeed, terms: Hex | null): Promise<Listing[]> {
+async function partnerFeeds(openHome: LocalHome, feeds: OpenFeeds, requestedFeed: WantedFeed, terms: Hex | null): Promise<Listing[]> {
   const found: Listing[] = [];
   for (const { source, cadence, columns, listingId, pseudonymIndex, template, unpromised } of feeds.running()) {
-    if (!isDeepStrictEqual(template, wanted.template) || Boolean(unpromised) !== Boolean(wanted.unpromised)) continue;
+    if (!isDeepStrictEqual(template, requestedFeed.template) || Boolean(unpromised) !== Boolean(requestedFeed.unpromised)) continue;
     const hasColumn = ({ series, title, unit, take, isDifference }: WantedFeed['columns'][number]) =>
       columns.some((column) => {
         const own = choiceOfColumn(column);
         const hasUnit = own.unit === (unit ?? own.unit) && own.isDifference === isDifference;
         return own.series === series && own.title === (title ?? series) && hasUnit && hasTake(column, take, cadence);
       });
-    if (source !== wanted.source || pseudonymIndex !== wanted.pseudonymIndex || !isDeepStrictEqual(cadence, cadenceOf(wanted))) continue;
-    if (columns.length !== wanted.columns.length || !wanted.columns.every(hasColumn)) continue;
+    if (
+      source !== requestedFeed.source ||
+      pseudonymIndex !== requestedFeed.pseudonymIndex ||
+      !isDeepStrictEqual(cadence, cadenceOf(requestedFeed))
+    )
+      continue;
+    if (columns.length !== requestedFeed.columns.length || !requestedFeed.columns.every(hasColumn)) continue;
     const listing = newestListing(await requireListing(openHome, listingId));
     if (misfitUnder({ template, unpromised }, listing) !== null) continue;
     if (listing.partnersOnly && !listing.ended && listing.terms === terms) found.push(listing);
@@ -239,10 +245,10 @@ function hasTake(column: FeedColumn, chosen: FeedColumn['take'], { every }: Cade
 }
 
 /** Appends a number to a name that is taken. Unlike a word, a number suits every language. */
-function freeName(feeds: OpenFeeds, wanted: string): string {
+function freeName(feeds: OpenFeeds, preferredName: string): string {
   const taken = new Set(feeds.running().map(({ name }) => name));
-  let name = wanted;
-  for (let number = 2; taken.has(name); number++) name = `${wanted.slice(0, 70).toWellFormed()} (${number})`;
+  let name = preferredName;
+  for (let number = 2; taken.has(name); number++) name = `${preferredName.slice(0, 70).toWellFormed()} (${number})`;
   return name;
 }
 
@@ -257,10 +263,10 @@ function priceOf({ price }: ShareChoice, existing: Listing | undefined): string 
 }
 
 /** Narrows the chosen times to the feed's whole periods. */
-function boundsOf(wanted: WantedFeed, existing: Listing | undefined, choice: ShareChoice): Bounds {
+function boundsOf(requestedFeed: WantedFeed, existing: Listing | undefined, choice: ShareChoice): Bounds {
   const { fromMs = null, untilMs = null } = choice;
-  const cadence = cadenceOf(wanted);
-  const earliest = Math.max(periodAt(cadence, wanted.fromMs), existing?.feed?.firstPeriod ?? 0);
+  const cadence = cadenceOf(requestedFeed);
+  const earliest = Math.max(periodAt(cadence, requestedFeed.fromMs), existing?.feed?.firstPeriod ?? 0);
   const { first, last } = sharedPeriods(cadence, { fromMs, untilMs }, { first: earliest, last: Infinity });
   if (first > last) throw shareError('SHARE_INVALID', say`No whole period of the feed lies between these times.`);
   return { fromMs: periodRange(cadence, first).fromMs, untilMs: untilMs === null ? null : periodRange(cadence, last).toMs };

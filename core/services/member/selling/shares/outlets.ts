@@ -46,7 +46,7 @@ const unstored = new WeakMap<LocalHome, Outlet[]>();
 export const hasSeals = ({ membership }: OpenHome): boolean => membership.identity.hasSeals === true;
 
 /** Whether a dataset has certainly not been uploaded. Once it is encrypted, it may already be on its way to the storage nodes. */
-export const isStillAtHome = ({ state }: DatasetWork): boolean => state === 'imported' || state === 'committed';
+export const isNotYetUploaded = ({ state }: DatasetWork): boolean => state === 'imported' || state === 'committed';
 
 export async function footprintComparer(openHome: LocalHome): Promise<(footprint: Footprint) => Footprint> {
   const linkedTo = await linkedFilesFinder(openHome);
@@ -91,11 +91,11 @@ async function datasetOutlets({ openHome, agenda }: MemberContext): Promise<Outl
     for (const { shareId } of sharesOf(stored)) await add(datasetId, { id: shareId, name: title, isSealed: true });
   }
 
-  const isLeaving = (work: DatasetWork) =>
-    !isStillAtHome(work) || agenda.view({ kind: 'dataset', id: work.datasetId })?.state === 'running';
-  const leaving = (await datasets(openHome)).filter((work) => work.sealed === undefined && isLeaving(work));
+  const mayBeUploaded = (work: DatasetWork) =>
+    !isNotYetUploaded(work) || agenda.view({ kind: 'dataset', id: work.datasetId })?.state === 'running';
+  const uploaded = (await datasets(openHome)).filter((work) => work.sealed === undefined && mayBeUploaded(work));
   const deleted = (await allDeletions(openHome)).filter(({ datasetId, sent, ofFeed }) => sent && !ofFeed && !sealedIds.has(datasetId));
-  for (const { datasetId, name } of [...leaving, ...deleted]) await add(datasetId, { id: datasetId, name, isSealed: false });
+  for (const { datasetId, name } of [...uploaded, ...deleted]) await add(datasetId, { id: datasetId, name, isSealed: false });
   return outlets;
 }
 

@@ -161,13 +161,13 @@ async function ownShares(openHome: LocalHome): Promise<OwnShare[]> {
 
 const isEnded = ({ stored, share }: OwnShare) => hasShareEnded(newestListing(stored), share.shareId);
 
-async function requireShare(openHome: LocalHome, typed: string): Promise<OwnShare> {
+async function requireShare(openHome: LocalHome, idOrName: string): Promise<OwnShare> {
   const describe = (own: OwnShare) => ({ shareId: own.share.shareId, label: own.share.with, isEnded: isEnded(own) });
-  return findShare(await ownShares(openHome), typed, describe);
+  return findShare(await ownShares(openHome), idOrName, describe);
 }
 
-async function requireActiveShare(openHome: LocalHome, typed: string): Promise<OwnShare> {
-  const own = await requireShare(openHome, typed);
+async function requireActiveShare(openHome: LocalHome, idOrName: string): Promise<OwnShare> {
+  const own = await requireShare(openHome, idOrName);
   if (isEnded(own)) throw shareError('SHARE_ENDED', say`This share has ended.`, say`Share the data again.`);
   return own;
 }

@@ -92,7 +92,7 @@ export async function shareView({ openHome }: MemberContext, selling: Selling, o
     isVouched: confirmed?.isVouched === true,
     attempts: askers.map((asker) => ({ ...asker, name: nameOf(asker.address) })),
     delivered: Math.max(delivered.size, recorded === undefined ? 0 : 1),
-    stretches: feed === null ? [] : stretchesOf(feed.cadence, delivered),
+    stretches: feed === null ? [] : deliveredTimeRanges(feed.cadence, delivered),
     openOffers,
     delivery: state === 'active' ? await readDelivery() : null,
     obstacle,
@@ -129,7 +129,7 @@ async function countOpenOffers(openHome: ReadingHome, own: OwnShare, book: BookS
 }
 
 /** Joins a feed's delivered periods into continuous time ranges. */
-function stretchesOf(cadence: Cadence, delivered: ReadonlySet<number | Hex>): ShareView['stretches'] {
+function deliveredTimeRanges(cadence: Cadence, delivered: ReadonlySet<number | Hex>): ShareView['stretches'] {
   const stretches: ShareView['stretches'] = [];
   for (const period of [...delivered].filter((each) => typeof each === 'number').sort((left, right) => left - right)) {
     const { fromMs, toMs } = periodRange(cadence, period);

@@ -56,13 +56,15 @@ export async function planMachine(
  */
 export async function addMachine(context: SupplyContext, supply: Supply, request: MachineChoice, caller: CallContext): Promise<void> {
   const choice = await shareChoiceOf(context, supply, request);
-  const known = findMachine(supply, request.machine);
-  if (known !== undefined && (await supply.stateOfMachine(known)) !== 'ended') return;
+  const existingMachine = findMachine(supply, request.machine);
+  if (existingMachine !== undefined && (await supply.stateOfMachine(existingMachine)) !== 'ended') return;
   const { maker, terms } = supply.file.fleet;
   await saveTerms(context.member.openHome, terms);
   const skipped = await earlierPauses(context, supply, request);
   const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
-  await supply.save({ machines: [...supply.record.machines.filter((other) => other !== known), { name: request.machine, ...made }] });
+  await supply.save({
+    machines: [...supply.record.machines.filter((other) => other !== existingMachine), { name: request.machine, ...made }],
+  });
 }
 
 /** Returns the feeds that this machine has had from the same source (its connection), including those under other invitations. */
@@ -109,16 +111,16 @@ async function shareChoiceOf(context: SupplyContext, supply: Supply, request: Ma
   const series = template.columns.map(({ title }) => requireMatch(request.columns, title));
   if (request.columns.length > series.length) throw invalid(say`A machine can supply only the columns of the template, each once.`);
 
-  const known = findMachine(supply, name);
-  const isRunning = known !== undefined && (await supply.stateOfMachine(known)) !== 'ended';
-  if (isRunning) requireSameMatching(matchingOf(context.feeds, known), source, series);
-  if (known === undefined) await requireRoom(supply);
+  const existingMachine = findMachine(supply, name);
+  const isRunning = existingMachine !== undefined && (await supply.stateOfMachine(existingMachine)) !== 'ended';
+  if (isRunning) requireSameMatching(matchingOf(context.feeds, existingMachine), source, series);
+  if (existingMachine === undefined) await requireRoom(supply);
   return {
     source,
     series,
     template,
     unpromised: true,
-    feedName: isRunning ? context.feeds.find(known.listingId)[1].stored.name : await feedNameOf(context, supply, name),
+    feedName: isRunning ? context.feeds.find(existingMachine.listingId)[1].stored.name : await feedNameOf(context, supply, name),
     fromMs: fromMs === 0 ? undefined : fromMs,
     terms: file.fleet.terms === null ? undefined : termsHash(file.fleet.terms),
   };

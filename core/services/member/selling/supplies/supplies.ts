@@ -59,8 +59,8 @@ export class Supplies implements Feature<'supply.'> {
     'supply.accept': async (request, caller) => this.#advance(await this.#accepting(() => this.#store(request)), caller),
     'supply.handOver': ({ supply, delegate }) => this.#handOver(this.#require(supply), delegate as Hex),
     'supply.list': () => mapConcurrently(this.#all, 1, (supply) => describeSupply(this.#context, supply)),
-    'supply.refresh': ({ supply: typed }, caller) =>
-      mapConcurrently(typed === undefined ? this.#all : [this.#require(typed)], 1, (supply) => this.#advance(supply, caller)),
+    'supply.refresh': ({ supply: nameOrId }, caller) =>
+      mapConcurrently(nameOrId === undefined ? this.#all : [this.#require(nameOrId)], 1, (supply) => this.#advance(supply, caller)),
     'supply.suggest': async (request) => {
       const supply = await this.#named(request);
       const { machine: name, source } = request;
@@ -111,10 +111,10 @@ export class Supplies implements Feature<'supply.'> {
    * Finds a supply by its fleet's name or the start of its id.
    * Usable invitations take precedence over those that were withdrawn, or taken by someone else.
    */
-  #require(typed: string): Supply {
+  #require(nameOrId: string): Supply {
     const matching = this.#all.filter(
       ({ supplyId, template }) =>
-        nameKey(template.name) === nameKey(typed) || (typed.length > 2 && supplyId.startsWith(typed.toLowerCase())),
+        nameKey(template.name) === nameKey(nameOrId) || (nameOrId.length > 2 && supplyId.startsWith(nameOrId.toLowerCase())),
     );
     const live = matching.filter(({ record, customer }) => !record.letter.isWithdrawn && !isShutOut(record.letter, customer));
     const [found, other] = live.length > 0 ? live : matching.slice(0, 1);
@@ -212,12 +212,12 @@ export class Supplies implements Feature<'supply.'> {
     const { pseudonymIndex } = record;
     await taskOf(supply).mutex(async () => {
       const { signerIndex, viaDelegate } = supply.record;
-      const wanted = signerIndex ?? (viaDelegate ? pseudonymIndex : FLEET_PSEUDONYM);
+      const requiredIndex = signerIndex ?? (viaDelegate ? pseudonymIndex : FLEET_PSEUDONYM);
       // One pseudonym must sign all mandates. Otherwise the maker would see the customer's own delegates as a second use of the invitation.
-      if (pseudonymIndex !== wanted)
+      if (pseudonymIndex !== requiredIndex)
         throw shareError(
           'SUPPLY_INVALID',
-          say`You accepted this invitation with your account (pseudonym) ${wanted}, but this delegate gets its coins from a different account.`,
+          say`You accepted this invitation with your account (pseudonym) ${requiredIndex}, but this delegate gets its coins from a different account.`,
           say`Create a delegate that gets its coins from the account (pseudonym) with which you accepted.`,
         );
       await supply.save({ signerIndex: pseudonymIndex });

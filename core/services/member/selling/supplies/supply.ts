@@ -156,8 +156,8 @@ export class Supply {
     const { sent } = this.record;
     const { fleet } = this.file;
     const { letters, isStored } = await readLetters(this.#context.member.openHome, FLEET_PSEUDONYM, mailboxOf(fleet), sent?.serial);
-    const makers = letters.find(({ author }) => author === fleet.maker);
-    if (makers !== undefined) await this.#take(makers);
+    const makerLetter = letters.find(({ author }) => author === fleet.maker);
+    if (makerLetter !== undefined) await this.#take(makerLetter);
     // The letter's serial number must match exactly.
     // A home from a backup may find a later letter of its own, which names machines that it no longer has.
     return isStored && letters.some(({ author, serial }) => author === this.#author && serial === sent?.serial);

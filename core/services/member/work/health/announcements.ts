@@ -48,7 +48,7 @@ export function announceAfterMs(before: Condition | undefined, now: Condition, i
 }
 
 /** Whether to notify the user. A source's notification covers its feeds, and a missed deadline has a notification of its own. */
-export function isNews({ about, before, health }: Change): boolean {
+export function shouldNotify({ about, before, health }: Change): boolean {
   if (about.kind === 'feed' && health.cause === 'overdue') return false;
   if (health.cause === 'off-hours') return false;
   if (health.state === 'working') return severityOf(before) > 0 && before?.cause !== 'source';

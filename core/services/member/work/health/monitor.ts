@@ -15,7 +15,7 @@ import { Webhook } from '../../../health/webhook.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { Scheduler } from '../../../scheduler/scheduler.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
-import { announceAfterMs, type Change, isNews, keyOf, needsAttention, noticeOf, postedChanges, severityOf } from './announcements.ts';
+import { announceAfterMs, type Change, keyOf, needsAttention, noticeOf, postedChanges, severityOf, shouldNotify } from './announcements.ts';
 import { type Demand, errorFinding, type Finding, notRunning } from './rules.ts';
 
 const CHECK_MS = 10_000;
@@ -211,7 +211,7 @@ export class HealthMonitor {
       else host.logHealth(entry);
     }
 
-    const news = changes.filter(isNews);
+    const news = changes.filter(shouldNotify);
     // If the host implements `logHealth`, its notices are read by scripts.
     // They expect each notice to report a problem of exactly one subject. A person instead gets one notice for all changes.
     const troubles = news.filter(({ health }) => severityOf(health) > 0);

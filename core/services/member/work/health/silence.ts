@@ -79,7 +79,7 @@ export function hasLasted(limitMs: number, sinceMs: number, nowMs: number, calen
  * Counts the periods since `sinceMs` that should bring a delivery, including partial periods at both ends.
  * Counting may stop once it reaches `countMax`.
  */
-export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: number, most: number): number {
+export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: number, countMax: number): number {
   const { calendar, cadence } = timetable;
   const periodMs = 1000 * cadence.periodSeconds;
   if (calendar.length === 0) return (nowMs - sinceMs) / periodMs;
@@ -92,7 +92,7 @@ export function expectedPeriods(timetable: Timetable, sinceMs: number, nowMs: nu
       // Daily periods keep counting, because otherwise the next delivery would hide a gap by morning.
       const untilMs = periodMs < DAY_MS && isOff(calendar, { fromMs: time.toMs, toMs: nowMs }) ? time.toMs : nowMs;
       if (isExpected(timetable, next)) count += Math.max(0, Math.min(toMs, untilMs) - Math.max(fromMs, sinceMs)) / periodMs;
-      if (count >= most) return count;
+      if (count >= countMax) return count;
     }
   return count;
 }

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { archiveDeliveries, TABLE_BYTES_MAX } from '../../../../../core/adapters/datasets/archiving.ts';
 import { HomeFolders } from '../../../../../core/adapters/datasets/home-folders.ts';
 import { hasReceived } from '../../../../../core/adapters/datasets/received-files.ts';
-import { describeFolder, openCells, readTableDocument, writeCells } from '../../../../../core/adapters/datasets/table-folder.ts';
+import { openCells, readTableDocument, writeCells, writeTableDocument } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { type Archive, archiveOf } from '../../../../../core/adapters/home/archive.ts';
 import { copyArchive } from '../../../../../core/adapters/home/archive-copy.ts';
 import { archivedDocuments, HomeStore, resealHomeKeys } from '../../../../../core/adapters/home/home-store.ts';
@@ -35,7 +35,7 @@ beforeEach(async () => {
     const frame = Buffer.alloc(100_004, 'secret');
     frame.writeUInt32BE(100_000);
     await writeCells(folder, async (file) => file.append(frame));
-    await describeFolder(folder, { columns: [], rows: Number(id), original: null, seed: null });
+    await writeTableDocument(folder, { columns: [], rows: Number(id), original: null, seed: null });
   }
   await store.list();
   await archive.create();

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { EarlierImport } from '../../../../../core/adapters/datasets/gap-check.ts';
 import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
-import { describeFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
+import { writeTableDocument } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import type { ImportOptions } from '../../../../../core/dataset/import/options.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
@@ -25,7 +25,7 @@ async function imported(text: string, answers: ImportOptions, isNew = false) {
   const { source } = (await tables.importTable(join(home, 'a.csv'), id, { units: new Map(), answers }, {})).report;
   await tables.finishImport(id);
   const { areGapsChecked: _, ...document } = await tables.document(id);
-  if (!isNew) await describeFolder(tables.ownFiles(id), document);
+  if (!isNew) await writeTableDocument(tables.ownFiles(id), document);
   const known = { answers: {}, presets: [], outliers: source.outliers ?? [], leftOut: source.beyond.columns };
   return { home, tables, check: (more: Partial<EarlierImport> = {}) => tables.removedReadings(id, { ...known, ...more }) };
 }

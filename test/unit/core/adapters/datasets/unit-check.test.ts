@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
-import { describeFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
+import { writeTableDocument } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { describeMisreadUnit, misreadUnits } from '../../../../../core/dataset/units/misread.ts';
@@ -62,7 +62,7 @@ test('compares with the rows of the original file, until the owner confirms the 
 
   // An older importer left these units, and no result of a check.
   const columns = document.columns.map((column, index) => ({ ...column, unit: ['s', 'bar', 'W'][index] as string }));
-  await describeFolder(tables.ownFiles(id), { ...document, columns });
+  await writeTableDocument(tables.ownFiles(id), { ...document, columns });
   rmSync(join(tables.ownFolder(id), 'misread-units.json'));
   expect(await tables.misreadUnits(id)).toEqual([
     { title: 'P', recorded: 'bar', inFile: 'psi' },

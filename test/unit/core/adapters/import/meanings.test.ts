@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { type ImportFlags, parseImportOptions, readingLines } from '../../../../../core/cli/datasets/import-flags.ts';
-import { optionsForLater } from '../../../../../core/dataset/import/columns/units.ts';
+import { optionsForPreset } from '../../../../../core/dataset/import/columns/units.ts';
 import { type ImportOptions, withExpectedUnits, withOptions } from '../../../../../core/dataset/import/options.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
@@ -124,7 +124,7 @@ describe('units', () => {
   test("says so if the owner replaces the file's unit, and asks again if a later file gives another", async () => {
     const { units, messages, reading } = await imported(inPsi, { unit: ['P=bar'] });
     expect([units[0], messages]).toEqual(['bar', expect.stringContaining('The file gives the unit psi for "P", but you chose bar.')]);
-    const saved = optionsForLater(reading, parseImportOptions({ unit: ['P=bar'] }));
+    const saved = optionsForPreset(reading, parseImportOptions({ unit: ['P=bar'] }));
     expect(await imported(inPsi, {}, saved)).toMatchObject({ units: ['bar', 'Cel', ''], asked: [] });
     expect(await imported(inPsi.replace('psi', 'kPa'), {}, saved)).toMatchObject({
       units: ['kPa', 'Cel', ''],

@@ -11,7 +11,7 @@ import { ZipFile } from 'yazl';
 import { inspectTable, readHeader } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { beyondTable } from '../../../../../core/dataset/import/beyond-table.ts';
-import { optionsForLater } from '../../../../../core/dataset/import/columns/units.ts';
+import { optionsForPreset } from '../../../../../core/dataset/import/columns/units.ts';
 import { requireSettled, topicsOf } from '../../../../../core/dataset/import/doubts.ts';
 import { asWritten, type ImportOptions } from '../../../../../core/dataset/import/options.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
@@ -325,6 +325,6 @@ test('offers each burst alone, with its exact times', async () => {
   const second = await read(file, { burst: 2 });
   expect(second).toMatchObject({ losses: [], asked: [], columns: [{}, { min: '32', max: '63' }] });
   expect(new Set(second.times).size).toBe(32);
-  expect(optionsForLater(second, { burst: 2 })).toEqual({});
+  expect(optionsForPreset(second, { burst: 2 })).toEqual({});
   await expect(read(file, { burst: 3 })).rejects.toThrow('no burst 3');
 });

@@ -1,7 +1,7 @@
 /** Tests how spellings of units are read, found in titles, and written for people. */
 import { describe, expect, test } from 'vitest';
 import { unitForPeople } from '../../../../../core/dataset/units/for-people.ts';
-import { isConverted, isSameUnit, isUnit, readUnit, sureSpelling } from '../../../../../core/dataset/units/spelling.ts';
+import { isConverted, isSameUnit, isUnit, readUnit, unambiguousSpelling } from '../../../../../core/dataset/units/spelling.ts';
 import { titleWithoutUnit, unitInName } from '../../../../../core/dataset/units/titles.ts';
 import { doubtfulFactors, doubtfulUnits, names, symbols } from '../../../../../core/dataset/units/vocabulary.ts';
 
@@ -82,7 +82,7 @@ test('every meaning of every spelling has a spelling for people with only that m
     [...spellings, ...spellings.map((text) => text.toUpperCase()), ...spellings.map((text) => `${text}/h`)]
       .flatMap((spelling) => readUnit(spelling, title).meanings)
       .filter((code) => {
-        const { recorded, meanings } = readUnit(sureSpelling(code, title), title);
+        const { recorded, meanings } = readUnit(unambiguousSpelling(code, title), title);
         return meanings.length !== 1 || !isSameUnit(recorded, code);
       })
       .map((code) => `${title}: ${code}`),

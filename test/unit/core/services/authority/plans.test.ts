@@ -5,7 +5,7 @@ import { Approvals } from '../../../../../core/services/authority/approvals.ts';
 import type { AuthorityContext } from '../../../../../core/services/authority/context.ts';
 import { checkPlan } from '../../../../../core/services/authority/plans/consents.ts';
 import { planDecision, planPolicy } from '../../../../../core/services/authority/plans/policy.ts';
-import { orderEffectOf, paymentCall } from '../../../../../core/services/authority/plans/state.ts';
+import { paymentCall, validatorChangeEffect } from '../../../../../core/services/authority/plans/state.ts';
 import { PlanStore, progressOf } from '../../../../../core/services/authority/plans/store.ts';
 import type { AuthoritiesCall } from '../../../../../core/sharing/authorities/calls.ts';
 import { signPiece } from '../../../../../core/sharing/authorities/changes/document.ts';
@@ -61,7 +61,7 @@ async function authorityWith(plan: Plan, approvers = [alder, birch, cedar, elm])
   const { steps, end } = carryOut(effects, four);
   const calls = steps.flatMap(({ step, state }) => {
     if (step.kind === 'pay') return { state, call: paymentCall(effects, step.account) };
-    return step.kind === 'order' ? { state, call: { ...orderEffectOf(effects, step), until } } : [];
+    return step.kind === 'order' ? { state, call: { ...validatorChangeEffect(effects, step), until } } : [];
   });
   const rulings = async () => new Set(await Promise.all(calls.map(({ state, call }) => rule(state, call))));
   return { base, clock, approvals, store, stored, contract, contextAt, rule, steps, end, calls, rulings };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { describeServerCertificate } from '../../../../../../../core/adapters/sources/machine-errors.ts';
 import { faultOf } from '../../../../../../../core/adapters/sources/source-fault.ts';
-import { accessWith } from '../../../../../../../core/services/member/data/sources/machine-access.ts';
+import { mergeAccess } from '../../../../../../../core/services/member/data/sources/machine-access.ts';
 import { certificate, writeCertificate } from '../../../../../../kit/services/certificate.ts';
 import { startBroker } from '../../../../../../kit/sources/broker.ts';
 import { type SourceScene, sourceScene } from '../../../../../../kit/sources/source-scene.ts';
@@ -58,11 +58,11 @@ test.each([
 
 test('changing the user drops the stored password, and a certificate authority replaces a pinned fingerprint', async () => {
   const before = { ...login, fingerprint };
-  expect(await accessWith('mqtt', before, { user: 'anna' })).toEqual(before);
-  expect(await accessWith('mqtt', before, { user: 'ben' })).toEqual({ user: 'ben', fingerprint });
-  expect(await accessWith('mqtt', before, { password: '' })).toEqual({ user: 'anna', fingerprint });
+  expect(await mergeAccess('mqtt', before, { user: 'anna' })).toEqual(before);
+  expect(await mergeAccess('mqtt', before, { user: 'ben' })).toEqual({ user: 'ben', fingerprint });
+  expect(await mergeAccess('mqtt', before, { password: '' })).toEqual({ user: 'anna', fingerprint });
   const authority = writeCertificate(scene.home).certificate;
-  expect(await accessWith('mqtt', before, { authority })).toEqual({ ...login, authority: certificate });
+  expect(await mergeAccess('mqtt', before, { authority })).toEqual({ ...login, authority: certificate });
 });
 
 test("reads a user's certificate in DER, and refuses files that do not fit", async () => {
@@ -73,7 +73,7 @@ test("reads a user's certificate in DER, and refuses files that do not fit", asy
   };
   const key = readFileSync(files.privateKey, 'utf8');
   const identity = { certificate: file('user.der', new X509Certificate(certificate).raw), key: files.privateKey };
-  expect(await accessWith('opcua', login, { identity })).toEqual({ identity: { certificate, key } });
+  expect(await mergeAccess('opcua', login, { identity })).toEqual({ identity: { certificate, key } });
   const pem = { type: 'pkcs8', format: 'pem' } as const;
   for (const [wrong, reason] of [
     [{ key: file('other.pem', generateKeyPairSync('ed25519').privateKey.export(pem)) }, /does not belong/],
@@ -82,7 +82,7 @@ test("reads a user's certificate in DER, and refuses files that do not fit", asy
     [{ certificate: scene.home }, /neither/],
     [{ key: join(scene.home, 'missing') }, /ENOENT/],
   ] as const)
-    await expect(accessWith('mqtt', {}, { identity: { ...identity, ...wrong } })).rejects.toThrow(reason);
+    await expect(mergeAccess('mqtt', {}, { identity: { ...identity, ...wrong } })).rejects.toThrow(reason);
 });
 
 test("a library's error that quotes the password does not leave the source's process", () => {

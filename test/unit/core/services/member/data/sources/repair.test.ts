@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { english } from '../../../../../../../core/base/sentence.ts';
 import type { ProblemView } from '../../../../../../../core/operations/sources.ts';
-import { accessAt } from '../../../../../../../core/services/member/data/sources/machine-access.ts';
+import { mergeAccessForAddress } from '../../../../../../../core/services/member/data/sources/machine-access.ts';
 import { answersTo } from '../../../../../../../core/services/member/data/sources/series-choice.ts';
 import { writeCertificate } from '../../../../../../kit/services/certificate.ts';
 import { startBroker } from '../../../../../../kit/sources/broker.ts';
@@ -95,6 +95,6 @@ test.each([
   ['mqtt://a:1883/x', 'mqtts://b:8883/x', false],
   ['mqtts://a:8883/x', 'mqtt://a:8883/x', false],
 ])('a stored password is reused when the address changes from %s to %s: %s', async (address, to, goes) => {
-  const access = accessAt(to, { kind: 'mqtt', address, access: login });
+  const access = mergeAccessForAddress(to, { kind: 'mqtt', address, access: login });
   await (goes ? expect(access).resolves.toEqual(login) : expect(access).rejects.toThrow('another address'));
 });
