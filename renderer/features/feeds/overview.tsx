@@ -5,6 +5,7 @@
 import { Activity, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
+import { roundsToZero } from '../../../core/base/coins.ts';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useCall } from '../../api/client.ts';
 import { useDialogRoute } from '../../app/dialog-route.ts';
@@ -43,7 +44,7 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
     <SourceDetail key={name} source={source} token={token} onToken={setWithToken} onClose={close} />
   ) : (
     feed && (
-      <UsesCoins value={feed.price !== '0' || feed.earned !== '0'}>
+      <UsesCoins value={feed.price !== '0' || !roundsToZero(feed.earned)}>
         <FeedDetail key={feed.listingId} feed={feed} onClose={close} />
       </UsesCoins>
     )

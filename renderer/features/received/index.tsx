@@ -5,6 +5,7 @@
 import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';
+import { roundsToZero } from '../../../core/base/coins.ts';
 import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { fleetRoute } from '../../app/item-routes.ts';
@@ -88,7 +89,7 @@ function Fleet({ name, onClose }: { readonly name: string; readonly onClose: () 
   const result = useCall('fleet.get', { name }, { everyMs: REFRESH_MS });
   if (result.data === undefined) return <Loading title={name} result={result} onClose={onClose} />;
   return (
-    <UsesCoins value={result.data.budget !== '0' || result.data.spent !== '0'}>
+    <UsesCoins value={result.data.budget !== '0' || !roundsToZero(result.data.spent)}>
       <FleetDetail fleet={result.data} error={result.error} onClose={onClose} />
     </UsesCoins>
   );

@@ -175,7 +175,7 @@ function tooManyOpen(): AppError {
 
 function admissionUnknown(admissionId: Hex): AppError {
   return new AppError('ADMISSION_UNKNOWN', {
-    what: say`There is not an invitation with the id ${admissionId}.`,
+    what: say`There is no invitation with the id ${admissionId}.`,
     consequence: 'Nothing was changed.',
     remedy: 'Look at the list of invitations, and choose one of them.',
   });
