@@ -15,6 +15,7 @@ import {
   ConfirmDialog,
   DetailPane,
   ErrorPanel,
+  formatCoins,
   KeyValueList,
   Menu,
   Notice,
@@ -51,6 +52,7 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
   const t = useTexts('fleets');
   const ofSubscriptions = useTexts('subscriptions');
   const ofCustomers = useTexts('customers');
+  const language = useLanguage();
   const [tab, setTab] = useState('machines');
   const [isInviting, setInviting] = useState(false);
   const customers = useCall('customer.list', { name: fleet.name });
@@ -62,7 +64,8 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
   const withCost = (
     <>
       {deliveries} · <Amount wei={fleet.spent} />
-      {fleet.budget !== '0' && ` · ${t('budgets', { sum: fleet.budget, left: fleet.budgetLeft })}`}
+      {fleet.budget !== '0' &&
+        ` · ${t('budgets', { sum: formatCoins(fleet.budget, language), left: formatCoins(fleet.budgetLeft, language) })}`}
     </>
   );
   const lead = useUsesCoins() ? withCost : deliveries;

@@ -9,7 +9,7 @@ import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
-import { Button, KeyValueList, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
@@ -115,7 +115,12 @@ function SaleFields({ dataset, suggested, listed, draft, change, consent }: Sale
           approval={{ value: draft.needsApproval, onChange: (needsApproval) => change({ needsApproval }) }}
         />
       </Fields>
-      <KeyValueList items={consentFacts} />
+      {consentFacts.map(({ label, value }) => (
+        <div key={label}>
+          <Text strong>{label}</Text>
+          {value}
+        </div>
+      ))}
       {listed === null && consent}
       <Select
         label={ofPreviews('choice')}

@@ -4,8 +4,8 @@
  */
 import { createContext, useContext } from 'react';
 import type { FleetView } from '../../../core/operations/fleets.ts';
-import { useTexts } from '../../app/texts.ts';
-import { Text } from '../../ui/index.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { formatCoins, Text } from '../../ui/index.ts';
 import { usualBudget } from './budget.ts';
 
 export const JoinedFleet = createContext<FleetView | null>(null);
@@ -22,7 +22,8 @@ export function useUsualBudget(price: bigint): bigint | null {
 /** Shows the fleet's total budget after adding `budget`, which is the budget of the new machine. */
 export function BudgetSum({ budget }: { readonly budget: string | null }) {
   const t = useTexts('fleets');
+  const language = useLanguage();
   const fleet = useContext(JoinedFleet);
   if (fleet === null || budget === null || fleet.budget === '0') return null;
-  return <Text>{t('budget.sum', { sum: String(BigInt(fleet.budget) + BigInt(budget)) })}</Text>;
+  return <Text>{t('budget.sum', { sum: formatCoins(String(BigInt(fleet.budget) + BigInt(budget)), language) })}</Text>;
 }
