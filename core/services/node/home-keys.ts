@@ -1,5 +1,6 @@
 /**
- * Each service of a company's node has its own home, whose key is encrypted with the node's passphrase. This module decrypts those keys.
+ * A company's server (its node) runs several services, and each keeps its data in an encrypted subfolder (its home).
+ * The key of each home is itself encrypted with the node's passphrase. This module decrypts those keys.
  */
 import { join } from 'node:path';
 import { HomeStore, sealedHomeKey } from '../../adapters/home/home-store.ts';

@@ -53,7 +53,7 @@ export function planPolicy(context: AuthorityContext, store: PlanStore): CallPol
 
 /**
  * Lets the operator's approval of a plan also cover its last step, the change of the list of authorities.
- * `context` is absent for an authority that is only joining, because it has no key share to pass on.
+ * `context` is absent for an authority that is only joining, because it does not yet hold a share of the network's secret key.
  */
 export function planDecision(store: PlanStore, context?: AuthorityContext): PlanDecision {
   return async (proposal) => {
@@ -94,6 +94,11 @@ interface ProposedStep {
   readonly latest: number;
 }
 
+/**
+ * Returns whether a proposed call does exactly what the plan needs next. `effects` holds the results that the operator has approved.
+ * A step either pays an account (`pay`), changes the validators (`order`), or publishes a new network file (`list` and `settle`).
+ * In the last case, the call must replace the current `file` with the proposed `text`, whose content must be what the plan prescribes.
+ */
 async function isNextStep(context: AuthorityContext, effects: PlanEffects, { call, text, latest }: ProposedStep): Promise<boolean> {
   const { step, file } = await readStep(context, effects);
   if (step.kind === 'pay') return canonicalize(call) === canonicalize(paymentCall(effects, step.account));

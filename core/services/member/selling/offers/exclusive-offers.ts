@@ -75,7 +75,7 @@ export async function blockerAmong(openHome: ReadingHome, request: Terms, { yes,
 
     const [worst] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
     const ofCopy = await copyOnSale(openHome, request, datasetIds, datasetIds === yes);
-    // Report the copy's sale in preference to open offers, because the owner withdraws a copy's offers by ending its sale.
+    // If a listed copy and an open offer are both in the way, report the copy, because ending its listing also withdraws its offers.
     const blocker = worst?.conflict === 'offered' ? (ofCopy ?? worst) : (worst ?? ofCopy);
     if (blocker !== null) return blocker;
   }

@@ -13,13 +13,13 @@ const queuedSaleSchema = queueEntryView.pick({ id: true, title: true, state: tru
   version: z.literal(1),
   decision: saleDecision,
   /**
-   * A random value of the home that no backup includes.
-   * It exposes an entry from a restored backup, which the owner may have cancelled since.
+   * A random value that changes whenever the member's data is restored from a backup.
+   * An entry with an older value is not sent, because the owner may have cancelled it after making that backup.
    */
   epoch: z.string(),
   /** The hash of the dataset's terms of use when the owner decided. */
   terms: z.string().nullable(),
-  /** For a listing, the warning at that time that its readings are also in a sealed share, if any. */
+  /** If a listing has readings that are also in a sealed share, this is the warning that applied when the owner queued it. */
   exposure: z.string().nullable(),
   /** For the sealed share of a dataset, a description of the readings that it covers. */
   sealed: outletSchema.shape.footprint.nullable(),
@@ -38,7 +38,7 @@ export async function queuedSales(openHome: LocalHome): Promise<QueuedSale[]> {
 
 /**
  * Lists the sealed shares that are not sent yet.
- * The owner is warned against uploading their readings without a seal from the moment that they are queued.
+ * They already count as sealed, so the owner gets a warning before uploading the same readings without a seal.
  */
 export async function queuedSeals(openHome: LocalHome): Promise<Outlet[]> {
   const unsent = (await queuedSales(openHome)).filter(isUnsent);
