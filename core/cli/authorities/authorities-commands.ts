@@ -11,7 +11,7 @@ export function authoritiesCommand(): Command {
   const operator = (name: string, description: string) =>
     homeCommand(authorities, name, description, { home: 'folder of your company or network, with the operator’s keys' });
 
-  operator('init', 'create the authority of your company, and print its address')
+  operator('init', "create your company's authority service, which admits members and issues keys together with those of the other companies, and print its address")
     .requiredOption('--name <name>', 'name of your company')
     .requiredOption('--port <number>', 'the port to which members and other authorities connect; 0 picks a free port')
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
@@ -21,34 +21,34 @@ export function authoritiesCommand(): Command {
 
   authorities
     .command('node')
-    .description('show or set the only chain node that your authority trusts')
-    .argument('[url]', 'JSON-RPC address of a node that your company runs')
+    .description('make your authority service read the blockchain from only one server, or show which server is set')
+    .argument('[url]', 'JSON-RPC address of a blockchain server that your company runs')
     .requiredOption('--home <folder>', 'folder of your company or network')
-    .option('--reset', 'trust the nodes in the network file')
+    .option('--reset', 'read the blockchain from the servers in the network file again')
     .action(async (url, options) => (await import('./company-actions.ts')).node(url, options));
 
   authorities
     .command('list')
-    .description('show which authorities work, and how many may fail')
+    .description("show whether each company's authority service is working, and how many of these services the network can do without")
     .requiredOption('--home <folder>', 'folder of your company or network')
     .action(async (options) => (await import('./authorities-actions.ts')).list(options));
 
-  operator('change', 'propose to add, remove or replace authorities')
-    .option('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
-    .option('--remove <names...>', 'names of the leaving authorities')
-    .option('--name <name>', 'new name of your own authority')
-    .option('--renew', 'give all authorities new key shares, even if the list stays the same')
+  operator('change', 'propose to add, remove or replace the authority services that run the network together')
+    .option('--add <addresses...>', 'addresses of the authority services to add, as `authorities init` prints them')
+    .option('--remove <names...>', 'names of the authority services to remove')
+    .option('--name <name>', "new name of your company's authority service")
+    .option('--renew', "replace each authority service's piece of the network's secret key, even if no service is added or removed")
     .action(async (options) => (await import('./authorities-actions.ts')).change(options));
 
-  operator('split', "turn the network's single key service (PKG) into several authorities, which share its master secret")
-    .requiredOption('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
+  operator('split', "replace the network's single key service (PKG) with one authority service per company, each of which holds a piece of the master secret")
+    .requiredOption('--add <addresses...>', 'addresses of the authority services to add, as `authorities init` prints them')
     .option('--name <name>', 'name of your company (default: the name of the network)')
     .action(async (options) => (await import('./authorities-actions.ts')).split(options));
 
-  operator('approve', 'list the proposals of the companies, or approve one')
+  operator('approve', 'list the changes that the companies running the network have proposed, or approve one')
     .argument('[proposal]', 'id of the proposal; without it the command lists the proposals')
     .option('--refuse', 'refuse the proposal')
-    .option('--reason <text>', 'tell the other companies why; also works for your own proposal')
+    .option('--reason <text>', 'your reason, which the other companies see; you can also add a reason to your own proposal')
     .action(async (id, options) => (await import('./approval-actions.ts')).approve(id, options));
 
   return authorities;

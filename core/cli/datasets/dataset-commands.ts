@@ -52,25 +52,25 @@ function readAs(command: Command): Command {
     )
     .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
     .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
-    .option('--outliers <column=choice...>', 'missing or reading: how to treat values or times that lie far from all others')
+    .option('--outliers <column=choice...>', 'how to treat values or times that lie far from all others: "missing" treats them as missing, and "reading" keeps them')
     .option('--cell-values <which>', 'if a workbook shows numbers in thousands or millions, read them as shown or as stored')
     .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
-    .option('--decimal-mark <mark>', 'a point or a comma, if the file is ambiguous')
+    .option('--decimal-mark <mark>', 'whether numbers have a decimal point or a decimal comma, if the file is ambiguous')
     .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])
     .option('--missing <texts...>', 'values to treat as missing in number columns', [])
     .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
-    .option('--repeated-hour <which>', 'summer or standard: how to read an ambiguous hour when the clocks go back');
+    .option('--repeated-hour <which>', 'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time');
 }
 
 function addInspect(dataset: Command): void {
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
-    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files, folders, ZIP or gzip; all are combined; - is standard input')
+    .argument('<files...>', 'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input')
     .option(
       '--home <folder>',
-      'your home folder, to look for a preset that fits the file; the environment variable is used only with --preset',
+      'your home folder, in which to look for saved import settings (a preset) that fit the file; VOUCHSAFE_HOME is used only with --preset',
     )
     .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
-    .option('--preset <name>', 'read the file with the settings of this preset')
+    .option('--preset <name>', 'read the file with the import settings that you saved under this name')
     .hook(
       'preAction',
       homeVariableOnlyIf(({ preset }) => preset !== undefined),
@@ -79,12 +79,12 @@ function addInspect(dataset: Command): void {
 }
 
 function addCut(dataset: Command): void {
-  homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
+  homeCommand(dataset, 'cut', 'copy chosen columns and rows into a new dataset (a part), which does not include the original file')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <names...>', 'names or numbers of the columns to keep; the time column is always included')
     .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
     .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
-    .option('--every <length>', 'one row for each interval, counted from midnight, such as 30s, 15min, 1h or 1d; needs --take')
+    .option('--every <length>', 'combine the readings into one row per interval of this length, such as 30s, 15min, 1h or 1d; intervals count from midnight; needs --take')
     .option('--take <which>', 'how to combine the readings of each interval: mean, min, max or last')
     .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
     .option('--rename <old=new...>', 'give a column another name')
@@ -96,26 +96,26 @@ export function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import files as datasets, and publish, cut or delete them');
   addInspect(dataset);
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
-    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files, folders, ZIP or gzip; all are combined; - is standard input')
-    .option('--columns <names...>', 'import only these columns and the time column; "(column 5)" picks one of several equal names')
+    .argument('<files...>', 'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input')
+    .option('--columns <names...>', 'import only these columns and the time column; if several columns have the same name, pick one with its number, as in "(column 5)"')
     .option('--rename <column=name...>', 'give a column or sensor another name; if names are equal, use the number of the column')
-    .option('--no-original', 'keep only the table; otherwise buyers of the whole dataset also get the file')
+    .option('--no-original', 'store only the table of readings; by default the original file is stored too, and buyers of the whole dataset get it')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
-    .option('--for <request>', 'take the units from this request, for columns whose unit the file does not give')
+    .option('--for <request>', "id of a buyer's request; columns that have no unit in the file get their units from that request")
     .addOption(ignoredOption('--scale <column=places...>', 'every decimal place is kept'))
     .addOption(ignoredOption('--width <column=bits...>'))
     .addOption(ignoredOption('--keyword <words...>'))
     .option('--name <name>', 'name of the dataset (default: the file name)')
-    .option('--pseudonym <index>', 'index of your pseudonym (address in the network) that owns the dataset', '0')
+    .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
   addCut(dataset);
-  homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
+  homeCommand(dataset, 'publish', 'prepare a dataset for sale: encrypt and upload it, record its fingerprint on the blockchain, and compute proofs about its readings')
     .argument('<dataset>', 'id of the dataset')
-    .option('--no-proofs', 'only record the dataset; an offer later proves the columns that it needs')
+    .option('--no-proofs', 'publish the dataset without computing proofs now; they are computed when you make an offer, for the columns that it needs')
     .addOption(acceptUnsealedOption())
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
-  homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
+  homeCommand(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).pause(datasetId, options));
   homeCommand(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")
@@ -137,13 +137,13 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'confirm-gaps', 'confirm that the readings which an earlier import removed should stay out of the dataset')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).confirmGaps(datasetId, options));
-  homeCommand(dataset, 'save', 'save the file from which a dataset was imported')
+  homeCommand(dataset, 'save', 'save a copy of the original file from which a dataset was imported')
     .argument('<dataset>', 'id of the dataset')
     .argument('<file>', 'the new file')
     .action(async (datasetId, file, options) => (await datasetActions()).save(datasetId, file, options));
   homeCommand(dataset, 'list', 'list your datasets and their states')
     .addOption(new Option('--archived', 'list the archived datasets instead').conflicts('deleted'))
-    .option('--deleted', 'list the deleted datasets instead, with what each storage node has confirmed')
+    .option('--deleted', 'list the deleted datasets instead, and show which storage nodes have confirmed the deletion')
     .action(async (options) => (await import('./dataset-list-action.ts')).listDatasets(options));
   homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
     .argument('<dataset>', 'id of the dataset')
@@ -162,7 +162,7 @@ export function datasetCommand(): Command {
   homeCommand(watch, 'stop', 'stop watching the folder; its datasets are kept').action(async (options) =>
     (await watchActions()).stop(options),
   );
-  const preset = dataset.command('preset').description('saved import choices for files with the same header');
+  const preset = dataset.command('preset').description('manage presets: saved import settings for files with the same header');
   homeCommand(preset, 'list', 'list your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));
   homeCommand(preset, 'remove', 'delete a preset; datasets that were imported with it are kept')
     .argument('<name>', 'name of the preset')

@@ -12,6 +12,6 @@ export interface UnsealedOptions {
 export function acceptUnsealedOption(): Option {
   return new Option(
     '--accept-unsealed',
-    "agree to send readings unsealed although they are also in a sealed share; the network's operator can then read them",
+    "agree that the network's operator can read this data; needed if the same readings are in a sealed share, which only you and your partners can read",
   );
 }

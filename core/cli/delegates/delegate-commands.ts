@@ -6,19 +6,19 @@ import { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./delegate-actions.ts');
-const which = ['<delegate>', 'its name, number or address'] as const;
+const which = ['<delegate>', 'name, number or address of the delegate'] as const;
 
 export function delegateCommand(): Command {
   const delegate = new Command('delegate').description(
     'set up delegates: homes that act for you on unattended computers, without your recovery phrase',
   );
-  homeCommand(delegate, 'create', "make a delegate's home, enrol its pseudonym and send it coins")
+  homeCommand(delegate, 'create', 'create the home folder with which an unattended computer acts for you, register its account in the network, and send it coins')
     .argument('<folder>', 'folder for the new home')
     .requiredOption('--coins <amount>', 'the coins that the delegate starts with; automatic top-ups can add at most the same amount again')
     .option('--name <name>', 'a name that only you see (default: the name of the folder)')
-    .option('--pseudonym <index>', 'your pseudonym from which the delegate gets its coins (default: the one with the most coins)')
-    .option('--payout <address>', 'the address that receives its earnings (default: the pseudonym that pays)')
-    .option('--delegate-passphrase-fd <number>', "read the delegate's passphrase from here (default: the next line of --passphrase-fd)")
+    .option('--pseudonym <index>', 'which of your accounts (pseudonyms) sends the coins to the delegate, by number (default: the one with the most coins)')
+    .option('--payout <address>', "the address that receives the delegate's earnings (default: your account that sends it the coins)")
+    .option('--delegate-passphrase-fd <number>', "read the delegate's passphrase from this file descriptor (default: the next line of --passphrase-fd)")
     .action(async (folder, options) => (await actions()).create(folder, options));
   homeCommand(delegate, 'list', 'list your delegates with their coins and trades').action(async (options) =>
     (await actions()).list(options),
@@ -29,7 +29,7 @@ export function delegateCommand(): Command {
   homeCommand(
     delegate,
     'change',
-    'set how many coins a delegate should hold, send it the missing coins, and allow automatic top-ups of that amount again',
+    'set how many coins a delegate should hold, and fill its balance up to that amount; later automatic top-ups can add at most the same amount again',
   )
     .argument(...which)
     .requiredOption('--coins <amount>', 'how many coins the delegate should hold')

@@ -36,10 +36,10 @@ export function proxyCommand(): Command {
     .action(async (options) => (await actions()).init(options));
   proxy
     .command('quota')
-    .description('show or change how much a storage node accepts; the node may be running')
+    .description('show or change how much data a storage node may store; you need not stop the node')
     .requiredOption('--home <folder>', 'folder of the storage node')
     .option('--total <size>', 'quota for all encrypted files, such as 500GB or 2TiB')
-    .option('--per-pseudonym <size>', 'quota for the files of one pseudonym')
+    .option('--per-pseudonym <size>', 'quota for the files of each member account (pseudonym)')
     .action(async (options) => (await import('./quota-actions.ts')).quota(options));
   const storage = proxy.command('storage').description('show or change where a storage node keeps encrypted files; stop the node first');
   inHome(storage.command('show'))
@@ -47,7 +47,7 @@ export function proxyCommand(): Command {
     .action(async (options) => (await storageActions()).show(options));
   const s3 = inHome(storage.command('s3'))
     .description('move the files to a bucket of an S3-compatible service, or change its credentials')
-    .requiredOption('--endpoint <url>', 'address of the service')
+    .requiredOption('--endpoint <url>', 'URL of the S3-compatible service')
     .requiredOption('--bucket <name>', 'name of an existing bucket');
   bucketOptions(s3).action(async (options) => (await storageActions()).toBucket(options));
   inHome(storage.command('disk'))

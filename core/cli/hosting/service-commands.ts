@@ -13,9 +13,9 @@ const actions = () => import('./service-actions.ts');
 
 export function serviceCommands(): Command[] {
   const validator = new Command('validator')
-    .description('run validators of the chain (blocks, contracts, JSON-RPC), or create a validator')
+    .description('run or create validators: the services that store the blockchain and vote on its new blocks')
     .enablePositionalOptions()
-    .option('--home <folders...>', "the validator's home; several validators run in one process and share signature checks")
+    .option('--home <folders...>', "the validator's home folder; if you give several folders, their validators run in one process and share the work of checking signatures")
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await actions()).runValidators(options));
@@ -36,7 +36,7 @@ export function serviceCommands(): Command[] {
   const pkg = new Command('pkg')
     .description('run the key service (PKG), which admits members and issues their decryption keys')
     .enablePositionalOptions()
-    .option('--home <folder>', "the PKG's home")
+    .option('--home <folder>', 'the home folder of the key service (PKG)')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await actions()).runPkg(options));
@@ -47,12 +47,12 @@ export function serviceCommands(): Command[] {
   const member = memberCommand();
   alsoUnder(pkg, member, ['list', 'approve', 'refuse', 'revoke', 'revoke-pseudonym', 'name', 'role']);
   const judge = new Command('judge')
-    .description('check the data of an offer as the network’s judge does, and name the step that fails')
+    .description('run the check that decides a sale when the buyer does not confirm it, and show which step fails, if any')
     .argument('<offer>', 'id of the offer')
     .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
     .option(
       '--decide',
-      "pay the owner or the buyer now; without this option, the judge decides after the buyer's time to confirm has ended",
+      "act on the result now: pay the owner or refund the buyer; otherwise the network decides after the buyer's time to confirm has ended",
     )
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (offerId, options) => (await actions()).judge(offerId, options));
@@ -64,18 +64,18 @@ function memberCommand(): Command {
   operatorCommand(member, 'list', 'list the members and applicants, with real names').action(async (options) =>
     (await actions()).listApplications(options),
   );
-  operatorCommand(member, 'approve', 'approve applications')
-    .argument('<application...>', 'id of the application')
+  operatorCommand(member, 'approve', 'approve applications for membership')
+    .argument('<application...>', 'id of the membership application, from `member list`')
     .option('--reason <text>', 'the reason that the applicant sees', '')
-    .option('--coins <amount>', 'starting coins, paid once; all approving companies give the same amount')
+    .option('--coins <amount>', 'the coins that the new member starts with; if several companies approve, each must enter the same amount, and the member gets it only once')
     .option(
       '--no-wait',
       'do not wait until the member has finished joining; if you are the only operator, repeat the command later to send the coins',
     )
     .action(async (texts, options) => (await actions()).approve(texts, options));
   for (const outcome of ['refuse', 'revoke'] as const)
-    operatorCommand(member, outcome, `${outcome} an application`)
-      .argument('<application>', 'id of the application')
+    operatorCommand(member, outcome, outcome === 'revoke' ? 'revoke a membership' : 'refuse an application for membership')
+      .argument('<application>', 'id of the membership application, from `member list`')
       .option(
         '--reason <text>',
         `the reason that ${outcome === 'revoke' ? 'the member and the other companies see' : 'the applicant sees'}`,
@@ -85,22 +85,22 @@ function memberCommand(): Command {
   operatorCommand(
     member,
     'revoke-pseudonym',
-    'revoke a pseudonym whose application was lost when the network was restored; if its member is known, the member is revoked too',
+    "revoke an account (pseudonym) whose membership application was lost when the network was restored from a backup; if the account's member is known, that member is revoked too",
   )
-    .argument('<address>', "the pseudonym's address, which `network settlement` shows instead of a name")
+    .argument('<address>', "the account's address, which `network settlement` shows instead of a name")
     .action(async (text, options) => (await actions()).revokePseudonym(text, options));
   operatorCommand(
     member,
     'name',
-    "confirm a member's public name, after checking its register entry and calling a number from an independent source",
+    "confirm the company name that a member wants to show publicly; first check the company's register entry, and phone it at a number from an independent source",
   )
-    .argument('<application>', 'id of the application')
+    .argument('<application>', 'id of the membership application, from `member list`')
     .argument('<name>', 'exactly the name that you have checked')
     .option('--refuse', 'refuse the name')
     .option('--reason <text>', 'the reason that the member sees', '')
     .action(async (text, name, options) => (await actions()).decideName(text, name, options));
-  operatorCommand(member, 'role', 'approve the further role that a member has asked for')
-    .argument('<application>', 'id of the application')
+  operatorCommand(member, 'role', "approve a member's request for a second role, for example an owner who also wants to buy")
+    .argument('<application>', 'id of the membership application, from `member list`')
     .argument('<role>', 'owner or buyer')
     .option('--refuse', 'refuse the role; the member keeps its present one')
     .option('--reason <text>', 'the reason that the member sees', '')

@@ -11,11 +11,11 @@ export function webhookCommand(): Command {
     homeCommand(webhook, name, description, { home: 'your home, or the folder of your running node or network' }).action(async (options) =>
       (await import('./webhook-action.ts')).webhook(name, options),
     );
-  add('set', 'ask for the URL, send a test to it, and store it encrypted')
+  add('set', 'set the webhook: the command asks for its URL, sends a test message, and stores the URL encrypted')
     .option('--url-fd <number>', 'read the URL from this file descriptor')
     .option('--url-file <file>', 'read the URL from the first line of this file');
-  add('show', "show the webhook's host, and whether posts fail");
+  add('show', "show the webhook's host, and whether messages to it fail");
   add('test', 'send a test message');
-  add('remove', 'stop posting, and forget the URL');
+  add('remove', 'stop sending messages, and delete the stored URL');
   return webhook;
 }

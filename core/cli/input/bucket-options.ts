@@ -12,7 +12,7 @@ export interface BucketOptions {
 export function bucketOptions(command: Command): Command {
   return command
     .option('--region <name>', "region of the bucket (default: the one in a known provider's endpoint, or us-east-1)")
-    .option('--virtual-hosted', "put the bucket's name into the host instead of the path")
+    .option('--virtual-hosted', 'address the bucket as BUCKET.HOST instead of HOST/BUCKET')
     .option('--credentials-fd <number>', 'read access key and secret key from this file descriptor, one per line')
     .option('--with-session-token', 'for temporary keys: also ask for their session token, or read it as a third line')
     .option('--aws-profile <name>', 'use the keys of this AWS profile in ~/.aws; if the keys change there, Vouchsafe uses the new ones');

@@ -12,7 +12,7 @@ const passphraseFiles = {
   passphrase: `read the passphrase from the first line of this file (env: ${passphraseFileVariable})`,
   'new-passphrase': 'read the new passphrase from the first line of this file',
   'backup-passphrase': "read the backup's passphrase from the first line of this file",
-  'network-passphrase': "read that node's passphrase from the first line of this file",
+  'network-passphrase': 'read the passphrase of --network-home from the first line of this file',
   'delegate-passphrase': "read the delegate's passphrase from the first line of this file",
 };
 

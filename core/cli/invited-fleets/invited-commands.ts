@@ -23,13 +23,13 @@ function addMakerCommands(fleet: Command): void {
   const about = (name: string, description: string) => homeCommand(fleet, name, description).argument('<name>', 'name of the fleet');
   const withNode = (command: Command, purpose: string) =>
     command
-      .option('--network-home <folder>', `${purpose}, as the operator of this node`)
-      .option('--network-passphrase-fd <number>', "read that node's passphrase from this file descriptor (default: that of your home)");
+      .option('--network-home <folder>', `if you are an operator: your node's folder; give it to ${purpose}`)
+      .option('--network-passphrase-fd <number>', "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)");
 
   const invite = about('invite', 'write an invitation for each customer; when a customer accepts, its machines are added automatically')
     .argument('[customers...]', 'your names for the customers; each customer sees its name in its invitation')
     .option('--list <file>', 'a CSV file with a customer in each row, in the column "name"; a column "coins" is optional')
-    .requiredOption('--out <folder>', 'the folder for the files')
+    .requiredOption('--out <folder>', 'the folder in which to save the invitations')
     .option('--machines <number>', `how many machines each customer may add (default: as before, or ${invitationDefaults.machinesMax})`)
     .addOption(new Option('--licence <name>', 'a standard licence as the terms of use').choices(licenceNames).conflicts('termsFile'))
     .option('--terms-file <file>', 'a text file with the terms under which you use the data')
@@ -51,7 +51,7 @@ function addMakerCommands(fleet: Command): void {
   about('customers', 'list the invited customers and their states, and add any new machines of theirs to the fleet').action(
     async (name, options) => (await maker()).list(name, options),
   );
-  const withdraw = about('withdraw', "end a customer's invitation and all its machines; their rows stay in the table");
+  const withdraw = about('withdraw', "withdraw a customer's invitation, and stop receiving data from all its machines; their rows stay in the table");
   withNode(
     withdraw.argument('<customer>', 'name of the customer'),
     'also prevent anybody from joining the network with the unused invitation',
@@ -65,10 +65,10 @@ function matchingOptions(command: Command): Command {
   return command
     .option(
       '--columns <series=title...>',
-      'which series of your source fills each column of the template; the choice for the first machine is reused for the others',
+      'which of your sensors (series) goes into which column of the maker\'s table; for example, temp1=temperature sends your series "temp1" as the column "temperature"; the choice for the first machine is reused for the others',
     )
     .addOption(withoutOption())
-    .option('--unit <title=unit...>', 'the units of series for which the source names none, such as temperature=°F')
+    .option('--unit <title=unit...>', 'the unit in which your machine measures a column, such as temperature=°F; use it if the source gives no unit')
     .addOption(differenceOption())
     .option('--yes', 'agree to send the data without being asked');
 }
@@ -79,8 +79,8 @@ function addSupplyCommand(fleet: Command): void {
     'supply',
     "accept a machine maker's invitation, and send your machines' data to that maker; repeat the command to continue or to add machines",
   )
-    .argument('<invitation>', "the maker's file, or the name of a fleet that you supply already")
-    .option('--code <code>', 'the code that the maker tells you by phone; you need it once for each maker')
+    .argument('<invitation>', "the maker's invitation file, or the name of a fleet to which you already send data")
+    .option('--code <code>', 'the code that the maker tells you by phone, to check that the invitation is genuine; you need it once for each maker')
     .option('--source <source>', 'the source that has the readings')
     .option('--machine <names...>', 'your names for the machines, which the maker sees');
   matchingOptions(supply)
@@ -88,7 +88,7 @@ function addSupplyCommand(fleet: Command): void {
       new Option('--past', 'also send the earlier readings that the source has stored (default: only new readings)').conflicts('from'),
     )
     .option('--from <time>', 'also send the stored readings from this date or time on')
-    .option('--dry-run', 'only say what the file asks for, and what one machine would send')
+    .option('--dry-run', 'only show which data the invitation asks for, and what one machine would send')
     .option(
       '--name <name>',
       "if you are new to the network: your real name, which only the network's operators see (default: the name in the file)",
@@ -97,7 +97,7 @@ function addSupplyCommand(fleet: Command): void {
     .addOption(
       new Option(
         '--delegate <delegate>',
-        'let a delegate of yours, such as a gateway, accept the invitation; give its name or number',
+        'name or number of a delegate (an unattended computer that acts for you) that is to accept the invitation',
       ).conflicts(['source', 'machine', 'dryRun']),
     )
     .option('--out <file>', "with --delegate: the file to write, which you then accept in the delegate's home")
@@ -122,7 +122,7 @@ function addSuppliedCommands(supplied: Command): void {
   machines('end', 'stop sending permanently; the maker keeps the data that it has received').action(async (fleet, names, options) =>
     (await customer()).end(fleet, names, options),
   );
-  const answer = about('answer', 'decide whether to send the columns that the maker has added, and choose their series').argument(
+  const answer = about('answer', 'decide whether to send the columns that the maker has added, and choose which of your sensors (series) fills each one').argument(
     '[machines...]',
     'names of the machines (default: all with a new column)',
   );

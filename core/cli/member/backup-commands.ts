@@ -10,7 +10,7 @@ const scheduleActions = () => import('../hosting/schedule-actions.ts');
 
 export function backupCommand(): Command {
   const backup = new Command('backup').description(
-    'save or restore a node, or the home of a member, the operator, the PKG or a storage node',
+    'back up or restore the folder of a member, an operator or a server (a node, key service or storage node)',
   );
   const secret = (command: Command) =>
     command.option('--backup-passphrase-fd <number>', "read the backup's passphrase from this file descriptor");
@@ -21,7 +21,7 @@ export function backupCommand(): Command {
   secret(
     home(
       backup.command('save').description('save a home to one encrypted file with its own passphrase, even while the home is in use'),
-      'the home',
+      'the home folder to back up',
     ),
   )
     .argument('<file>', 'the backup file; an older backup is replaced once the new one is complete')
@@ -32,10 +32,10 @@ export function backupCommand(): Command {
     .action(async (file, options) => (await actions()).check(file, options));
   secret(home(backup.command('restore').description('restore a home from a backup'), 'an empty folder, or one that does not exist yet'))
     .argument('<file>', 'the backup')
-    .option('--same-validators', "keep a node's validator keys; use it only if so many nodes are lost that the chain has stopped")
+    .option('--same-validators', 'restore a node with its old validator keys instead of new ones; use this only if so many nodes are lost that the blockchain has stopped')
     .action(async (file, options) => (await actions()).restore(file, options));
-  const schedule = backup.command('schedule').description('back up a network, a PKG or a storage node regularly while it runs');
-  const scheduled = "the network's folder, or the home of a PKG or a storage node";
+  const schedule = backup.command('schedule').description('back up a network, a key service (PKG) or a storage node regularly while it runs');
+  const scheduled = "the network's folder, or the home of a key service (PKG) or a storage node";
   secret(home(schedule.command('set').description('set or change the schedule; omitted options keep their values'), scheduled))
     .option('--folder <folder>', 'an existing folder for the backups, best on another disk')
     .option('--every-hours <number>', 'hours between two backups (initially 24)')
@@ -59,6 +59,6 @@ export function identityRestoreCommand(): Command {
     .description('fetch your datasets and trades from the network, after joining with your recovery phrase')
     .requiredOption('--home <folder>', 'your home: the folder with your keys and data')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
-    .option('--background', 'end as soon as the home is usable; `run` fetches the older datasets')
+    .option('--background', 'exit as soon as you can work with this home; `vouchsafe run` fetches the older datasets later')
     .action(async (options) => (await actions()).restoreIdentity(options));
 }

@@ -7,7 +7,7 @@ export function passphraseCommand(): Command {
   const passphrase = new Command('passphrase').description('change the passphrase of a home, a node or a network');
   passphrase
     .command('change')
-    .description('set a new passphrase while nothing runs from the folder; repeat the command if it is interrupted')
+    .description('set a new passphrase; first stop all programs that use the folder; repeat the command if it is interrupted')
     .requiredOption('--home <folder>', 'a home, or the folder of a node or network')
     .option('--passphrase-fd <number>', 'read the present passphrase from this file descriptor')
     .option('--new-passphrase-fd <number>', 'read the new passphrase from this file descriptor')

@@ -14,13 +14,13 @@ export function personCommands(): Command[] {
     .description('join a network with its file or an invitation: create a home and a recovery phrase, and apply for membership')
     .requiredOption('--home <folder>', 'folder for the new home')
     .requiredOption('--network <file>', 'the network file, or an invitation')
-    .option('--network-code <code>', "the network's code, which the sender tells you by phone (required for an invitation)")
+    .option('--network-code <code>', "the code that shows that the file belongs to the right network; the file's sender tells it to you by phone (required for an invitation)")
     .option(
       '--name <name>',
       "your real name: only the network's operator sees it (required, unless you restore or the invitation names you)",
     )
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
+    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', ['owner', 'buyer'])
     .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
     .option('--phrase-fd <number>', 'read the existing phrase from this file descriptor')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
@@ -30,7 +30,7 @@ export function personCommands(): Command[] {
         command.error("error: required option '--name <name>' not specified", { code: 'commander.missingMandatoryOptionValue' });
       await (await actions()).join(options);
     });
-  const identity = new Command('identity').description('manage your membership and your pseudonyms (your addresses in the network)');
+  const identity = new Command('identity').description('manage your membership and your pseudonyms (your accounts in the network)');
   const home = (command: Command) =>
     command
       .requiredOption('--home <folder>', 'your home: the folder with your keys and data')
@@ -38,13 +38,13 @@ export function personCommands(): Command[] {
   home(identity.command('apply').description('apply for membership, if that failed during join'))
     .requiredOption('--name <name>', "your real name: only the network's operator sees it")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'owner, buyer, or both; consumer also means buyer', ['owner', 'buyer'])
+    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', ['owner', 'buyer'])
     .action(async (options) => (await actions()).applyAgain(options));
   home(
     identity
       .command('add-role')
       .description(
-        'ask to become an owner or a buyer as well; all your pseudonyms and delegates get the role, so other members may guess that they belong together',
+        'apply for a second role, owner or buyer; all your accounts (pseudonyms) and delegates get the role, so other members may guess that these accounts belong to one member',
       ),
   )
     .argument('<role>', 'owner or buyer')
@@ -53,26 +53,26 @@ export function personCommands(): Command[] {
   home(identity.command('phrase').description('show your recovery phrase of 24 words')).action(async (options) =>
     (await actions()).showPhrase(options),
   );
-  home(identity.command('show').description('show your application, your pseudonyms, their coins and when they expire')).action(
+  home(identity.command('show').description('show the state of your membership, and your accounts (pseudonyms) with their balances and expiry dates')).action(
     async (options) => (await actions()).show(options),
   );
-  home(identity.command('enrol').description('create new pseudonyms, and register them with the network'))
-    .option('--count <number>', 'number of pseudonyms', '4')
+  home(identity.command('enrol').description('create more accounts (pseudonyms) for yourself, and register them with the network'))
+    .option('--count <number>', 'how many accounts to create', '4')
     .action(async (options) => (await actions()).enrol(options));
-  home(identity.command('renew').description('renew your pseudonyms now; trading commands and `run` also do this when it is due'))
-    .option('--pseudonym <index>', 'index of one pseudonym (default: all)')
+  home(identity.command('renew').description('renew the registration of your accounts (pseudonyms) now; trading commands and `vouchsafe run` do this automatically when it is due'))
+    .option('--pseudonym <index>', 'renew only the account with this number (default: all)')
     .action(async (options) => (await actions()).renew(options));
   home(
-    identity.command('name').description("put your company's name on a pseudonym, once the authorities confirm it; this cannot be undone"),
+    identity.command('name').description("show your company's name to all members on one of your accounts (pseudonyms); the network's operators must confirm the name first; this cannot be undone"),
   )
     .argument('<name>', 'the name that all members will see, such as "Metering Ltd, Hamburg, HRB 12345"')
-    .option('--pseudonym <index>', 'index of the pseudonym that gets the name')
+    .option('--pseudonym <index>', 'which of your accounts (pseudonyms) gets the name, by number')
     .option('--delegate <delegate>', 'name or number of the delegate that gets the name')
     .option('--dry-run', 'only say what becomes public')
     .action(async (name, options) => (await import('./name-action.ts')).requestName(name, options));
-  home(identity.command('withdraw').description('pay out the balance of a pseudonym to any address'))
+  home(identity.command('withdraw').description('send the balance of one of your accounts (pseudonyms) to any address'))
     .requiredOption('--to <address>', 'the address that receives the coins')
-    .option('--pseudonym <index>', 'index of the pseudonym', '0')
+    .option('--pseudonym <index>', 'which of your accounts (pseudonyms) sends its balance, by number', '0')
     .action(async (options) => (await actions()).withdraw(options));
   const activity = home(new Command('activity').description('list all recorded events of an offer, in order'))
     .argument('<offer>', 'id of the offer')
@@ -82,19 +82,19 @@ export function personCommands(): Command[] {
       .option('--search <words>', 'list only entries that contain all of these words')
       .option('--offset <number>', 'skip this many entries at the start of the list')
       .option('--limit <number>', 'list at most this many entries');
-  const history = new Command('history').description('the recorded events of your requests, datasets and trades');
+  const history = new Command('history').description('list or export the recorded events of your requests, datasets and trades');
   list(history.command('list').description('list your history, newest first'))
-    .option('--kind <kind>', 'request (or requirement), offer, trade, data, money or identity')
+    .option('--kind <kind>', 'list only events of this kind: request (or requirement), offer, trade, data, money or identity')
     .action(async (options) => (await historyActions()).listHistory(options));
   home(history.command('export').description('save your history as a CSV file'))
     .argument('<file>', 'the file to write')
     .action(async (file, options) => (await historyActions()).exportHistory(file, options));
-  const people = new Command('people').description('the members that you meet, and your names for them');
-  list(people.command('list').description('list your trading partners, the buyers of open requests, and your own pseudonyms')).action(
+  const people = new Command('people').description('list the members that you deal with, and give them names that only you see');
+  list(people.command('list').description('list your trading partners, the buyers who have open requests, and your own accounts (pseudonyms)')).action(
     async (options) => (await historyActions()).listPeople(options),
   );
   home(people.command('name').description('give an address a name that only you see'))
-    .argument('<address>', 'the address of a pseudonym')
+    .argument('<address>', "the address of a member's account")
     .argument('[name]', 'the name; leave it out to remove the name')
     .action(async (address, name, options) => (await historyActions()).namePerson(address, name, options));
   const outbox = home(new Command('outbox').description('list your actions that the network has not recorded yet')).action(
@@ -104,7 +104,7 @@ export function personCommands(): Command[] {
   home(queue.command('list').description('list the work that will be sent when you are back online')).action(async (options) =>
     (await queueActions()).listQueue(options),
   );
-  home(queue.command('cancel').description('cancel queued work that is not signed yet; works offline'))
+  home(queue.command('cancel').description('cancel a queued action, unless Vouchsafe has already signed it for sending; works offline'))
     .argument('<entry>', 'the id from `queue list`')
     .action(async (entry, options) => (await queueActions()).cancelQueued(entry, options));
   const status = home(

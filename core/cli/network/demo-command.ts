@@ -14,9 +14,9 @@ export function demoCommand(): Command {
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC')
     .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
     .option('--keep <folder>', 'keep everything in this new folder')
-    .option('--force', 'if the data does not meet the request, show that the circuit and the contract refuse it')
+    .option('--force', "go on even if the data does not meet the request, to show that the proof system and the market's contract both refuse it")
     .addOption(
-      new Option('--feed', 'show a subscription: a machine writes four hours, and the buyer pays for the three good ones').conflicts([
+      new Option('--feed', 'demonstrate a subscription: a machine produces four hours of readings, and the buyer pays only for the three good hours').conflicts([
         'data',
         'column',
         'between',
@@ -26,7 +26,7 @@ export function demoCommand(): Command {
       ]),
     )
     .addOption(
-      new Option('--fleet', 'show a maker who invites two customers, and gets all hours of their machines in one table').conflicts([
+      new Option('--fleet', "demonstrate a fleet: a machine maker invites two customers, and collects their machines' readings in one table").conflicts([
         'data',
         'column',
         'between',

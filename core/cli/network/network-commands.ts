@@ -20,9 +20,9 @@ const DEFAULT_FIRST_PORT = 17600;
 export function networkCommand(): Command {
   const network = new Command('network').description('make and run a network, change its validators, and settle its accounts');
   const command = (name: string, description: string, home = 'folder of the network') => homeCommand(network, name, description, { home });
-  command('create', 'make keys, chain, contracts, proving keys and the signed network file')
+  command('create', 'create a network: its keys, its blockchain with the contracts, the keys for proofs, and the signed network file with which members join')
     .option('--name <name>', 'name of the network', 'Development network')
-    .option('--founders <addresses>', "create the network with other companies: their authorities' addresses, separated by commas")
+    .option('--founders <addresses>', 'create the network with other companies; give the addresses of their authority services, separated by commas')
     .option('--company <name>', 'with --founders: name of your company (default: the name of the network)')
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of creating a chain')
     .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
@@ -37,11 +37,11 @@ export function networkCommand(): Command {
     .option('--private-key <file>', 'private key of the certificate (PEM)')
     .option(
       '--first-port <number>',
-      'PKG, storage nodes and validators listen on this port and the next ones; 0 picks free ports',
+      'the key service (PKG), storage nodes and validators listen on consecutive ports, starting with this one; 0 picks free ports',
       String(DEFAULT_FIRST_PORT),
     )
     .action(async (options) => (await actions()).create(options));
-  command('start', "run the network's services (chain, PKG, storage nodes) until stopped")
+  command('start', "run the network's blockchain, key service (PKG) and storage nodes until you stop this command")
     .addOption(metricsOption())
     .action(async (options) => (await actions()).start(options));
   command('health', 'show whether trading is possible, and what needs fixing').action(async (options) =>
@@ -49,20 +49,20 @@ export function networkCommand(): Command {
   );
   command(
     'upgrade',
-    'change the storage nodes by creating a new market, or upgrade a network of version 1',
+    'add or retire storage nodes, which creates a new market contract for future trades; this command also upgrades a network of version 1',
     'folder of the network; its validators must be running',
   )
     .option('--storage-node, --proxy <files...>', 'add running storage nodes, using the files that `storage-node init` wrote')
     .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
     .option('--threshold <number>', 'number of storage nodes needed to deliver data in new trades (default: unchanged)')
     .action(async (options) => (await actions()).upgrade(options));
-  command('fund', 'send coins from the treasury to an account')
+  command('fund', "send coins from the network's own supply (the treasury) to an account")
     .argument('<account>', 'address')
     .argument('<coins>', 'amount, such as 100')
     .option('--reason <text>', 'the reason that the approving companies see')
     .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
   network.addCommand(validatorsCommand());
-  command('chain-nodes', 'list or change the chain nodes that members and services use')
+  command('chain-nodes', 'list or change the servers (chain nodes) through which members and services read the blockchain')
     .alias('nodes')
     .option('--add <urls...>', 'add running nodes of this chain')
     .option('--remove <urls...>', 'remove these nodes from the network file')
@@ -70,13 +70,13 @@ export function networkCommand(): Command {
     .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
   command(
     'checkpoint',
-    "show whether members can verify the servers' answers with a checkpoint (a trusted block in the network file), and how to publish one",
+    'show whether the network file has a usable checkpoint, and how to publish one; a checkpoint is a trusted block from which members verify the blockchain',
   )
     .option('--publish', 'put a checkpoint for the current validators into the network file')
     .action(async (options) => (await import('./checkpoint-action.ts')).checkpoint(options));
   command(
     'anchor',
-    'show the newest verified block, or forget it after a fork or a restore',
+    'show the newest block that this home has verified; use --reset to forget it after the blockchain has split (a fork) or was restored from a backup',
     'your home, or the folder of a stopped network or service',
   )
     .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
@@ -94,8 +94,8 @@ export function networkCommand(): Command {
     'after the network was restored from a backup: resend the records that it has lost, and list unpaid data',
     'your home: the folder with your keys and data',
   )
-    .option('--accept <code>', 'go back to the older network file with this code; first ask the operator')
-    .option('--file <file>', 'go back to this network file from the operator, if your own does not reach the restored network')
+    .option('--accept <code>', "agree to go back to the restored network's older network file, by giving the code that identifies the file; check with the operator first")
+    .option('--file <file>', 'the network file that the operator has sent you; use it if you cannot reach the restored network with your current file')
     .option('--dismiss', 'stop mentioning this restore in the status')
     .action(async (options) => (await import('./reconcile-action.ts')).reconcile(options));
   command('settlement', 'show what each member bought, sold and is owed, month by month')
@@ -106,10 +106,10 @@ export function networkCommand(): Command {
     .option('--out <file>', 'save every trade of --month to a new file: .csv, or .html for printing')
     .option('--member <application>', 'with --out: save only the statement of this member')
     .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
-  command('letterhead', 'show or change the addresses and your own text on statements')
+  command('letterhead', "show or change the postal addresses and the closing text that are printed on members' statements")
     .option('--issuer <lines...>', "your company's name, address and tax number")
     .option('--closing <lines...>', 'your text about tax and payment')
-    .option('--recipient <lines...>', 'the name and address of --member')
+    .option('--recipient <lines...>', 'the name and postal address of the member that you choose with --member')
     .option('--member <application>', 'the member that --recipient is for')
     .action(async (options) => (await import('./letterhead-action.ts')).letterhead(options));
   command('rate', 'list or change what a coin is worth in a currency')
@@ -127,7 +127,7 @@ export function networkCommand(): Command {
     .description('list the recorded proofs that validators broke the rules')
     .option('--home <folder>', 'folder of the network')
     .option('--network <file>', 'the network file')
-    .option('--access <file>', "an auditor's access file, which a closed network needs without --home")
+    .option('--access <file>', 'an access file from `node auditor add`; needed if only members may read the blockchain and you give no --home')
     .hook(
       'preAction',
       homeVariableOnlyIf(({ network }) => network === undefined),

@@ -6,9 +6,9 @@ import type { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 
 export function addFoundCommand(node: Command): void {
-  homeCommand(node, 'found', 'found a network with other companies; each approves once', { home: "your node's folder" })
-    .argument('<addresses...>', "the addresses that the other companies' nodes print")
+  homeCommand(node, 'found', 'propose to create a network together with other companies; each company must approve the proposal once', { home: "your node's folder" })
+    .argument('<addresses...>', "the addresses of the other companies' nodes, as `node up` prints them")
     .option('--name <name>', "the network's name (default: the founders' names)")
-    .option('--no-wait', 'exit after proposing; your node goes on by itself')
+    .option('--no-wait', 'exit as soon as the proposal is made; your running node does the remaining steps')
     .action(async (addresses, options) => (await import('./found-action.ts')).found(addresses, options));
 }

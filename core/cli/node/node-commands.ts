@@ -11,24 +11,24 @@ import { addPlanCommands } from './plan-commands.ts';
 import { addReaderCommands } from './reader-commands.ts';
 
 export function nodeCommand(): Command {
-  const node = new Command('node').description("run your company's part of a network: authority, validators and storage");
+  const node = new Command('node').description("run your company's server (node) in a network; it admits members, keeps the blockchain and stores encrypted data");
   homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
-    .option('--found', 'create a network that your company runs alone, or move an existing network with one operator to a single port')
+    .option('--found', 'create a network that your company runs alone; if the folder already holds a network with one operator, turn it into a node that serves members on a single port')
     .option('--name <text>', "your company's name")
     .option('--host <name>', 'host name or IP address at which other machines reach the node (default: only this machine)')
     .option('--port <number>', 'the port to which members connect (initially 17800, or 443 with --reverse-proxy)')
     .option('--validator-port <number>', "the port for other companies' validators (initially 17801)")
-    .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")
+    .option('--listen <address>', "the local ADDRESS:PORT on which to listen, if a router or proxy forwards the members' connections to it")
     .option(
       '--reverse-proxy <address>',
-      'IP address of a reverse proxy with a public certificate; it forwards to 127.0.0.1:17800 or --listen',
+      'IP address of your reverse proxy, which must have a public TLS certificate and forward to 127.0.0.1:17800, or to the address of --listen',
     )
     .option(
       '--certificate <file>',
       'a public TLS certificate, in PEM format (default: the node creates a certificate, whose fingerprint is part of its address)',
     )
     .option('--private-key <file>', 'the private key of that certificate')
-    .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
+    .option('--direct', 'let members connect directly again: remove the saved --listen, --reverse-proxy and --certificate settings')
     .option('--no-start', 'only create the node and print its address')
     .addOption(metricsOption())
     .addOption(
@@ -39,7 +39,7 @@ export function nodeCommand(): Command {
     )
     .action(async (options) => (await import('./up-action.ts')).up(options));
   addFoundCommand(node);
-  homeCommand(node, 'status', "show each company's state, and whether your node can be switched off", {
+  homeCommand(node, 'status', "show the state of each company's node, and whether the network keeps working if you switch yours off", {
     home: "your node's folder",
   }).action(async (options) => (await import('./status-action.ts')).status(options));
   node

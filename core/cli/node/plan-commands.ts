@@ -6,51 +6,51 @@
 import { type Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 
-const handOverHelp = 'confirm that control of the network passes permanently from its only operator to the authorities';
+const handOverHelp = "if you are the only operator so far: confirm that you permanently give up sole control of the network; the companies' authority services then decide by majority";
 
 export function addPlanCommands(node: Command): void {
   const planCommand = (name: string, description: string) =>
     homeCommand(node, name, description, { home: "your node's folder" })
-      .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe cannot connect until they update')
-      .option('--no-wait', 'exit after proposing; the nodes go on by themselves');
+      .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
+      .option('--no-wait', 'exit as soon as the proposal is made; once it is approved, the running nodes carry it out');
 
-  planCommand('add', 'propose to add companies, or to accept a restored node')
-    .argument('<addresses...>', 'the addresses that the nodes print')
+  planCommand('add', "propose to add other companies' nodes to the network, or to accept a node that was restored from a backup")
+    .argument('<addresses...>', 'the addresses of the nodes to add, as `node up` prints them')
     .option('--hand-over', handOverHelp)
     .action(async (addresses, options) => (await import('./plan-actions.ts')).add(addresses, options));
 
   planCommand('remove', 'propose to remove a company; it need not agree or be online')
     .argument('<company>', "the company's name")
-    .option('--successor <addresses...>', 'the node that takes its place; needed unless four companies remain')
+    .option('--successor <addresses...>', "address of the node that replaces the company's node; needed if fewer than four companies would remain")
     .option('--hand-over', handOverHelp)
     .action(async (company, options) => (await import('./plan-actions.ts')).remove(company, options));
 
-  planCommand('move', 'give your running node a new address and certificate, and propose them')
+  planCommand('move', "give your running node a new address and certificate, and ask the network's companies to approve the change")
     .requiredOption('--host <name>', 'the new host name or IP address')
-    .option('--new-certificate', "replace the node's own certificate, also if the host stays")
+    .option('--new-certificate', 'replace the certificate that the node created for itself, even if the host name stays the same')
     .option('--port <number>', 'a new port for members')
     .option('--validator-port <number>', "a new port for other companies' validators")
-    .option('--listen <address>', "ADDRESS:PORT at which the members' connections arrive, if they are forwarded")
+    .option('--listen <address>', "the local ADDRESS:PORT on which to listen, if a router or proxy forwards the members' connections to it")
     .option('--reverse-proxy <address>', 'IP address of a reverse proxy with a public certificate')
     .option('--certificate <file>', 'a public TLS certificate, in PEM format')
     .option('--private-key <file>', 'the private key of that certificate')
-    .option('--direct', 'drop an earlier --listen, --reverse-proxy and --certificate')
+    .option('--direct', 'let members connect directly again: remove the saved --listen, --reverse-proxy and --certificate settings')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
 
-  homeCommand(node, 'close-old-ports', 'close the old ports, after a network with one operator has moved to a single port', {
+  homeCommand(node, 'close-old-ports', 'close the ports that your network used before `node up --found` moved its services to a single port', {
     home: "your node's folder",
   })
-    .option('--lock-out-older-members', 'confirm that members with an older Vouchsafe cannot connect until they update')
+    .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
     .action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
 
-  homeCommand(node, 'ceremony', 'propose new proving keys, to which every node contributes', { home: "your node's folder" })
+  homeCommand(node, 'ceremony', 'propose a ceremony, in which all nodes together make new keys for creating and checking proofs', { home: "your node's folder" })
     .argument(
       '[file]',
       "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too",
     )
-    .option('--again', 'replace the keys although these companies have held a ceremony')
+    .option('--again', 'make new keys even if the same companies have already held a ceremony')
     .addOption(new Option('--cancel', 'give up the proposed or running ceremony, for all companies').conflicts('again'))
-    .option('--no-wait', 'exit after proposing; the nodes go on by themselves')
+    .option('--no-wait', 'exit as soon as the proposal is made; once it is approved, the running nodes carry it out')
     .action(async (file, options) => {
       const { hold, giveUp } = await import('./ceremony-action.ts');
       await (options.cancel ? giveUp(options) : hold(file, options));

@@ -9,14 +9,14 @@ const actions = () => import('./reader-actions.ts');
 const own = { home: "your node's folder" };
 
 export function addReaderCommands(node: Command): void {
-  homeCommand(node, 'close-chain', 'permanently restrict reading the chain to members; first lists the members who may need to update', own)
-    .option('--lock-out-older-members', 'confirm that the listed members cannot trade until they update')
+  homeCommand(node, 'close-chain', 'permanently stop outsiders from reading the blockchain; the command first lists the members who may need to update Vouchsafe', own)
+    .option('--lock-out-older-members', 'go ahead although the listed members will be unable to trade until they update Vouchsafe')
     .action(async (options) => (await actions()).closeChain(options));
 
   const auditor = node
     .command('auditor')
     .description('let somebody who is not a member, such as an auditor, read the chain through your node');
-  homeCommand(auditor, 'add', 'write an access file for `vouchsafe verify`', own)
+  homeCommand(auditor, 'add', 'write an access file, with which an auditor can read the blockchain in `vouchsafe verify`', own)
     .requiredOption('--for <name>', "the auditor's name")
     .requiredOption('--out <file>', 'the file to write, such as audit.vouchsafe-access')
     .option('--days <number>', 'days until the access ends', '30')

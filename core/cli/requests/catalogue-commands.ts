@@ -28,16 +28,16 @@ export function catalogueCommands(): Command[] {
     .action(async (owner, options) => (await actions()).sales(owner, options));
 
   const listing = new Command('listing').description('put your datasets into the catalogue, and sell them at a fixed price');
-  homeCommand(listing, 'add', 'list a recorded dataset; all members then see its title, columns, period, row count, keywords and terms')
+  homeCommand(listing, 'add', 'put a published dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms')
     .argument('<dataset>', 'id of the dataset')
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
     .option('--price <coins>', 'sell the dataset automatically at this price; 0 is free')
     .option('--description <text>', 'a description of the data')
     .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
-    .option('--conditions <file>', 'the conditions that you promise, as the JSON of a request (default: round numbers from the data)')
+    .option('--conditions <file>', 'a JSON file with what you promise about the data, in the format of `request publish --file` (default: rounded limits taken from the data)')
     .option('--no-original', 'sell only the table; otherwise buyers also get the imported file')
-    .option('--check-on-delivery', 'prove only the statistics before payment, and not every reading')
+    .option('--check-on-delivery', "prove only the dataset's statistics in advance; the individual readings are checked after delivery")
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('public'))
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))
     .option('--public', 'sell to every member (default for a new listing)')
@@ -46,12 +46,12 @@ export function catalogueCommands(): Command[] {
   homeCommand(listing, 'remove', 'remove your dataset from the catalogue, and end its listing')
     .argument('<dataset>', 'id of the dataset or the listing')
     .action(async (datasetId, options) => (await actions()).remove(datasetId, options));
-  homeCommand(listing, 'approve', 'let a buyer buy your listing')
+  homeCommand(listing, 'approve', 'approve a buyer for a listing that you created with --ask-me')
     .argument('<listing>', 'id of the listing or its dataset')
     .argument('<buyer>', 'address of the buyer, from `listing show`')
     .option('--refuse', 'make no more offers to this buyer')
     .action(async (id, buyer, options) => (await actions()).approve(id, buyer, options));
-  homeCommand(listing, 'deposits', 'show or limit the coins that are locked as deposits for the offers of your listings and feeds')
+  homeCommand(listing, 'deposits', 'show or limit how many of your coins are locked as deposits, which guarantee the offers that your listings and feeds make')
     .option('--limit <coins>', 'the maximum for all deposits together (initially 100)')
     .action(async (options) => (await actions()).deposits(options));
   alsoUnder(listing, catalogue, ['show']);

@@ -24,17 +24,17 @@ export function shareCommand(): Command {
     .option('--price <coins>', "the price of the dataset, or of one period (default: free, or the price of the feed's other partners)")
     .option(
       '--unsealed',
-      "do not seal a free share, because the partner or the network has an older Vouchsafe; the network's operator can then read the data",
+      "send a free share without the extra encryption (sealing), so the network's operator can read the data; use this if the partner or the network has an older Vouchsafe",
     )
     .option(
       '--public-conditions',
-      'agree that every member can see the conditions of this sealed share, with their column names and limits',
+      'agree that every member can see what you promise about the data (the conditions), with column names and limits; the readings stay private',
     )
     .option('--columns <names...>', 'only these columns of a dataset, or these series of a source')
     .option('--original', 'when you share a whole dataset: also send the original file')
     .option('--ranges', 'for a dataset: promise that the values lie within rough ranges; every member can see these ranges')
-    .option('--period <length>', 'for a source: the length of a period (default: 1h)')
-    .option('--every <length>', 'for a source: one row for each interval, such as 1min')
+    .option('--period <length>', 'when you share a source: how much time each delivery covers (default: 1h)')
+    .option('--every <length>', 'when you share a source: combine the readings into one row per interval of this length, such as 1min')
     .option('--take <value>', 'how to combine the readings of each interval: mean, min, max or last')
     .addOption(acceptUnsealedOption())
     .option('--dry-run', 'only say what would be shared, who could read it, and what other members could see');
@@ -45,11 +45,11 @@ export function shareCommand(): Command {
     'accept an invitation to receive data, and join its network first if you have no home yet; repeat the command to continue',
   )
     .argument('<file>', 'the invitation')
-    .option('--into <path>', 'a folder or CSV file for the data; also .xlsx or .parquet for a dataset, or s3://bucket/path for a feed')
+    .option('--into <path>', 'where to save the data: a folder or a CSV file; a dataset can also go to an .xlsx or .parquet file, and a feed to s3://bucket/path')
     .option('--price <coins>', 'agree to this price')
     .option('--budget <coins>', 'only if the shared feed has a price: its maximum total cost')
-    .option('--terms <hash>', 'agree to these terms of use')
-    .option('--pseudonym <index>', 'index of the pseudonym that the owner confirms (default: 0)')
+    .option('--terms <hash>', 'agree to the terms of use with this hash')
+    .option('--pseudonym <index>', 'which of your accounts receives the share, by number (default: 0)')
     .option('--wait <seconds>', 'how long to wait for your membership to be approved, and for a shared dataset to arrive', '0')
     .option('--name <name>', "if you are new to the network: your real name, which only the network's operators see")
     .option('--contact <text>', 'if you are new to the network: how the operator reaches you', 'none given')
@@ -60,7 +60,7 @@ export function shareCommand(): Command {
     .addOption(
       new Option(
         '--delegate <delegate>',
-        'let a delegate of yours, such as a gateway, accept the invitation; give its name or number',
+        'name or number of a delegate (an unattended computer that acts for you) that is to accept the invitation',
       ).conflicts(['into', 'pseudonym']),
     )
     .option('--out <file>', "with --delegate: the file to write, which you then accept in the delegate's home");
@@ -73,7 +73,7 @@ export function shareCommand(): Command {
     .addOption(
       new Option(
         '--name <name>',
-        "instead of a code: the partner's exact confirmed name; you then rely on the network's authorities to have checked it",
+        "identify the partner by its exact confirmed company name instead of --code; you then rely on the network's operators to have checked that name",
       ).conflicts('again'),
     )
     .option('--again', 'after a restore from a backup: resume sending to the same partner')
@@ -94,10 +94,10 @@ function invitationOptions(command: Command): Command {
     .addOption(
       new Option(
         '--network-home <folder>',
-        'let a partner who is new to the network join without waiting for approval, as the operator of this node',
+        "if you are an operator: your node's folder; give it to let a partner who is new to the network join without waiting for approval",
       ).conflicts('admission'),
     )
-    .option('--network-passphrase-fd <number>', "read that node's passphrase from this file descriptor (default: that of your home)")
+    .option('--network-passphrase-fd <number>', "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)")
     .option('--coins <amount>', 'with --network-home: starting coins for the newcomer (default: none)')
     .option(
       '--admission <file>',

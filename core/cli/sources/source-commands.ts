@@ -16,20 +16,20 @@ const ruleActions = () => import('./rule-actions.ts');
 const machineUrls = 'opc.tcp://HOST:PORT for an OPC UA server, or mqtts://HOST/TOPIC for a broker (also mqtt://, wss:// or ws://)';
 
 /** Adds the options for logging in at a machine. */
-function withAccess(command: Command, certificate = "the user's certificate at the machine (PEM or DER)"): Command {
+function withAccess(command: Command, certificate = 'the user certificate for logging in at the machine (PEM or DER)'): Command {
   return command
     .option('--user <name>', 'log in at the machine with this name; the command asks for the password')
     .option('--password-fd <number>', "read the machine's password from this file descriptor, after the passphrase")
     .option('--certificate <file>', certificate)
     .option('--private-key <file>', 'private key of the certificate (PEM)')
-    .option('--authority <file>', "trust a server's certificate if this authority has issued it")
+    .option('--authority <file>', "the certificate of a certificate authority (CA); a server is trusted if this CA has issued the server's certificate")
     .option('--fingerprint <sha256>', "trust the server's certificate with this fingerprint (default: ask at the terminal)")
-    .option('--unencrypted', 'allow an OPC UA connection, or a password for a broker, without encryption')
+    .option('--unencrypted', 'allow an unencrypted OPC UA connection, or allow sending the password to an MQTT broker unencrypted')
     .option('--client-id <id>', "the client id, if the broker requires a certain one; '' removes it")
     .option('--alpn <protocol>', "the protocol to name in a broker's TLS handshake, such as x-amzn-mqtt-ca; '' removes it")
     .option(
       '--time-field <name>',
-      "the field of a broker's JSON messages that holds their time, or `arrival` or `auto`; for OPC UA also `source` or `server`",
+      "where each reading's time comes from: the name of a field in a broker's JSON messages, `arrival` (when it is received) or `auto`; for OPC UA also the `source` or `server` timestamp",
     );
 }
 
@@ -47,13 +47,13 @@ function withChoice(command: Command): Command {
 
 export function sourceCommand(): Command {
   const source = new Command('source').description("bring a machine's readings into this home");
-  const add = homeCommand(source, 'add', 'add a source; it takes readings while `vouchsafe run` runs')
+  const add = homeCommand(source, 'add', 'add a source: a connection to a machine or folder, which collects readings while `vouchsafe run` is running')
     .argument('<name>', 'a name of your choice')
     .argument('<url>', `${machineUrls}; influx://127.0.0.1:8086 to listen for writes to InfluxDB; or a folder whose files appear or grow`)
-    .option('--preset <name>', "read all of a folder's files with this preset (default: the preset for each file's columns)")
+    .option('--preset <name>', "read all files in the folder with these saved import settings (default: the saved settings that match each file's columns)")
     .option('--keep-days <days>', `keep readings for this many days after their arrival (default: ${sourceDefaults.keepDays})`)
     .option('--keep-mb <megabytes>', `keep at most this many megabytes of readings (default: ${sourceDefaults.keepBytes / 1e6})`);
-  withAccess(add, "a listener's certificate chain (PEM), needed if other computers can reach it; or the user's certificate at a machine");
+  withAccess(add, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM), needed if other computers can reach it');
   withChoice(add).action(async (name, url, options) => (await actions()).add(name, url, options));
   addMachineCommands(source);
   homeCommand(source, 'list', 'show your sources').action(async (options) => (await actions()).list(options));
@@ -63,7 +63,7 @@ export function sourceCommand(): Command {
     .action(async (name, searchTerms, options) => (await actions()).show(name, searchTerms, options));
   addRuleCommand(source);
   addRepairCommands(source);
-  homeCommand(source, 'token', "replace a source's token; the old one stops working at once")
+  homeCommand(source, 'token', 'replace the access token with which programs write to an influx:// source; the old token stops working at once')
     .argument('<name>', 'name of the source')
     .action(async (name, options) => (await actions()).token(name, options));
   homeCommand(source, 'remove', 'remove a source and delete its readings; datasets that were made from them stay')
@@ -82,11 +82,11 @@ function addRuleCommand(source: Command): void {
     'choose which fields of a message hold the time, the sensor and the quality, and try the choice on live messages',
   )
     .argument('<name>', 'name of the source')
-    .requiredOption('--for <topic>', 'a topic, a filter with + or #, a series, an OPC UA variable, or a measurement of a listener')
-    .option('--time-field <name>', 'the field with the time, or `arrival` or `auto`; for OPC UA also `source` or `server`')
+    .requiredOption('--for <topic>', 'what the rule applies to: an MQTT topic, a topic filter with + or #, a series, an OPC UA variable, or an InfluxDB measurement')
+    .option('--time-field <name>', "where each reading's time comes from: the name of a field, `arrival` (when it is received) or `auto`; for OPC UA also the `source` or `server` timestamp")
     .option('--sensor-field <names...>', 'the fields that tell sensors apart, or `none` or `auto`')
     .option('--quality-field <name>', 'the field with the quality, or `none` or `auto`')
-    .option('--good <codes...>', 'the codes of good quality, or `auto`; any other code leaves a gap')
+    .option('--good <codes...>', 'the values of the quality field that mark a reading as good, or `auto`; a reading with any other value counts as missing')
     .addOption(new Option('--lists <how>', lists).choices([...listChoices, 'auto']))
     .option('--sample-rate <hz>', 'the sample rate in Hz: a number, the name of a field, or `auto`')
     .option('--dry-run', 'show the result, and save nothing')
@@ -108,7 +108,7 @@ function addRepairCommands(source: Command): void {
   homeCommand(source, 'reset', 'discard the readings of a series, and restart it with the type and unit of its next reading')
     .argument('<name>', 'name of the source')
     .requiredOption('--series <name>', 'the series; it must not be part of a feed')
-    .requiredOption('--discard-readings', 'confirm that its earlier readings are lost; `source import` saves them as a dataset')
+    .requiredOption('--discard-readings', 'confirm that the stored readings of the series will be deleted; to keep them, first save them as a dataset with `source import`')
     .action(async (name, options) => (await repairActions()).reset(name, options));
   homeCommand(
     source,
@@ -116,8 +116,8 @@ function addRepairCommands(source: Command): void {
     'take the readings of a series from another topic or variable, because its sensor has moved; its feeds keep running',
   )
     .argument('<name>', 'name of the source')
-    .requiredOption('--series <name>', 'the series that keeps its name')
-    .option('--from <series>', 'the series that has the readings now; pick a new OPC UA variable first, with `source change`')
+    .requiredOption('--series <name>', 'the existing series to continue; it keeps its name')
+    .option('--from <series>', "the series in which the sensor's readings now arrive; if it is a new OPC UA variable, first pick it with `source change`")
     .option('--undo', 'undo this, and read the series from its original topic or variable again')
     .action(async (name, options) => (await repairActions()).continueSeries(name, options));
 }
@@ -137,10 +137,10 @@ function addMachineCommands(source: Command): void {
     .option('--seconds <count>', 'stop after this time (default: at Ctrl-C)')
     .action(async (target, ids, options) => (await machineActions()).watch(target, ids, options));
   const change = homeCommand(source, 'change', "change a source's address, login, certificate or values; its readings and feeds stay");
-  withChoice(withAccess(change, "a listener's certificate chain (PEM), or the user's certificate at a machine"))
+  withChoice(withAccess(change, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM)'))
     .argument('<name>', 'name of the source')
-    .option('--address <url>', 'move to this address of the same kind; another server needs the password again')
-    .option('--no-rebirth', 'stop asking Sparkplug nodes for a rebirth')
+    .option('--address <url>', "the source's new address, of the same kind as the old one; if it is a different server, you must enter the password again")
+    .option('--no-rebirth', 'stop asking Sparkplug nodes to describe their values again (a "rebirth")')
     .option('--no-unencrypted', 'require encryption again')
     .option('--all', "take all values under a broker's topic again")
     .action(async (name, options) => (await actions()).change(name, options));

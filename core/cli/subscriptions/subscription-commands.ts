@@ -11,7 +11,7 @@ const actions = () => import('./subscription-actions.ts');
 const orderActions = () => import('./order-actions.ts');
 const into = [
   '--into <folder>',
-  'keep all deliveries in a Delta table, also at s3://bucket/path, or in one CSV file if the name ends in .csv',
+  'where to write the received data: a folder or s3://bucket/path for a Delta Lake table, or a file whose name ends in .csv',
 ] as const;
 
 const accepting = (command: Command) => acceptingOptions(command.argument('<listing>', 'id or link of the listing'));
@@ -21,8 +21,8 @@ export function acceptingOptions(command: Command): Command {
   return command
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the listing has any')
     .option('--price <coins>', 'the price that you expect; nothing is bought if the listing has a different price')
-    .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name')
-    .option('--pseudonym <index>', 'index of the pseudonym that buys', '0');
+    .option('--owner-name <name>', "buy only if the owner has exactly this name, confirmed by the network's operators")
+    .option('--pseudonym <index>', 'which of your accounts (pseudonyms) buys the data, by number', '0');
 }
 
 export function exportOptions(command: Command): Command {
@@ -36,23 +36,23 @@ export function exportOptions(command: Command): Command {
 export function subscriptionCommand(): Command {
   const subscription = new Command('subscription').description('buy each period of a feed automatically, within a budget');
   const about = (name: string, description: string) =>
-    homeCommand(subscription, name, description).argument('<id>', 'id of the subscription, or its beginning');
+    homeCommand(subscription, name, description).argument('<id>', 'id of the subscription; its first characters are enough');
   const add = accepting(homeCommand(subscription, 'add', 'subscribe to a feed; `vouchsafe run` then buys, checks and pays each period'))
     .option('--budget <coins>', 'the maximum cost of all periods together; a free feed needs none')
-    .requiredOption('--until <time>', 'buy the periods that have ended by this date or time')
+    .requiredOption('--until <time>', 'when the subscription ends: buy only the periods that end by this date or time')
     .option('--from <time>', 'begin with the period that contains this time (default: the current period)')
-    .option('--record-within <length>', 'subscribe only if the feed promises to record each period this soon after its end, such as 2h')
-    .option('--pay-again', 'also buy the periods that another delegate of yours has bought')
+    .option('--record-within <length>', 'subscribe only if the owner promises to record each period on the blockchain within this time after the period ends, such as 2h')
+    .option('--pay-again', 'buy periods even if another computer that acts for you (a delegate) has already bought them')
     .option(...into)
     .action(async (listing, options) => (await actions()).add(listing, options));
   homeCommand(subscription, 'list', 'list your subscriptions').action(async (options) => (await actions()).list(options));
-  about('show', 'show the cost and the periods of a subscription, and a new version of its feed')
+  about('show', 'show the cost and the periods of a subscription, and any new version of the feed that you can accept')
     .option('--period <time>', 'show only the period that contains this time, with the coverage and gaps of each column')
     .action(async (id, options) => (await actions()).show(id, options));
   const change = about('change', 'change the budget, the end or the folder of a subscription')
     .option('--budget <coins>', 'the maximum cost of all periods together, including those that you have already paid for')
-    .option('--until <time>', 'buy the periods that have ended by this date or time')
-    .option('--into <folder>', 'write the deliveries to this table from now on, including earlier ones that it lacks')
+    .option('--until <time>', 'when the subscription ends: buy only the periods that end by this date or time')
+    .option('--into <folder>', 'write the received data to this table from now on; earlier deliveries that are missing from this table are added too')
     .action(async (id, options) => (await actions()).change(id, options));
   about('accept', 'accept the new version of the feed that `subscription show` describes; earlier spending still counts towards any budget')
     .argument('<version>', 'number of the new version')
@@ -63,7 +63,7 @@ export function subscriptionCommand(): Command {
   exportOptions(about('export', 'write the received data to one file; the table of the subscription stays as it is')).action(
     async (id, file, options) => (await actions()).exportTimeRange(id, file, options),
   );
-  homeCommand(subscription, 'found', 'after a restore, list your unfinished subscriptions on the chain, and how to continue them')
+  homeCommand(subscription, 'found', 'after you have restored your home: find your unfinished subscriptions on the blockchain, and show how to continue them')
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .action(async (options) => (await import('./found-actions.ts')).found(options));
   const continueFound = about('continue', 'continue a subscription that `subscription found` lists, with the same price, budget and end')
@@ -74,7 +74,7 @@ export function subscriptionCommand(): Command {
   about('resume', 'resume a subscription that was paused because a delivery failed its check').action(async (id, options) =>
     (await actions()).act('resume', id, options),
   );
-  about('stop', 'stop a subscription permanently; deliveries that are bought still finish').action(async (id, options) =>
+  about('stop', 'stop a subscription permanently; periods that you have already bought are still delivered').action(async (id, options) =>
     (await actions()).act('stop', id, options),
   );
   return subscription;
@@ -85,7 +85,7 @@ export function addOrderCommands(catalogue: Command): void {
     .option('--wait <seconds>', "how long to wait for the owner's offer; the order stays open afterwards", '120')
     .action(async (listing, options) => (await orderActions()).buy(listing, options));
   homeCommand(catalogue, 'orders', 'list your orders of listed datasets').action(async (options) => (await orderActions()).list(options));
-  homeCommand(catalogue, 'cancel', 'cancel an order that is not bought yet')
+  homeCommand(catalogue, 'cancel', 'cancel an order, if the dataset has not been bought yet')
     .argument('<request>', "id of the order's request")
     .action(async (requestId, options) => (await orderActions()).cancel(requestId, options));
 }

@@ -7,7 +7,7 @@ import { homeCommand } from '../homes/home-command.ts';
 
 export function evidenceCommand(): Command {
   const evidence = new Command('evidence').description('prove a trade to somebody outside the network, such as an auditor');
-  homeCommand(evidence, 'save', 'save the proofs and certificates of one ended trade as a ZIP file; needs the network')
+  homeCommand(evidence, 'save', 'save the proofs and certificates of a finished trade as a ZIP file; you must be connected to the network')
     .argument('<offer>', 'id of the offer')
     .argument('<file>', 'the file to write')
     .option('--with-data', 'add the traded table, without encryption')

@@ -30,8 +30,8 @@ function offerCommand(): Command {
     .argument('<request>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
-    .option('--only-asked', 'cut out the requested columns and period, record that part, and offer it without the original file')
-    .option('--accept-overlap', 'make the offer even if Vouchsafe cannot rule out that it overlaps with data in an exclusive trade')
+    .option('--only-asked', 'offer only the requested columns and period, without the original file; they are published as a new dataset (a part)')
+    .option('--accept-overlap', 'make the offer even if some of its readings may also be part of an exclusive trade, which allows only one buyer')
     .option('--accept-units', 'make the offer even if Vouchsafe is unsure that your units match those of the request')
     .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
@@ -51,7 +51,7 @@ function offerCommand(): Command {
     .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('owner', period, options));
   const steps = {
     revoke: 'take back an offer',
-    claim: 'collect the payment for a sold offer; fails if the sale did not end as paid',
+    claim: 'collect the payment for data that you have sold; fails unless the sale has ended with a payment to you',
     expire: 'take the deposit back after the offer’s deadline',
     post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
   } as const;

@@ -17,12 +17,12 @@ export function purchaseCommand(): Command {
       .argument('<offer>', 'id of the offer')
       .action(async (offerId, options) => (await purchaseActions()).resume(name, offerId, options));
   step('fetch', 'download and check the encrypted file; nothing is paid');
-  step('accept', 'lock the price for this offer, then receive and check the data')
+  step('accept', 'buy an offer: its price is set aside (locked) until the sale ends, and you receive and check the data')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the offer has any')
-    .option('--owner-name <name>', 'buy only if the owner has exactly this confirmed name');
-  step('receive', 'decrypt the data of a bought offer, and check it against its record');
-  step('confirm', 'receive the data, then release the price to the owner');
-  homeCommand(purchase, 'save', 'copy the received original file')
+    .option('--owner-name <name>', "buy only if the owner has exactly this name, confirmed by the network's operators");
+  step('receive', 'decrypt the data that you have bought, and check that it matches the fingerprint that its owner recorded');
+  step('confirm', 'receive the data, then pay the owner with the coins that were locked when you accepted the offer');
+  homeCommand(purchase, 'save', "save a copy of the owner's original file, which you received with the data")
     .argument('<offer>', 'id of the offer')
     .argument('<file>', 'the file to write')
     .action(async (offerId, file, options) => (await receivedActions()).save(offerId, file, options));
@@ -54,7 +54,7 @@ export function purchaseCommand(): Command {
   const steps = {
     acknowledge: 'version 1 only: report that the data has arrived, before checking it',
     notDelivered: 'version 1 only: report that nothing arrived, pay a deposit, and ask the owner to deliver on chain',
-    refund: 'take the price back after the sale has timed out',
+    refund: 'get your locked coins back after a sale has missed its deadline',
   } as const;
   for (const [name, description] of Object.entries(steps))
     homeCommand(
