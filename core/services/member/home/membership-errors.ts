@@ -74,10 +74,10 @@ export function notLive(address: Hex, role: keyof typeof roleLabels, cause?: App
   return new AppError(
     'IDENTITY_NOT_LIVE',
     {
-      what: cause?.sentences.what ?? say`The pseudonym ${address} is not enrolled as ${roleLabels[role]}, or its enrolment has ended.`,
+      what: cause?.sentences.what ?? say`The account (pseudonym) ${address} is not registered as ${roleLabels[role]}, or its registration has ended.`,
       consequence: 'Nothing was proved and nothing was sent.',
       remedy:
-        cause?.sentences.remedy ?? say`Use a pseudonym that is enrolled as ${roleLabels[role]}, or ask the operator to approve this role.`,
+        cause?.sentences.remedy ?? say`Use an account that is registered as ${roleLabels[role]}, or ask the operator to approve this role.`,
     },
     { data: { pseudonym: address, role }, cause },
   );
@@ -85,7 +85,7 @@ export function notLive(address: Hex, role: keyof typeof roleLabels, cause?: App
 
 export function roleMissing(address: Hex, role: keyof typeof roleLabels): AppError {
   return new AppError('ROLE_MISSING', {
-    what: say`The pseudonym ${address} is not enrolled as ${roleLabels[role]}.`,
+    what: say`The account (pseudonym) ${address} is not registered as ${roleLabels[role]}.`,
     consequence: 'The membership stays as it is.',
     remedy:
       'Add the role under "Identity and coins" in Settings, or with `vouchsafe identity add-role` in the home that has your recovery phrase.',
@@ -111,7 +111,7 @@ function unfunded(addresses: readonly Hex[], consequence: Sentence, data: { read
       what: say`Each of your accounts (pseudonyms) pays its own fee on this chain. These addresses need coins: ${addresses.join(', ')}.`,
       consequence,
       remedy:
-        'Ask the operator to send coins to each address, then repeat the step. If you sent the coins from another of your accounts, others could see that both accounts are yours.',
+        'Ask the operator to send coins to each address, then repeat the step. Avoid sending the coins from another of your accounts, because others could then see that both accounts are yours.',
     },
     { data: { account: addresses[0] ?? null, accounts: addresses.join(' '), ...data } },
   );
@@ -129,7 +129,7 @@ export function membershipRevoked(): AppError {
 export function delegateExpiring(expires: number): AppError {
   const day = new Date(1000 * expires).toISOString().slice(0, 10);
   return new AppError('DELEGATE_EXPIRING', {
-    what: say`The last day of this delegate's enrolment is ${day}, and its member has not renewed it.`,
+    what: say`The last day of this delegate's registration in the network is ${day}. The member for whom the delegate acts has not renewed it.`,
     consequence: 'After that day, its feeds, listings and subscriptions stop trading.',
     remedy: "Open the member's profile in the app, or run `vouchsafe delegate renew` on the member's home.",
   });

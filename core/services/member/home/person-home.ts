@@ -91,7 +91,7 @@ export async function readHome(
   const identity = await documents.load(identityDocument);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {
-      what: 'This home belongs to a service, or the attempt to join a network was interrupted.',
+      what: "This folder (home) holds no member's profile. Either it belongs to a service, or the attempt to join a network was interrupted.",
       consequence: 'Nothing was changed.',
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });

@@ -156,7 +156,7 @@ async function queryAllNodes<Item>(sources: CatalogueSources, ask: (node: Catalo
 function requireSize(box: Uint8Array, bytesMax: number): void {
   if (box.length <= bytesMax) return;
   throw new AppError('MAILBOX_LETTER_TOO_LARGE', {
-    what: say`The message for this invitation has ${box.length} bytes, but storage nodes accept at most ${bytesMax}.`,
+    what: say`The message that Vouchsafe must send to the other side of this invitation is too large. It has ${box.length} bytes, but storage nodes accept at most ${bytesMax}.`,
     consequence: 'The change was not sent to the other side.',
     remedy: 'Use a further invitation for some of the machines.',
   });
@@ -166,7 +166,7 @@ function unknownMailbox(): AppError {
   return new AppError('MAILBOX_UNKNOWN', {
     what: 'The storage nodes do not know this invitation.',
     consequence: 'The change was not sent to the other side.',
-    remedy: 'Ask its sender to start Vouchsafe, and try again. If the problem persists, ask for a new invitation.',
+    remedy: 'Ask the sender of the invitation to start Vouchsafe, and then try again. If the problem persists, ask for a new invitation.',
   });
 }
 

@@ -98,7 +98,7 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
 
 function offerForShare(): AppError {
   return new AppError('OFFER_FOR_SHARE', {
-    what: 'This request asks for one of your shares, which only its confirmed partner gets.',
+    what: 'You cannot answer this request with an offer, because it belongs to one of your shares. Only the partner whom you confirm for that share gets the data.',
     consequence: 'Nothing was proved, offered or sent.',
     remedy: 'Confirm or end the share instead.',
   });

@@ -211,7 +211,7 @@ export class Customer {
       member.host.notify('notice', {
         about: this.#about(fleet),
         title: say`The invitation of ${before.name} was used twice`,
-        body: say`No machines were added for the second user. Call the customer. If a stranger accepted the invitation first, issue a new one.`,
+        body: say`Someone accepted this invitation after it had already been used, and their machines were not added. Call the customer to find out who accepted first. If it was a stranger, issue a new invitation.`,
       });
     // If a machine is not offered any more, refresh its share now.
     // The letter is only a hint: the signed listing decides whether the share has ended, and the share's invitation notifies the user.

@@ -164,8 +164,8 @@ export class Customers implements Feature<'customer.'> {
       if (terms !== known.record.terms && !known.isWithdrawn)
         throw shareError(
           'CUSTOMER_INVALID',
-          say`The invitation of ${known.record.name} has other terms of use.`,
-          say`Keep those terms, or issue a new invitation. The customer must then add its machines again.`,
+          say`You have already invited ${known.record.name} with different terms of use.`,
+          say`Keep those terms, or issue a new invitation. With a new invitation, the customer must add its machines again.`,
         );
       await known.mutex(async () => {
         await known.save({ machinesMax });

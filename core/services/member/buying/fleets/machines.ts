@@ -81,7 +81,7 @@ async function compareWithTable({ openHome }: MemberContext, target: GrowingTarg
     if (!isAppError(error)) throw error;
     return {
       lastOfOtherFeeds: -1,
-      warnings: [say`The name cannot be compared with the fleet's table. ${sentenceOf(error.sentences.what)}`],
+      warnings: [say`Vouchsafe cannot check whether the fleet's table already has data under this machine name. ${sentenceOf(error.sentences.what)}`],
     };
   }
   const { otherName, lastOfOtherFeeds } = holdings;
@@ -108,13 +108,13 @@ export async function checkMachine(member: MemberContext, subscriptions: Subscri
   const currentFleet = subscriptions.fleets.destinationOf(listingId)?.fleet;
 
   if (currentFleet !== undefined && (currentFleet.name !== fleet.name || currentFleet.machine !== known?.name))
-    throw cannotBuy('MACHINE_EXISTS', say`This feed is the machine "${currentFleet.machine}" of the fleet "${currentFleet.name}" already.`);
+    throw cannotBuy('MACHINE_EXISTS', say`This feed already supplies the readings of the machine "${currentFleet.machine}" in the fleet "${currentFleet.name}".`);
   if (known === undefined && fleet.machines.length >= MACHINES_MAX)
     throw cannotBuy('FLEET_FULL', say`A fleet has at most ${MACHINES_MAX} machines.`, say`Create another fleet.`);
   const isKnownFeed = known?.listingId === listingId;
   const customer = request.customer ?? (isKnownFeed ? known.customer : undefined);
   if (known !== undefined && known.customer !== customer)
-    throw cannotBuy('MACHINE_EXISTS', say`The machine "${known.name}" has another supplier.`, say`Choose another name.`);
+    throw cannotBuy('MACHINE_EXISTS', say`The fleet already has a machine "${known.name}", whose readings come from another supplier.`, say`Choose another name.`);
   requireFit(
     { template: fleet.template, customer },
     listing,
@@ -130,7 +130,7 @@ export async function checkMachine(member: MemberContext, subscriptions: Subscri
         say`The fleet already has a machine "${known.name}", which uses a different feed.`,
         say`Choose another name. If this is its new feed, remove the machine first, and then replace its feed (--replace).`,
       );
-    if (known.owner !== owner) warnings.push(say`The new feed comes from another pseudonym than the earlier one.`);
+    if (known.owner !== owner) warnings.push(say`The new feed comes from a different account (pseudonym) than the machine's earlier feed.`);
   }
 
   const ownTables = currentFleet === undefined ? subscribed.flatMap(({ record }) => record.into ?? []) : [];

@@ -220,7 +220,7 @@ export class Invitations implements Feature<'invitation.'> {
     if (pseudonyms.some(({ address }) => address === share.owner))
       throw shareError('INVITATION_OWN', say`This is your own invitation.`, say`Send the file to your partner.`);
     if (pseudonymIndex > 0 && !pseudonyms.some(({ index }) => index === pseudonymIndex))
-      throw shareError('SHARE_INVALID', say`The pseudonym ${pseudonymIndex} is not enrolled.`);
+      throw shareError('SHARE_INVALID', say`Your account (pseudonym) ${pseudonymIndex} is not registered in the network.`);
     if (share.mandate !== undefined && share.mandate.delegate !== keysOf(pseudonymIndex).account.address)
       throw shareError(
         'INVITATION_OF_DELEGATE',
@@ -246,7 +246,7 @@ export class Invitations implements Feature<'invitation.'> {
     if (principalOf(key, mandate.delegate, mandate.signature) === funder) return;
     throw shareError(
       'INVITATION_FALSE',
-      say`This invitation would ask for the data in somebody else's name.`,
+      say`This invitation cannot be used here, because it would ask for the data in somebody else's name. It was not signed by the member for whom this computer acts.`,
       say`Ask the owner to send it again.`,
     );
   }

@@ -129,7 +129,7 @@ async function draftOrder({ openHome }: MemberContext, known: KnownListing, pseu
   if (preview !== null && !isPreviewAsListed(preview, listing))
     throw cannotBuy(
       'LISTING_FALSE',
-      say`The listing names other rows, days or columns than its preview has.`,
+      say`The listing and its preview disagree about the rows, days or columns of the data.`,
       say`Look for other data in the catalogue.`,
     );
 

@@ -215,7 +215,7 @@ async function requireSameData(openHome: ReadingHome, offerId: string, watch: Wa
   if (!hasReceived(openHome, offerId)) return;
   if ((await checkReceived(openHome, offerId, watch)).every(({ local, chain }) => local === chain)) return;
   throw new AppError('OFFER_OTHER_DATA', {
-    what: 'This offer has other data than you received for it before the network was restored.',
+    what: 'The network was restored from a backup, and this offer now has different data from what you received for it earlier.',
     consequence: 'Nothing was paid.',
     remedy: 'Do not buy this offer.',
   });
@@ -274,9 +274,9 @@ async function readOfferedColumns(openHome: ReadingHome, offerId: string): Promi
   const positions = requirement && (await provedPositions(openHome, offerId, requirement));
   if (requirement && positions) return { requirement, positions };
   throw new AppError('EXPORT_NOT_POSSIBLE', {
-    what: 'This offer does not say which of its columns answer your request.',
+    what: 'This offer does not say which of its columns correspond to the columns in your request.',
     consequence: 'No file was written. The received data is kept.',
-    remedy: "Save the table with the owner's names and units.",
+    remedy: "Save the table with the owner's column names and units instead of those in your request.",
   });
 }
 

@@ -57,7 +57,7 @@ export async function acceptVersion(
   if (!isSuccessor(current, listing))
     throw cannotBuy(
       'LISTING_CHANGED',
-      say`You cannot switch to this version of the feed, because it has different periods, has a weaker deadline, or lacks columns that you receive.`,
+      say`You cannot switch to this version of the feed, because it has different periods, allows the owner more time to record each period, or lacks columns that you receive.`,
       say`Keep your version.`,
     );
   if (fleet !== undefined) requireFit(fleet, listing, say`Keep your version.`);

@@ -105,7 +105,7 @@ export async function chooseDestination({ openHome }: MemberContext, content: Ta
 export function checkedPath(path: string): string {
   if (isBucketAddress(path)) return parseBucketAddress(path).address;
   requireLocalPath(path);
-  if (!isAbsolute(path)) throw cannotBuy('SUBSCRIPTION_INVALID', say`The folder needs its complete path.`);
+  if (!isAbsolute(path)) throw cannotBuy('SUBSCRIPTION_INVALID', say`Give the full path of the folder, not a relative path.`);
   return path;
 }
 
@@ -117,7 +117,7 @@ function checkedAccess(into: string | null, choice: RequestedBucketAccess | unde
   }
   if (access === null)
     throw invalidDestination(
-      say`A bucket needs the endpoint of its service, and keys.`,
+      say`To write to an S3 bucket, Vouchsafe needs the address (endpoint) of the storage service and your access keys.`,
       say`Add --endpoint. The command then asks for the keys.`,
     );
   const checked = serviceSettings.safeParse(withDefaults(access, stored));

@@ -364,7 +364,7 @@ export class Subscription {
       throw new AppError('JUDGES_CANNOT_CHECK', {
         what,
         consequence: 'Nothing was paid.',
-        remedy: 'The subscription goes on by itself afterwards.',
+        remedy: 'The subscription continues automatically once this problem is solved.',
       });
 
     const work = await loadPurchase(this.#member.openHome, offerId);

@@ -205,7 +205,7 @@ function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly
   const start = `0x${idPrefix.toLowerCase().replace(/^0x/, '')}`;
   const [found, other] = start === '0x' ? [] : all.filter(({ subscriptionId }) => subscriptionId.startsWith(start));
   if (found !== undefined && other === undefined) return found;
-  const what = found === undefined ? say`You have no such subscription.` : say`The ids of several subscriptions begin like this.`;
+  const what = found === undefined ? say`You have no such subscription.` : say`More than one subscription has an id that begins with these characters.`;
   throw cannotBuy('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }
 
@@ -252,7 +252,7 @@ function usesFleetTable({ name }: FleetMembership) {
   return cannotBuy(
     'SUBSCRIPTION_IN_FLEET',
     say`This feed writes into the table of the fleet "${name}".`,
-    say`Choose no table here. You can change the table of the fleet.`,
+    say`Do not choose a table for this subscription. To store the data elsewhere, change the table of the fleet.`,
   );
 }
 

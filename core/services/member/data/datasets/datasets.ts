@@ -74,7 +74,7 @@ export function requireUnsealed({ sealed, name }: DatasetWork): void {
   throw new AppError('DATASET_SEALED', {
     what: say`The dataset "${name}" is sealed for the partners of a share.`,
     consequence: 'Nothing was proved, offered or sent.',
-    remedy: 'Use the dataset from which it was made, or cut a part from it.',
+    remedy: 'Use the dataset from which this sealed copy was made, or cut a part (chosen columns and times) from that dataset.',
   });
 }
 

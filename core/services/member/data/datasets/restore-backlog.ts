@@ -32,8 +32,8 @@ export function saveBacklog(documents: Documents, lastBlock: number, percent: nu
 export async function requireNoBacklog(documents: Documents): Promise<void> {
   if (!(await hasBacklog(documents))) return;
   throw new AppError('RESTORE_UNFINISHED', {
-    what: 'Your older datasets are still being restored, and they may hold the same readings.',
-    consequence: 'Until then, Vouchsafe makes no exclusive offer and imports nothing from a watched folder.',
+    what: 'Your older datasets are still being restored, so Vouchsafe cannot check yet whether they hold the same readings as this data.',
+    consequence: 'Until the restore has finished, Vouchsafe makes no exclusive offer and imports nothing from a watched folder.',
     remedy: 'Leave the app or `vouchsafe run` running until the restore has finished.',
   });
 }

@@ -80,7 +80,7 @@ export class Connections {
   tested(connectionId: string, address: string): Machine {
     const connection = this.#requireWorking(connectionId);
     if (connection.address === address) return connection;
-    throw addressInvalid(say`The tested connection has another address.`, say`Test this address first.`);
+    throw addressInvalid(say`You tested the connection with another address than this one.`, say`Test this address first.`);
   }
 
   /**
@@ -216,7 +216,7 @@ export function isSameClient({ address, machine }: StoredSource, other: Machine)
 export async function validateNewAddress(kind: SourceKindName, given: SourceAddress): Promise<string> {
   const found = await kindAt(given.address);
   if (found?.name === kind) return found.check(given);
-  throw choiceInvalid(say`The new address is of another kind than the source.`, say`Check the address, or add a new source for it.`);
+  throw choiceInvalid(say`The new address is for another kind of source. For example, an OPC UA source cannot switch to an MQTT broker.`, say`Check the address, or add a new source for it.`);
 }
 
 function connectionEnded(): AppError {

@@ -22,7 +22,7 @@ const FILE_BYTES_MAX = 500_000;
 export async function mergeAccess(kind: SourceKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
   const { singleLogin } = await loadKind(kind);
   if (singleLogin && given.identity !== undefined && given.user !== undefined)
-    throw invalidAccessError(singleLogin, say`Give only one of them.`);
+    throw invalidAccessError(singleLogin, say`Use either the tested connection or a new login, but not both.`);
   const user = given.user ?? (singleLogin && given.identity !== undefined ? undefined : before.user);
   if (given.password !== undefined && user === undefined)
     throw invalidAccessError(say`A password needs a user's name.`, say`Give the name too.`);

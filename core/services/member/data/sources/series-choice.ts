@@ -115,7 +115,7 @@ export async function withContinuation(
   if (from === series || others.some((other) => other.from === from || other.from === series || other.series === from))
     throw choiceInvalid(
       say`A series cannot take over its own readings, and it can replace or be replaced by only one other series.`,
-      say`Choose another series, or undo the other continuation.`,
+      say`Choose another series, or undo the earlier replacement.`,
     );
   if (target && replacement && (target.kind !== replacement.kind || (target.unit !== null && !isOneUnit(target.unit, replacement.unit))))
     throw choiceInvalid(say`"${from}" has another type or unit than "${series}".`, say`Choose a series with the same type and unit.`);

@@ -38,7 +38,7 @@ export async function newSource(documents: Documents, request: RequestOf<'source
     throw new AppError('SOURCE_EXISTS', {
       what: say`There is already a source "${name}".`,
       consequence: 'Nothing was done.',
-      remedy: 'Choose another name. If the token is lost, make a new one for that source.',
+      remedy: 'Choose another name. If you only need to replace a lost access token, make a new token for the existing source.',
     });
 
   const found = await kindAt(url);
@@ -123,7 +123,7 @@ async function mergeMachineSettings(
   if (connectionId !== undefined && given !== undefined)
     throw choiceInvalid(
       say`The connection that you tested already has a login, so you cannot give another one.`,
-      say`Give only one of them.`,
+      say`Use either the tested connection or a new login, but not both.`,
     );
 
   const from = connectionId === undefined ? before : connections.tested(connectionId, address);

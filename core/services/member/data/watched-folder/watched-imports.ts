@@ -63,7 +63,7 @@ export async function importWatched(
   const preset = presetFor(await importPresets(openHome.documents), header);
   if (preset === undefined)
     throw new AppError('PRESET_MISSING', {
-      what: say`There is no preset for the columns of ${basename(path)}.`,
+      what: say`There is no preset (saved import settings) for files with the columns of ${basename(path)}.`,
       consequence: 'The file is not imported yet.',
       remedy: 'Import one such file by hand, and choose to keep the settings for files with the same columns.',
     });
@@ -186,6 +186,6 @@ function repeatedRowsError({ name }: FileDataset): AppError {
   return new AppError('IMPORT_REPEATS_ROWS', {
     what: say`This file has rows that the dataset "${name}" has too.`,
     consequence: 'Its new rows, if any, are not imported yet.',
-    remedy: 'When the file is complete, import it by hand. In an exclusive sale, both datasets then count as one.',
+    remedy: 'When the file is complete, import it by hand. The two datasets then have rows in common, so an exclusive sale of one also applies to the other.',
   });
 }

@@ -106,7 +106,7 @@ async function findTable(home: LocalHome, { offerId, datasetId }: TradeOffer): P
  */
 function describeContents(table: StoredTable | null, isSealed: boolean): Sentence[] {
   const contents = [
-    say`The pseudonyms of owner and buyer, the price, the times and the outcome. A member of the network can look up the other trades of these pseudonyms.`,
+    say`The accounts (pseudonyms) of owner and buyer, the price, the times and the outcome. A member of the network can look up the other trades of these accounts.`,
     say`The request and the offer as all members see them: conditions, titles, keywords, units, and the size and period of the data. They also identify a listing, subscription or share that the trade belongs to.`,
     say`The network's first accounts and the host names of its validators, which can name their companies. This does not apply to an external chain.`,
   ];
@@ -119,6 +119,6 @@ function describeContents(table: StoredTable | null, isSealed: boolean): Sentenc
   contents.push(
     say`Every reading of the table, without encryption (rows: ${rows}, columns: ${columns.length}). Check that the terms of use allow you to pass it on.`,
   );
-  if (isSealed) contents.push(say`The data of a sealed share. The seal does not protect this file.`);
+  if (isSealed) contents.push(say`The data of a sealed share. The seal does not protect this file. Anyone who gets the file can read the data.`);
   return contents;
 }

@@ -52,7 +52,7 @@ export async function checkTrade(
 
 async function verifyProof({ openHome }: MemberContext, facts: TradeFacts): Promise<Verdict> {
   const { version, market, signals, proof, isOffline } = facts;
-  if (version === 1) return notChecked(say`Vouchsafe cannot verify the proofs of version 1 again.`);
+  if (version === 1) return notChecked(say`This trade used version 1 of the market, so Vouchsafe cannot verify its proofs again.`);
   if (signals === null && !isOffline) return notChecked(say`The network has no proof for this offer.`);
   if (signals === null || proof === null) return notChecked(whyUnread(facts));
 
@@ -63,7 +63,7 @@ async function verifyProof({ openHome }: MemberContext, facts: TradeFacts): Prom
       text: say`The recorded proof is not valid for this request and this record. Do not rely on it, and tell the network's operator.`,
     };
   const valid = say`This computer verified the offer's zero-knowledge proof with the key in your network file.`;
-  const text = provesEveryReading(facts) ? say`${valid} It did not repeat the contract's check of the proofs of single readings.` : valid;
+  const text = provesEveryReading(facts) ? say`${valid} The additional proofs about individual readings were checked by the smart contract, and were not checked again here.` : valid;
   return { outcome: 'passed', text };
 }
 

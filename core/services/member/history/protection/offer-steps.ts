@@ -69,7 +69,7 @@ export function describeProof(facts: TradeFacts): StepReport {
   if (signals === null) return { state: 'done', summary };
 
   const details = [
-    textDetail(say`What it states`, say`The dataset with the recorded root has columns whose statistics meet these conditions.`),
+    textDetail(say`What it states`, say`The dataset whose fingerprint (root) the owner recorded has columns whose statistics meet these conditions.`),
     textDetail(say`What it hides`, say`Every reading, and the exact statistics, such as the lowest value and the mean.`),
     textDetail(say`What the offer shows`, describeDisclosure(facts)),
   ];
@@ -94,7 +94,7 @@ function describeInputs(signals: readonly bigint[]): Detail[] {
     say`The hash h of the conditions.`,
     say`The recorded root of the dataset.`,
     say`The id of the dataset.`,
-    say`The link to this offer, which makes a copied proof useless.`,
+    say`A value that ties the proof to this offer, so nobody can reuse the proof for another offer.`,
     say`The hash of the positions, titles and units of the proved columns.`,
   ];
   return signals.flatMap((signal, index) => {
@@ -144,6 +144,6 @@ export function provesEveryReading({ offer, events: { verified } }: TradeFacts):
 }
 
 function describeKeys({ market }: TradeFacts): Sentence {
-  if (market?.ceremony === undefined) return say`These are development keys, which had no ceremony.`;
-  return say`The network file lists a ceremony for these keys. Nobody can forge a proof if one contributor in each phase was honest.`;
+  if (market?.ceremony === undefined) return say`These are development keys, which one party made alone. There was no ceremony, in which several members make the keys together.`;
+  return say`According to the network file, these keys were made jointly, in a procedure called a ceremony. Nobody can forge a proof if at least one contributor in each phase of the ceremony was honest.`;
 }

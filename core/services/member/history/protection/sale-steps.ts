@@ -42,7 +42,7 @@ function describePromises(facts: TradeFacts): Detail[] {
   return [
     textDetail(
       say`Method`,
-      say`The owner split a re-encryption key among the storage nodes. Each node turns its share into a fragment, with a proof that the fragment is correct.`,
+      say`The owner split a re-encryption key among the storage nodes. Each storage node uses its piece to compute a fragment of the key that the buyer needs, and proves that the fragment is correct.`,
     ),
     textDetail(say`Fragments needed`, say`${market.threshold} of ${market.proxies.length}`),
     textDetail(say`Promised to deliver`, promisedBy === null ? whyUnread(facts) : nameNodes(facts, promisedBy)),

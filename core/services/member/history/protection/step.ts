@@ -38,5 +38,5 @@ export function notRecorded({ offer, events, isOffline }: TradeFacts): StepRepor
 export function whyUnread({ isOffline }: TradeFacts): Sentence {
   return isOffline
     ? say`This needs the network, which cannot be read right now.`
-    : say`The chain node did not supply the transaction that holds this.`;
+    : say`These details are in a blockchain transaction, which the network's server did not supply.`;
 }

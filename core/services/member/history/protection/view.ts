@@ -104,7 +104,7 @@ function limitsOfNetwork(facts: TradeFacts): Sentence[] {
 function describeReaders({ network, market, version, sealedBy }: TradeFacts): Sentence {
   if (sealedBy === 'home')
     return say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
-  if (sealedBy === 'chain') return say`The offer says that the data is sealed, but no record of your own confirms that here.`;
+  if (sealedBy === 'chain') return say`The offer says that the data is sealed, but this computer has no record of its own to confirm that.`;
   const { names, needed } = judgesOf(network);
   const hasSingleAuthority = needed === 1 || version === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);
   return hasSingleAuthority

@@ -52,6 +52,6 @@ function notCancellable(): AppError {
     what: 'This step is already being sent, or another offer in the queue depends on it.',
     consequence: 'Nothing was cancelled.',
     remedy:
-      'If an offer needs it, cancel that offer. Otherwise wait until it is sent. You can then take back an offer, or end a request, share or listing.',
+      'If a queued offer depends on this step, cancel that offer. Otherwise wait until the step has been sent, and then undo it: take back an offer, or end a request, share or listing.',
   });
 }

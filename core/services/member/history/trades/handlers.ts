@@ -52,7 +52,7 @@ async function takeStep(
   const { openHome, agenda } = member;
   if (step === 'post' || step === 'acknowledge' || step === 'notDelivered')
     throw new AppError('OFFER_WRONG_STATE', {
-      what: 'This step exists only for trades of version 1.',
+      what: 'This step applies only to older trades, which were made with version 1 of the market.',
       consequence: 'Nothing was changed.',
       remedy: 'Look up the id in the list, and try again.',
     });

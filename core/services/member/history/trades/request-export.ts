@@ -45,9 +45,9 @@ export async function exportPurchases(
   const { openHome, host } = member;
   if (await (await openHome.version1)?.owns({ requestId }))
     throw new AppError('EXPORT_NOT_POSSIBLE', {
-      what: 'This request is of version 1, whose offers do not say which columns answer it.',
+      what: 'The purchases for this request cannot be combined into one table. The request was made with version 1 of the market, where offers do not say which of their columns match the requested ones.',
       consequence: 'No file was written. The received data is kept.',
-      remedy: 'Save each purchase alone.',
+      remedy: 'Save each purchase as a separate file.',
     });
 
   const { purchases, leftOut } = await selectPurchases(member, requestId as Hex, caller.signal);

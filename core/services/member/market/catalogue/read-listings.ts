@@ -134,7 +134,7 @@ export async function readListingPreview(openHome: TradingHome, { listing, secre
     if (preview?.level === claim.level) return preview;
   }
   throw new AppError('PREVIEW_MISSING', {
-    what: say`No storage node that answers has the preview of this listing.`,
+    what: say`The preview of this listing was not found on any storage node that could be reached.`,
     consequence: 'The data cannot be seen before the purchase.',
     remedy: 'Try again later. If the problem persists, tell the operator of the network.',
   });

@@ -71,13 +71,13 @@ function requireClaim(description: string): PreviewClaim {
     throw new AppError('PREVIEW_NONE', {
       what: 'The owner gave this offer no preview.',
       consequence: 'The data cannot be seen before the purchase.',
-      remedy: 'Decide by the proved conditions, or choose another offer.',
+      remedy: 'Judge the offer by the conditions that its data is proved to meet, or choose another offer.',
     });
   if (claim !== 'unknown') return claim;
   throw new AppError('PREVIEW_UNKNOWN', {
     what: 'This offer has a kind of preview that this version of Vouchsafe does not know.',
     consequence: 'It is not shown, and this program does not compare the delivered data with it.',
-    remedy: 'Update Vouchsafe, or decide by the proved conditions.',
+    remedy: 'Update Vouchsafe to see the preview, or judge the offer by the conditions that its data is proved to meet.',
   });
 }
 

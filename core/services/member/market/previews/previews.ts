@@ -150,14 +150,14 @@ async function downloadPreview(openHome: TradingHome, offer: TradeOffer, pseudon
   if (failures.length < nodes.length)
     throw new AppError('PREVIEW_FALSE', {
       what: 'The stored preview is not the one that the offer names.',
-      consequence: 'It is not shown, because nobody would check it after delivery.',
+      consequence: 'The preview is not shown, because the delivered data would not be checked against it.',
       remedy: 'Do not rely on any preview of this offer. If you need one, buy another offer.',
     });
   // Prefer a temporary error, because a node that does not answer may be the only one with the preview.
   const transient = failures.find(({ code }) => transientErrors.includes(code));
   if (transient !== undefined) throw transient;
   throw new AppError('PREVIEW_MISSING', {
-    what: 'No storage node that answers has the preview of this offer.',
+    what: 'The preview of this offer was not found on any storage node that could be reached.',
     consequence: 'The data cannot be seen before the purchase.',
     remedy: 'If the offer is still open, try again later, or buy another offer.',
   });

@@ -20,7 +20,7 @@ export function newPublicConditions({ slots }: Requirement, before?: Requirement
   const added = slots.filter((slot) => !isDefaultCondition(slot) && !before?.slots.some((known) => isDeepStrictEqual(known, slot)));
   if (added.length === 0) return null;
   const titles = titleList(added.map(({ asks }) => asks));
-  return say`Conditions are not sealed. Every member can see those on these columns, with their names, units and bounds: ${titles}.`;
+  return say`Conditions are not sealed. Every member can see the name, unit and promised limits of each of these columns: ${titles}.`;
 }
 
 /** @throws AppError `SHARE_NEEDS_CONSENT` */

@@ -25,7 +25,7 @@ export async function requireSealingJudges(openHome: TradingHome, market: Hex, w
     });
   if (when === 'now' && !isMajority)
     throw new AppError('JUDGES_CANNOT_CHECK', {
-      what: 'Too few authorities answer, so it is unknown whether they support sealed shares.',
+      what: 'Vouchsafe cannot tell whether this network supports sealed shares, because too few of its authority services answer.',
       consequence: 'Nothing was offered.',
       remedy: 'The share goes on by itself when they answer. If this lasts, tell the operator of the network.',
     });

@@ -58,6 +58,6 @@ export async function requireOwnName(openHome: TradingHome, owner: Hex): Promise
   throw new AppError('OWNER_NOT_NAMED', {
     what: 'This request is only for owners with a confirmed name, and the pseudonym of this dataset has none.',
     consequence: 'Nothing was proved, offered or sent.',
-    remedy: 'Get a confirmed name for that pseudonym, or answer another request.',
+    remedy: 'Get a confirmed name for that account, or answer another request.',
   });
 }

@@ -44,7 +44,7 @@ const notices = {
   refused: { title: say`Your name was refused`, body: say`The settings and the command "identity show" give the reason.` },
   pending: {
     title: say`Your name needs new confirmations`,
-    body: say`The authorities have changed, so others see you as unnamed. Ask the new operators to confirm the name. Your own program must then run once; a delegate cannot renew a name.`,
+    body: say`Other members cannot see your name, because the companies that run the network have changed. Ask the new operators to confirm the name. Then run Vouchsafe once with your own profile, because a delegate cannot renew a name.`,
   },
 };
 

@@ -114,7 +114,7 @@ async function replyOf(step: () => Promise<unknown>, onFault: (error: unknown) =
 
 function otherVersion(): AppError {
   return new AppError('RUN_OTHER_VERSION', {
-    what: 'The `vouchsafe run` that holds this home is of another version, and does not know this step.',
+    what: 'The `vouchsafe run` process for this home is of another version of Vouchsafe, and does not support this command.',
     consequence: 'The step was not done.',
     remedy: 'Restart `vouchsafe run`, then repeat the command.',
   });

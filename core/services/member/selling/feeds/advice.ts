@@ -96,7 +96,7 @@ function reasonForFixedInterval({ columns, cadence: { periodSeconds, every }, ra
   if (every !== null) return null;
   if (changing !== undefined) return onlyChanges(changing);
   if (fastest.intervalMs === null || rows <= SPLIT_RATIO * cycles) return null;
-  return say`The series have different times, so a period would have about ${rows} rows for ${cycles} cycles, with many empty cells.`;
+  return say`The readings of these series have different timestamps, so a period would have about ${rows} rows for ${cycles} cycles of measurement, with many empty cells.`;
 }
 
 /**
@@ -135,7 +135,7 @@ export function planWarnings(promise: FeedPromise, layout: Layout, price: string
     warnings.push(say`The feed promises no completeness, so a period with a single row is sold at the full price.`);
   if (isPromised && shortestPeriodMs(layout) < periodMs)
     warnings.push(
-      say`The promised completeness is based on the shorter day on which summer time begins. On other days, the extra time can be missing without breaking the promise.`,
+      say`The number of readings that you promise per day is based on the shorter day on which summer time begins. All other days are longer, so they can lack the readings of that extra time and still meet the promise.`,
     );
 
   const counted = promise.coverage === null ? columns : countedColumns(promise, columns);

@@ -82,7 +82,7 @@ export function columnsOf(
 export function cadenceOf({ periodSeconds, zone: zoneText, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
   // Periods must be whole minutes, because the store of incoming readings (the journal) groups new arrivals by the minute.
   if (!isPeriodLength(periodSeconds) || periodSeconds % 60 !== 0)
-    throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day.');
+    throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day. For example, 30 minutes or 8 hours would work.');
   const parsedZone = zoneText === undefined ? undefined : readZone(zoneText);
   if (parsedZone?.ok === false)
     throw invalidChoice(
@@ -94,7 +94,7 @@ export function cadenceOf({ periodSeconds, zone: zoneText, every }: Pick<FeedCho
     throw invalidChoice('Only periods of a day can follow a time zone. Shorter periods count from midnight UTC.');
   if (every !== undefined && !isRowLength(every.ms, periodSeconds, zone))
     throw invalidChoice(
-      'A period must be a whole multiple of the interval between rows. With a time zone, an hour must be a whole multiple of it.',
+      'A period must be a whole multiple of the interval between rows, for example one hour with a row every 5 minutes. If the feed has a time zone, one hour must also be a whole multiple of that interval.',
     );
   return { periodSeconds, zone, every: every ?? null };
 }

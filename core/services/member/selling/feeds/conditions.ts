@@ -80,7 +80,7 @@ export function unknownRateReason(promise: Pick<FeedPromise, 'between'>, { colum
 }
 
 export function onlyChanges({ title }: FeedColumn): LocalizedText {
-  return say`"${title}" reports only changes, so its completeness can be promised only with one row for each interval.`;
+  return say`"${title}" reports only changes of its value. You can promise that its readings are complete only if the feed has rows at a fixed interval, such as one row per minute.`;
 }
 
 function needsInterval(what: LocalizedText) {

@@ -207,7 +207,7 @@ export class OpenFeeds implements Feature<Operation> {
     const owner = openHome.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address;
     if (owner === undefined)
       throw invalidChoice(
-        say`The pseudonym ${pseudonymIndex} is not enrolled.`,
+        say`Your account (pseudonym) ${pseudonymIndex} is not registered in the network.`,
         say`Finish joining the network, or choose another account (pseudonym).`,
       );
 

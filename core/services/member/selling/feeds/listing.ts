@@ -122,7 +122,7 @@ export function lostColumnError({ columns, template }: StoredFeed, listing: List
   });
   if (lost === undefined) return null;
   return new AppError('FEED_COLUMN_LOST', {
-    what: say`The listing has the column "${lost.title}", but this home does not know its series.`,
+    what: say`The listing has the column "${lost.title}", but this computer does not know which series of the source supplies its readings.`,
     consequence: 'Subscribers who were promised this column get no deliveries.',
     remedy: template
       ? say`Add the column to the feed again, with the same title. If the buyer has added it, give the newer template too.`

@@ -34,7 +34,7 @@ export async function revisedConditions(
   if ([between[0], dropRanges[0], change.minRows, change.coverage, change.maxGapSeconds].every((value) => value === undefined))
     return { conditions, ...(sampling && { sampling }) };
   if (feed.unpromised)
-    throw invalidChoice(say`This feed sends every period, so it cannot have conditions.`, say`For conditions, add another feed.`);
+    throw invalidChoice(say`This feed sends every period, so it cannot have conditions.`, say`To promise conditions, add a separate feed.`);
 
   const measured = await measureRates(journal, feed.columns, await journal.series());
   // Keep the promised sampling rate unless the owner changes the coverage (the promised percentage of readings), because the machine may be

@@ -43,7 +43,7 @@ export function shiftAdvice(
   const problem = say`A shift's first or last period lies partly outside the working hours. That period has fewer readings than you promise, so it is not sent.`;
   const remedy =
     periodSeconds === null
-      ? say`No length of period fits these hours. To send such periods, promise less completeness.`
+      ? say`No length of period fits these working hours exactly. To send periods that lie partly outside them, promise less completeness.`
       : say`A feed with periods of ${periodSeconds / 60} minutes fits these hours.`;
   return { warnings: [listed([problem, remedy], ' ')], periodSeconds };
 }

@@ -122,7 +122,7 @@ export function templatedLayout({ columns, promise: { coverage } }: Template, la
     if (values < needed)
       throw invalidChoice(
         say`"${title}" has about ${values} values in a period, but the template asks for ${needed}.`,
-        say`Let the machine send more often, or ask the buyer for another template.`,
+        say`Set the machine to send readings more often, or ask the buyer for another template.`,
       );
     return { ...rate, intervalMs: Math.min(intervalMs, rate.intervalMs ?? Infinity) };
   });

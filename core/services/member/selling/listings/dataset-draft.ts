@@ -78,7 +78,7 @@ async function soldDataset(openHome: LocalHome, request: RequestOf<'listing.add'
   if (listedId !== undefined && planned.isWhole !== (listedId === source.datasetId))
     throw invalidListing(
       say`The original file cannot be added to a running listing, or removed from it.`,
-      say`End the sale, and set a price again.`,
+      say`End the sale, and then put the dataset on sale again, with or without the original file.`,
     );
   if (listedId !== undefined || planned.isWhole) return listedId ?? source.datasetId;
   return (await makePart(openHome, planned, { name: source.name, forOffer: true }, watchFor(caller, 'cut'))).work.datasetId;

@@ -24,7 +24,7 @@ export function saveDepositLimit({ documents }: LocalHome, limit: string): Promi
 
 export function depositLimitError(): AppError {
   return new AppError('LISTING_DEPOSIT_LIMIT', {
-    what: 'The deposit of the next offer would exceed your limit of deposits.',
+    what: 'Each offer needs a deposit, and the next one would exceed your limit of deposits.',
     consequence: 'Buyers get no new offers until the next deposit fits within your limit.',
     remedy: 'Raise the limit of deposits, or wait until other offers have ended.',
   });

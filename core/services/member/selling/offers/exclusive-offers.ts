@@ -196,7 +196,7 @@ async function requireNoBlocker(openHome: TradingHome, request: Terms, datasetId
 
   const { what, remedy } = describeBlocker(blocker);
   const isOwnCopy = (await sourceOfCopy(openHome, other)) === datasetId;
-  const cause = isOwnCopy ? [] : [say`This comes from the dataset "${name}", which has some of the same readings.`];
+  const cause = isOwnCopy ? [] : [say`The restriction comes from the dataset "${name}", which has some of the same readings.`];
   throw new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
 }
 

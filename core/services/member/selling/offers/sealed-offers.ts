@@ -34,7 +34,7 @@ export function requireSealKept(dataset: DatasetWork, request: TradeRequest, lis
     throw notSealed(say`The dataset "${dataset.name}" was not sealed for this share.`);
   // Prove only the agreed conditions. By varying them, the operator could find a statistic of a column by bisection.
   if (String(request.requirementHash) !== listed.seal.requirementHash || request.everyReading !== listed.seal.everyReading)
-    throw notSealed(say`The chain has changed the conditions of your partner's request.`);
+    throw notSealed(say`The network shows your partner's request with conditions that differ from those agreed for this share.`);
 }
 
 function notSealed(what: ReturnType<typeof say>): AppError {

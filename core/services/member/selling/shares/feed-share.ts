@@ -119,7 +119,7 @@ export async function planFeedShare(
           ? say`They can see which periods are delivered, and the rough size of each. That shows when the machine ran.`
           : say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
         ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
-        ...(hasDeadline ? [say`Even without buyers, the records show when the machine ran and met the conditions.`] : []),
+        ...(hasDeadline ? [say`Even without buyers, the feed's records in the network show when the machine ran and when its readings met the conditions.`] : []),
         seenWithInvitation,
         ...((existing ? existing.feed?.hours : requestedFeed.hours) ? [say`The invitation also shows the working hours.`] : []),
       ],
@@ -281,7 +281,7 @@ async function addShare(openHome: LocalHome, stored: StoredListing, partner: str
     throw shareError(
       'SHARE_INVALID',
       say`A feed can have at most ${SHARES_MAX} shares, including ended ones.`,
-      say`Share its source with other series, or with another length of period.`,
+      say`Create a new feed by sharing the same source with other series, or with another length of period.`,
     );
   const shareId = toHex(openHome.random.bytes(8));
   const share = { shareId, with: partner, createdAtMs: openHome.clock.nowMs(), firstVersion: listing.version, confirmed: null };

@@ -99,7 +99,7 @@ async function pauseWarnings(context: SupplyContext, request: MachineChoice): Pr
   if (request.fromMs === undefined) return [];
   return (await earlierFeeds(context, request)).flatMap(({ state, pausedAtMs }) =>
     state === 'ended' && pausedAtMs !== undefined
-      ? say`You paused this machine at ${new Date(pausedAtMs)}, and it was ended during that pause. The earlier readings that you have now chosen are all sent, including any from the pause.`
+      ? say`All the earlier readings that you have chosen will be sent, including any from the time when this machine was paused. You paused it at ${new Date(pausedAtMs)}, and it was ended during that pause.`
       : [],
   );
 }
@@ -109,7 +109,7 @@ async function shareChoiceOf(context: SupplyContext, supply: Supply, request: Ma
   const { machine: name, source, fromMs = context.member.openHome.clock.nowMs() } = request;
   if (!isMachineName(name)) throw invalid(say`A machine's name has at most ${MACHINE_NAME_MAX} visible characters, and no slash.`);
   const series = template.columns.map(({ title }) => requireMatch(request.columns, title));
-  if (request.columns.length > series.length) throw invalid(say`A machine can supply only the columns of the template, each once.`);
+  if (request.columns.length > series.length) throw invalid(say`You can choose series only for columns of the fleet's template, and only one series for each column.`);
 
   const existingMachine = findMachine(supply, name);
   const isRunning = existingMachine !== undefined && (await supply.stateOfMachine(existingMachine)) !== 'ended';
@@ -137,7 +137,7 @@ function requireSameMatching(present: MatchedMachine, source: string, chosen: re
   throw shareError(
     'MACHINE_EXISTS',
     say`You supply the machine "${present.name}" already, with other series.`,
-    say`Choose another name. To change its series, end the machine, and supply it again.`,
+    say`Choose another name. To change the series of the existing machine, end that machine in Vouchsafe, and then add it again.`,
   );
 }
 
@@ -180,7 +180,7 @@ export async function answerColumns(context: SupplyContext, supply: Supply, requ
     const position = columns.findIndex((column) => column.title === title);
     if (position < 0) throw invalid(say`The template has no column "${title}".`);
     if ((present[position]?.series ?? series) !== series)
-      throw invalid(say`The column "${title}" has a series already.`, say`To change it, end the machine, and supply it again.`);
+      throw invalid(say`The column "${title}" has a series already.`, say`To choose a different series, end the machine in Vouchsafe, and then add it again.`);
     return position;
   });
   const answered = columns.slice(0, Math.max(present.length, ...positions.map((position) => position + 1)));
