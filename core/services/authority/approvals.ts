@@ -246,6 +246,6 @@ function approvalUnknown(id: string): AppError {
     what: say`Your authority service has no proposal with the id ${id}.`,
     consequence: 'Nothing was changed.',
     remedy:
-      "Compare the id with the list of proposals. A new proposal arrives within a minute, if the proposing company's authority service is running.",
+      "Compare the id with the list of proposals. If the proposal is new, wait a minute for it to arrive. It arrives only while the proposing company's authority service is running.",
   });
 }

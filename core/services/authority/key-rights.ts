@@ -80,7 +80,7 @@ export class KeyRights {
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
         what: 'The network has not recorded this dataset or offer for the account (pseudonym) that asks for its key.',
         consequence: 'No key was issued.',
-        remedy: 'Record the dataset, or wait until the offer is on chain and final, then ask again.',
+        remedy: 'For a dataset, record it in the network first. For an offer, wait until the network has recorded it. Then ask for the key again.',
       });
   }
 
@@ -150,9 +150,9 @@ export class KeyRights {
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       throw new AppError('PKG_IDENTITY_MALFORMED', {
-        what: 'The text is not an identity of a dataset or an offer.',
+        what: 'The request for a key does not name a dataset or an offer in the required format.',
         consequence: 'No key was issued.',
-        remedy: 'Ask with an identity as docs/spec/formats.md defines it.',
+        remedy: 'Name the dataset or offer in the identity format that docs/spec/formats.md defines, and ask again.',
       });
     }
     const known =

@@ -38,7 +38,7 @@ export async function setOwnNode(home: string, url: string | null): Promise<void
 
 async function authorityDescription(home: string) {
   const description = await readServiceDescription(join(home, 'pkg'));
-  if (description.service !== 'pkg') throw nodeInvalid(say`${home} holds no authority.`);
+  if (description.service !== 'pkg') throw nodeInvalid(say`The folder ${home} holds no authority service.`);
   return description;
 }
 

@@ -210,8 +210,8 @@ async function requireReplaceable(path: string, passphrase: string, homeKey: Hex
   throw new AppError(
     'BACKUP_PLACE_OCCUPIED',
     {
-      what: say`${path} already exists, and is not a backup of this home with this passphrase.`,
-      consequence: 'It was not changed, and no backup was made.',
+      what: say`${path} already exists. Vouchsafe overwrites a file only if it is a backup of the same folder (home) with the same passphrase.`,
+      consequence: 'The existing file was not changed, and no backup was made.',
       remedy: 'Choose another name, or move the file away first.',
     },
     { data: { path } },
@@ -462,7 +462,7 @@ function frontBackupError(): AppError {
   return new AppError('BACKUP_OF_FRONT', {
     what: "This folder holds only a node's certificates.",
     consequence: 'No backup was made.',
-    remedy: 'Save the whole folder of the node.',
+    remedy: 'Back up the whole folder of the node instead.',
   });
 }
 

@@ -314,7 +314,7 @@ function networkRunningError(folder: string): AppError {
   return new AppError('BACKUP_OF_RUNNING_NETWORK', {
     what: say`The network in ${folder} is running. Its chain can be saved only when the validators are stopped.`,
     consequence: 'No backup was made.',
-    remedy: say`Stop the network and repeat the backup. While the network runs, you can save ${operator}, ${pkg} and each storage node separately.`,
+    remedy: say`Stop the network and repeat the backup. If the network must keep running, you can still make separate backups of ${operator}, ${pkg} and each storage node, but not of the chain.`,
   });
 }
 
@@ -330,6 +330,6 @@ export function incompleteHomeError(): AppError {
   return new AppError('BACKUP_NOT_A_PERSONS_HOME', {
     what: 'This home holds no keys yet, because its creation was interrupted.',
     consequence: 'No backup was made, because the home has nothing to save.',
-    remedy: 'Repeat the command that created it, which resumes where it stopped. Then save the backup.',
+    remedy: 'Repeat the command that created this folder. The command resumes where it stopped. Then make the backup.',
   });
 }

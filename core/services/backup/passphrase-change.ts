@@ -49,7 +49,7 @@ async function homesAt(folder: string): Promise<string[]> {
 
 function partOfNode(node: string): AppError {
   return new AppError('HOME_PART_OF_NODE', {
-    what: say`This home belongs to the node in ${node}, whose homes share one passphrase.`,
+    what: say`The passphrase cannot be changed for this folder alone. The folder belongs to the node in ${node}, and all services of a node share one passphrase.`,
     consequence: 'Nothing was changed.',
     remedy: "Repeat the command with the node's folder.",
   });

@@ -23,7 +23,7 @@ export async function nodeCardAt(address: string, signal?: AbortSignal): Promise
   const connection = connectTo({ url: parsed.origin, acceptsAnyCertificate: true }, say`node`);
   const card = await connection.requestJson({ method: 'GET', path: nodePaths.card, signal }, nodeCardSchema);
   if (nodeAddress(card) === `${parsed.origin}${parsed.hash}`) return card;
-  throw addressInvalid(say`The node at ${parsed.origin} does not match this address.`);
+  throw addressInvalid(say`The node at ${parsed.origin} does not match the full node address that you entered.`);
 }
 
 /** Reads our own node's card. Returns undefined if the authority in `pkgHome` is not part of a node. */

@@ -68,7 +68,7 @@ export function checkEndpoint(endpoint: NodeEndpoint): void {
   for (const address of [listen?.host, reverseProxy])
     if (address !== undefined && isIP(address) === 0) throw settingsInvalid(say`"${address}" is not an IP address.`);
   if ([endpoint.port, frontListenOf(endpoint).port].includes(validatorPort))
-    throw settingsInvalid(say`Members and validators need different ports.`);
+    throw settingsInvalid(say`The node needs two different ports: one to which members connect, and one to which validators connect.`);
 }
 
 export function settingsInvalid(what: Sentence, remedy: Sentence = say`Correct the settings and try again.`): AppError {

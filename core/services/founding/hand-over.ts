@@ -120,7 +120,7 @@ export async function requireUpdatedValidators(network: ConnectedNetwork): Promi
   const outdated = (await Promise.all(versionChecks)).flat();
   if (outdated.length === 0) return;
   throw new AppError('VALIDATORS_OUTDATED', {
-    what: say`These validators run a version of Vouchsafe without authorities: ${outdated.join(', ')}.`,
+    what: say`Control of these validators cannot pass to the authority services, because the validators run a version of Vouchsafe that is too old: ${outdated.join(', ')}.`,
     consequence: "The validators and the treasury stay under the operator's control.",
     remedy: 'Update all validators, including stopped ones. Then repeat the step.',
   });

@@ -68,9 +68,9 @@ export class RequestAuthentication {
     // Mark the nonce as used before handling the request. If a copy of the request arrives meanwhile, the service refuses the copy.
     if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
       throw new AppError('REQUEST_REPLAYED', {
-        what: 'The request was received before.',
+        what: 'The service has already received exactly this request, and accepts each request only once.',
         consequence: 'This copy was refused and changed nothing. The first request is not affected.',
-        remedy: 'Sign a new request. If you did not send the request twice, somebody else has replayed it.',
+        remedy: 'Send a newly signed request. If you did not send the first request twice, somebody else has copied it and sent it again.',
       });
     return claim.keyId;
   }
@@ -108,7 +108,7 @@ export class RequestAuthentication {
       throw new AppError('REQUEST_ENROLMENT_EXPIRED', {
         what: 'The registration of this account (pseudonym) in the network has expired.',
         consequence: 'The request was refused and changed nothing. Your data stays yours, and you can still get its keys.',
-        remedy: 'Enrol the pseudonym again.',
+        remedy: 'Register (enrol) this account in the network again.',
       });
     if (terms.roles !== 0 && (entity.roles & terms.roles) === 0)
       throw new AppError('REQUEST_ROLE_MISSING', {

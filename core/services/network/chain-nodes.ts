@@ -52,12 +52,12 @@ export function nextAgreement(
 ): number | undefined {
   if (requestedAgreement !== undefined && chain.genesisHash !== null)
     refuseChange(
-      say`You can set how many nodes must agree only for an external chain. On this network's own chain, programs verify each answer.`,
+      say`The setting for how many chain nodes must give the same answer is only for an external chain. This network runs its own chain, where Vouchsafe verifies each answer itself.`,
     );
   const majority = majorityOf(rpcUrls.length);
   const next = requestedAgreement ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
   if (!isValidAgreement(next, rpcUrls))
-    refuseChange(say`An agreement of ${next} does not fit the number of chain nodes, which is ${rpcUrls.length}. Choose a majority, or 1.`);
+    refuseChange(say`You cannot require the same answer from ${next} chain nodes when the network lists ${rpcUrls.length}. Choose a majority, or 1.`);
   return next === 1 ? undefined : next;
 }
 
@@ -97,7 +97,7 @@ export async function requireServingNodes(network: Network, next: string[], agre
  */
 async function requireClosedNode(network: Network, rpcUrls: readonly string[]): Promise<void> {
   const endpoints = rpcUrls.filter((url) => nodeEndpoints(network).includes(url));
-  if (endpoints.length === 0) refuseChange(say`A closed network has only the chain endpoints of its companies' nodes.`);
+  if (endpoints.length === 0) refuseChange(say`This network is closed to outsiders, so only the nodes of the companies that run it can be listed as chain nodes.`);
   const { found } = await askFirst(endpoints, async (url, signal) => {
     const node = validatorAt(network, url, signal);
     return (genesisHash(await node.genesis()) === network.chain.genesisHash && (await node.status()).isCaughtUp) || null;

@@ -144,7 +144,7 @@ export async function fileInForce(known: HeldNetwork, lookupOptions: NetworkLook
   const approved = approvedHash && (await firstServed(({ text }) => networkFileHash(text) === approvedHash, network, lookupOptions));
   if (approved) return approved;
   throw new AppError('SERVICE_UNREACHABLE', {
-    what: 'No service has sent the file of the restored network.',
+    what: "Vouchsafe needs the network file of the restored network, but could not fetch it from any of the network's services.",
     consequence: 'Your network file was kept.',
     remedy: 'Wait until all services run. If their addresses have changed, ask the operator for the network file.',
   });
@@ -210,8 +210,8 @@ async function latestFile(home: string, known: HeldNetwork, lookupOptions: Netwo
   const next = text === undefined ? await firstServed(isApproved, network, lookupOptions) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
   throw new AppError('NETWORK_FILE_NOT_APPROVED', {
-    what: 'The authorities have approved a network file that cannot replace the file in this home. The approved file is older, or it does not keep the existing contracts.',
-    consequence: 'The file in this home was kept. It may list markets that the authorities have not approved.',
+    what: 'The companies that run the network have approved a network file that cannot replace yours. The approved file is older than yours, or it does not keep the smart contracts that yours lists.',
+    consequence: 'Your network file was kept. It may list markets (smart contracts for trades) that these companies have not approved.',
     remedy: 'Try again in a minute. If this repeats, start no trade and ask two of the companies for their network file.',
   });
 }
@@ -360,7 +360,7 @@ export async function requireKnownContracts(network: Network, known: Network, op
     for (const [name, address] of addedContracts(network, known)) {
       if (await isKnownCode(provider, name, address)) continue;
       throw new AppError('NETWORK_CODE_UNKNOWN', {
-        what: 'The operator has signed a network file with a contract that this program does not know.',
+        what: 'The operator has signed a network file that lists a smart contract that this version of Vouchsafe does not know.',
         consequence: 'The new file was not used, because an unknown contract could put your money at risk.',
         remedy: 'Update Vouchsafe. If you have the newest version, ask the operator through a channel that you trust.',
       });

@@ -14,7 +14,7 @@ export function tradesByVersion2({ network }: { readonly network: Network }): bo
 export function requireUpgraded(openHome: { readonly network: Network }): void {
   if (tradesByVersion2(openHome)) return;
   throw new AppError('NETWORK_NOT_UPGRADED', {
-    what: 'This network has no market for new requests and offers yet.',
+    what: 'This network must be upgraded first. Until then, it has no market for new requests and offers.',
     consequence: 'Nothing was sent. Open trades continue.',
     remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
   });

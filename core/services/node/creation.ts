@@ -88,7 +88,7 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
   const firstPort = known.place.host === undefined && options.host !== undefined ? defaultPublicPort(options) : undefined;
   const place = await changedEndpoint(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
-    throw settingsInvalid(say`This node uses no certificate of its own.`, say`To renew a public certificate, replace its files.`);
+    throw settingsInvalid(say`This node does not use a certificate made by Vouchsafe, so Vouchsafe cannot renew it.`, say`To renew a certificate from a public certificate authority, replace the certificate's files.`);
   // Replace the root certificate only if the network file lists it.
   // An unlisted root is new and still awaits approval, so a repeated call keeps it.
   const outdated = newCertificate ? (await listedNode(home, known.card))?.authority : undefined;
@@ -145,7 +145,7 @@ async function correctNode(options: NodeOptions): Promise<NodeCard> {
   const publicPart = (of: NodeEndpoint) => [originOf(of), of.validatorPort, isPinned(of)].join();
   if (publicPart(place) !== publicPart(known.place) && (await listedNode(options.home, known.card)) !== undefined)
     throw settingsInvalid(
-      say`The network knows this node at ${known.card.url}, with other settings.`,
+      say`The network knows this node at ${known.card.url}. Your options would give the node a different address, port or kind of certificate.`,
       say`Start the node with no option other than --home. If you want to change its address, run \`vouchsafe node move\` after that.`,
     );
   return moveTo(options, { ...known, place, founded });

@@ -151,7 +151,7 @@ async function authorityOf({ home, lock }: OwnNode): Promise<AuthorityOperatorCl
 
 function foundingEnded(): AppError {
   return new AppError('FOUNDING_ENDED', {
-    what: 'The proposal has expired, or another founding has replaced it.',
+    what: 'The proposal to found the network has expired, or another proposal has replaced it.',
     consequence: 'The network is not founded yet.',
     remedy: 'Propose the founding again.',
   });

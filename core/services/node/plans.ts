@@ -124,7 +124,7 @@ export function waitForPlan(
 
 async function joinedNode(home: string) {
   const own = await ownNodeCard(home);
-  if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. A company of the network must add it.`);
+  if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. To join a network, ask one of the companies that run it to add this node.`);
   return { own, content: sharedContentOf((await companyNetwork(home)).text) };
 }
 
@@ -133,7 +133,7 @@ function notFounded(): AppError {
     what: say`This change is not possible: ${say`a network of nodes needs at least two companies`}.`,
     consequence: 'Nothing was changed.',
     remedy:
-      'Name another company too. To serve the network alone on one port, stop the node, and start it with `vouchsafe node up --found`.',
+      'Include at least one other company in the change. If you want to run the network alone instead, with its services on one port, stop the node and start it with `vouchsafe node up --found`.',
   });
 }
 

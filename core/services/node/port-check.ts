@@ -18,7 +18,7 @@ export async function portRefusal(endpoint: NodeEndpoint): Promise<AppError | nu
     return new AppError('SERVICE_PORT_TAKEN', { what, consequence, remedy }, details);
   }
   if (reason === 'EACCES') {
-    const what = say`This user may not open port ${number}.`;
+    const what = say`The operating system does not allow this user to open port ${number}.`;
     const remedy = say`Choose a port above 1023. Or let a router forward the port, and name its target with \`--listen\`. On a server, the unit vouchsafe-node-front.socket opens port 443 for a node that you create with \`--no-start\`.`;
     return new AppError('SERVICE_NOT_LISTENING', { what, consequence, remedy }, details);
   }

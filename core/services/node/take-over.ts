@@ -41,8 +41,8 @@ export async function presentAuthority(home: string, lock: DocumentLock): Promis
   const listed = authorities?.members.find(({ account }) => account === keys.account.address);
   if (listed !== undefined) return { ...listed, isSole: authorities?.members.length === 1 };
   throw settingsInvalid(
-    say`The network file does not list the authority in ${home}.`,
-    say`In a network of the first release, split the key service (PKG) first. If your company was removed, create its node in a new folder.`,
+    say`The network file does not list the authority service whose folder is ${home}.`,
+    say`If the network was created with the first release of Vouchsafe, split the key service (PKG) among companies first. If your company was removed from the network, create your node in a new folder.`,
   );
 }
 
@@ -65,6 +65,6 @@ function servicesIn(home: string): Promise<ServiceDescription[]> {
 function incomplete(home: string) {
   return settingsInvalid(
     say`${home} holds only a part of a network.`,
-    say`Finish its creation or its restore first, or create the node in a new folder.`,
+    say`Finish creating or restoring that network first, or create the node in a new folder.`,
   );
 }

@@ -274,7 +274,7 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.renewCertificates': async (_, { onProgress }) => {
       const { renewCertificates } = await import('./changes/certificate-change.ts');
       const onSealed = (code: string) => {
-        const detail = say`The new certificates have the code ${code}. Tell it to any company that must approve them.`;
+        const detail = say`The new certificates have the code ${code}. Tell this code to each company that must approve the certificates, so that it can compare the code with the one in the proposal.`;
         onProgress({ step: 'certificates', fraction: null, detail });
       };
       const { code, isResumed, unswitched } = await operator.whileClosed(() => renewCertificates(home, lock, onSealed));

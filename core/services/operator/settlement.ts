@@ -64,7 +64,7 @@ interface SettlementPorts<Payment extends TradePayment> {
 
 export function noSettlement(): AppError {
   return new AppError('SETTLEMENT_NOT_NEEDED', {
-    what: 'This network uses an external chain, so it has no settlement.',
+    what: 'There is nothing to settle, because this network uses an external chain (a blockchain that Vouchsafe does not run).',
     consequence: 'Nothing was changed.',
     remedy: 'Members pay each other in the coins of that chain. You need not do anything.',
   });

@@ -89,7 +89,7 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueStore
     const text = storedTerms(database, request.params.hash);
     if (text !== undefined) return { version: 2, text };
     throw new AppError('PROXY_TERMS_UNKNOWN', {
-      what: 'These terms of use are not stored here.',
+      what: 'This storage node does not have these terms of use.',
       consequence: 'Nothing was changed.',
       remedy: 'Try again later. If the problem persists, tell the operator of the network.',
     });
@@ -130,7 +130,7 @@ async function readAuthorizedEntry(options: CatalogueStore & Authenticators, req
   const { pseudonym } = await (isWithdrawal ? options.authenticateParty : options.authenticateOwner)(request);
   if ((isWithdrawal || pseudonym === entry.owner) && (await isOwnersEntry(options, entry))) return entry;
   throw new AppError('PROXY_NOT_THE_OWNER', {
-    what: 'The entry does not come from the owner of a recorded dataset.',
+    what: "The dataset of this catalogue entry is not recorded in the network, or the entry does not come from the dataset's owner.",
     consequence: 'Nothing was changed.',
     remedy: 'Record the dataset first, and list it under the account (pseudonym) that owns it.',
   });

@@ -113,7 +113,7 @@ export class ProxyDeletions {
       throw new AppError('PROXY_NOT_THE_OWNER', {
         what: 'Only the owner of a dataset may have it deleted.',
         consequence: 'Nothing was deleted.',
-        remedy: "Sign with the owner's pseudonym.",
+        remedy: "Sign the request with the owner's account (pseudonym).",
       });
     const order = { ...requested, headerHash: record.headerHash, ciphertextHash: record.ciphertextHash };
     inTransaction(database, () => {

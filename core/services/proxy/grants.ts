@@ -191,7 +191,7 @@ export class ProxyGrants {
     if (stored.changes === 0)
       throw new AppError('PROXY_SHARE_DELETED', {
         what: 'The storage node has deleted its key share of this offer, and signed a receipt for that.',
-        consequence: 'It does not accept the key share again.',
+        consequence: 'The storage node does not accept this key share a second time.',
         remedy: 'To share the data again, make a new offer.',
       });
     log({ event: 'share-kept', data: { offerId: offerIdText } });
@@ -224,7 +224,7 @@ export class ProxyGrants {
       throw new AppError('PROXY_GRANT_NOT_RECORDED', {
         what:
           recorded === null
-            ? 'No delivery permission is recorded for this offer.'
+            ? 'The network has no record that the owner permits the delivery of this offer.'
             : 'The delivery permission differs from the recorded one.',
         consequence: 'The storage node did not keep the key share.',
         remedy: 'Record the permission first, wait until it is final, and send it unchanged.',
@@ -237,7 +237,7 @@ export class ProxyGrants {
     if (row === undefined)
       throw new AppError('PROXY_GRANT_UNKNOWN', {
         what: 'The storage node has no key share for this offer.',
-        consequence: 'It cannot serve the offer.',
+        consequence: 'This storage node cannot deliver the data of the offer.',
         remedy: 'Wait until the owner has sent the key share to this storage node, or ask the other storage nodes.',
       });
     return row as unknown as GrantRow;
@@ -273,7 +273,7 @@ export class ProxyGrants {
     if (offer === null || offer.consumer !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
         what: 'Only the buyer of this offer may fetch the fragments of its key.',
-        consequence: 'No fragment was made.',
+        consequence: 'The storage node did not supply its fragment of the key.',
         remedy: 'Sign with the account (pseudonym) that published the request.',
       });
     if (ended) this.#deleteShare(row);
@@ -292,7 +292,7 @@ export class ProxyGrants {
       throw new AppError('PROXY_NOT_THE_OWNER', {
         what: 'Only the owner who made the offer may delete its key share.',
         consequence: 'Nothing was deleted.',
-        remedy: "Sign with the owner's pseudonym.",
+        remedy: "Sign the request with the owner's account (pseudonym).",
       });
     if (row.receipt !== null) return deletionReceiptSchema.parse(JSON.parse(row.receipt));
     if (!(await this.#chainStatus(row)).ended)
@@ -335,7 +335,7 @@ function grantRefused(reason: Sentence): AppError {
 function grantNotLive(): AppError {
   return new AppError('PROXY_GRANT_NOT_LIVE', {
     what: 'This offer cannot be delivered: it has ended, was taken back, or is being refunded.',
-    consequence: 'The storage node does not deliver its data.',
+    consequence: 'The storage node does not deliver the data of this offer.',
     remedy: 'Check the state of the offer. If you paid and received nothing, ask for a refund.',
   });
 }

@@ -68,11 +68,11 @@ export class ProxyHeaders {
       throw new AppError('PROXY_HEADER_HASH_MISMATCH', {
         what: 'The header and its context do not match the hash in the URL.',
         consequence: 'The header was not stored.',
-        remedy: 'Send them again; if this repeats, encrypt the dataset again.',
+        remedy: 'Send the header and its context again. If this error repeats, encrypt the dataset again.',
       });
     if (context.chainId !== network.chainId || !allRecords(network).includes(context.contract) || context.owner !== owner.pseudonym)
       throw new AppError('PROXY_HEADER_NOT_YOURS', {
-        what: 'The header belongs to another chain, contract or owner.',
+        what: "The dataset's header, which holds its encrypted key, belongs to another chain, contract or owner.",
         consequence: 'The header was not stored.',
         remedy: "Send it with the owner's account (pseudonym), to a storage node of the dataset's network.",
       });
@@ -127,7 +127,7 @@ export function decodeRequestField<Value>(name: Sentence, decode: () => Value): 
 export function headerNotRecorded(): AppError {
   return new AppError('PROXY_HEADER_NOT_RECORDED', {
     what: 'The header does not match the hash that is recorded for the dataset.',
-    consequence: 'The storage node does not re-encrypt it.',
+    consequence: "The storage node does not re-encrypt the dataset's key, so it cannot deliver the data.",
     remedy: 'Send the header that was recorded for this dataset.',
   });
 }

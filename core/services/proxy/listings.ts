@@ -180,7 +180,7 @@ function requireRoom({ database, limits }: ListingStore, owner: Hex, isNew: bool
 
 function notTheOwner(): AppError {
   return new AppError('PROXY_NOT_THE_OWNER', {
-    what: 'The listing does not come from its owner.',
+    what: 'The listing was not published by the account that owns it.',
     consequence: 'Nothing was changed.',
     remedy: 'Publish it under the account (pseudonym) that owns it.',
   });
@@ -188,7 +188,7 @@ function notTheOwner(): AppError {
 
 function outdated(): AppError {
   return new AppError('PROXY_ENTRY_OUTDATED', {
-    what: 'This listing has ended, or another version has the same number.',
+    what: 'This listing has ended, or the storage node already has a different version of the listing with the same version number.',
     consequence: 'Nothing was changed.',
     remedy: 'Try again.',
   });
@@ -196,7 +196,7 @@ function outdated(): AppError {
 
 function throwListingUnknown(): never {
   throw new AppError('PROXY_LISTING_UNKNOWN', {
-    what: 'This listing or its preview is not stored here.',
+    what: 'This storage node does not have the listing or its preview.',
     consequence: 'Nothing was changed.',
     remedy: 'Try again later. If the problem persists, tell the operator of the network.',
   });

@@ -170,7 +170,7 @@ function acceptLetter(store: MailboxStore, id: Hex, letter: Letter): void {
   if (stored.some((other) => other.author === letter.author && isNewer(other, letter))) throw outdated();
   const letters = withLetter(stored, letter);
   if (!letters.some(({ signature }) => signature === letter.signature))
-    throw noRoom(say`This invitation has no room for more messages.`, say`Ask its sender for a new invitation.`);
+    throw noRoom(say`The storage node has no room for more messages between the two sides of this invitation.`, say`Ask its sender for a new invitation.`);
   save(store, id, letter.opener, letters);
 }
 
@@ -200,8 +200,8 @@ function makeRoomForMailbox({ database, limits }: MailboxStore, opener: Hex): vo
   const oldest = 'SELECT id FROM mailbox WHERE opener = ? AND closed_serial IS NOT NULL ORDER BY closed_serial, id LIMIT 1';
   if (database.prepare(`DELETE FROM mailbox WHERE id = (${oldest})`).run(opener).changes > 0) return;
   throw noRoom(
-    say`There is no room for more invitations from this sender.`,
-    say`The sender can withdraw unused invitations. Otherwise tell the operator of the network.`,
+    say`The storage node has no room for more invitations from this sender.`,
+    say`To make room, the member who sent the invitations can withdraw unused ones. If that does not help, tell the operator of the network.`,
   );
 }
 
@@ -209,8 +209,8 @@ function requireRoomForBytes({ database, limits }: MailboxStore, opener: Hex): v
   const bytes = database.prepare('SELECT TOTAL(guest_bytes) AS total, TOTAL(guest_bytes * (opener = ?)) AS own FROM mailbox').get(opener);
   if (Number(bytes?.own) <= limits.openerLetterBytesMax && Number(bytes?.total) <= limits.totalLetterBytesMax) return;
   throw noRoom(
-    say`There is no room for more messages to the sender of this invitation.`,
-    say`The sender can withdraw unused invitations. Otherwise tell the operator of the network.`,
+    say`The storage node has no room for more messages to the sender of this invitation.`,
+    say`To make room, the member who sent the invitations can withdraw unused ones. If that does not help, tell the operator of the network.`,
   );
 }
 

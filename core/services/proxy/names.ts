@@ -62,7 +62,7 @@ export function addNameRoutes(app: FastifyInstance, options: NameOptions): void 
     const entry = readJsonBody(bodyBytes(request), nameEntrySchema);
     if (pseudonym !== entry.pseudonym || validEntry(followed.network, entry) === null)
       throw new AppError('PROXY_NAME_INVALID', {
-        what: 'The name does not come from its pseudonym, or lacks the signatures of a majority of the authorities.',
+        what: "The member's name was not sent by the account (pseudonym) that it names, or it lacks the signatures of a majority of the companies that run the network.",
         consequence: 'Nothing was changed.',
         remedy: 'Try again later. If the problem persists, tell the operator of the network.',
       });

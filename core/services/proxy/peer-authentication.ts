@@ -16,7 +16,7 @@ export function peerAuthentication(authentication: RequestAuthentication, copyin
   const keyOf = (keyId: Hex) => {
     if (isPeer(keyId)) return keyId;
     throw new AppError('REQUEST_KEY_UNKNOWN', {
-      what: 'Only the storage nodes of the newest market may copy from this one.',
+      what: "This storage node lets another storage node copy its data only if the network's newest market (the smart contract for trades) lists that node.",
       consequence: 'The request was refused and changed nothing.',
       remedy: 'Try again later. If the problem persists, tell the operator of the network.',
     });

@@ -48,7 +48,7 @@ export function storePreview(
     throw new AppError('PROXY_QUOTA_EXCEEDED', {
       what: 'There is no room for more previews from this account (pseudonym).',
       consequence: 'The preview was not stored.',
-      remedy: 'Make the offer without a preview, or wait until earlier requests have ended.',
+      remedy: 'Make the offer without a preview, or wait until the requests for which you sent earlier previews have ended.',
     });
   database
     .prepare('INSERT OR REPLACE INTO preview (name, dataset_id, owner, hash, content) VALUES (?, ?, ?, ?, ?)')

@@ -171,7 +171,7 @@ export class ProxySales {
         'PROXY_FILE_PROMISED',
         {
           what: say`The storage node has promised to keep this file for offer ${row.offer_id}, until ${new Date(Number(until) * 1000)} at least.`,
-          consequence: 'Nothing was deleted: a buyer may need it.',
+          consequence: 'Nothing was deleted, because a buyer may need the file.',
           remedy: 'Take the offer back if it is not sold. Otherwise try again after that date.',
         },
         { data: { offerId: row.offer_id } },
@@ -325,7 +325,7 @@ export class ProxySales {
     if (row !== undefined) return row as unknown as SaleRow;
     throw new AppError('PROXY_GRANT_UNKNOWN', {
       what: 'The storage node has no key share for this offer.',
-      consequence: 'It cannot serve the offer.',
+      consequence: 'This storage node cannot deliver the data of the offer.',
       remedy: 'Ask the other storage nodes.',
     });
   }
@@ -369,14 +369,14 @@ export class ProxySales {
     if (offer?.buyer !== caller.pseudonym)
       throw new AppError('PROXY_NOT_THE_CONSUMER', {
         what: 'Only the buyer of this offer may fetch the fragments of its key.',
-        consequence: 'No fragment was made.',
+        consequence: 'The storage node did not supply its fragment of the key.',
         remedy: 'Sign with the account (pseudonym) that published the request.',
       });
     if (!isServed(offer, await trade.blockSeconds()))
       throw new AppError('PROXY_OFFER_NOT_SOLD', {
         what: 'This offer is not recorded as sold, or it was paid more than 30 days ago.',
-        consequence: 'The storage node does not deliver its data.',
-        remedy: 'Buy the offer first, and wait until that is final.',
+        consequence: 'The storage node does not deliver the data of this offer.',
+        remedy: 'Buy the offer first, and wait until the network has recorded the sale.',
       });
     takeFromRate(heavyLimiter, caller.pseudonym, say`storage node`);
     const fragment = await shares.fragment(row);

@@ -50,13 +50,13 @@ export class ProxyShares {
     if (!commitmentsAgree(this.#options.engine, grant))
       throw new AppError('PROXY_GRANT_COMMITMENTS', {
         what: 'The key shares of this offer do not belong to the same key.',
-        consequence: 'This storage node refused its share, because the data might not be deliverable.',
+        consequence: 'This storage node refused its key share, because the data might not be deliverable.',
         remedy: 'Make the offer again with the Vouchsafe app or command line.',
       });
     if ((await this.#open(context, grant, box)) === null)
       throw new AppError('PROXY_SHARE_REFUSED', {
         what: "The key share does not match the offer's entry for this storage node.",
-        consequence: 'The storage node did not keep it and will not serve this offer.',
+        consequence: 'The storage node did not keep the key share, and will not deliver the data of this offer.',
         remedy: "Encrypt the key share for this storage node's message key from the network file, and send it again.",
       });
   }
@@ -77,8 +77,8 @@ export class ProxyShares {
     if (share === null)
       throw new AppError('PROXY_SHARE_DAMAGED', {
         what: 'The storage node cannot decrypt its key share for this offer.',
-        consequence: 'No fragment was made; the other storage nodes are not affected.',
-        remedy: 'Ask the other storage nodes, or ask the owner to send the share again.',
+        consequence: 'This storage node did not supply its fragment of the key. The other storage nodes are not affected.',
+        remedy: 'Ask the other storage nodes, or ask the owner to send the key share again.',
       });
     const fragment = encodeFragment(engine, createFragment(engine, parameters, context, grant, share, header, random));
     const signature = signWithRequestKey(keys.signing, fragmentStatement(grantHash, context.headerHash, fragment));

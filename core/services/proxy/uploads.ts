@@ -398,8 +398,8 @@ export class ProxyUploads {
       await this.#drop(upload.id);
       throw new AppError('PROXY_UPLOAD_DIGEST_MISMATCH', {
         what: 'The uploaded file does not have the SHA-256 that was announced for it.',
-        consequence: 'The storage node dropped it; nothing was stored.',
-        remedy: 'Upload it again. If this repeats, the file changed after it was encrypted: encrypt it again.',
+        consequence: 'The storage node discarded the file, so nothing was stored.',
+        remedy: 'Upload the file again. If this error repeats, the file has changed since it was encrypted, so encrypt the data again.',
       });
     }
     try {
@@ -584,8 +584,8 @@ async function tusRefusal(response: Response): Promise<AppError> {
   if (response.status === 409)
     return new AppError('PROXY_UPLOAD_OFFSET', {
       what: 'The part does not begin at the current offset of the upload.',
-      consequence: 'It was not stored. Earlier parts are kept.',
-      remedy: 'Ask for the offset again and resume from there.',
+      consequence: 'This part of the file was not stored. Earlier parts are kept.',
+      remedy: 'Ask the storage node how many bytes it has received (the offset), and resume the upload from there.',
     });
   if (response.status >= 500)
     return new AppError('PROXY_WRITE_FAILED', {

@@ -64,7 +64,7 @@ async function dealOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isI
   // An invited authority must not use a stored share here, because the inviting company chooses the chain. That company could forge the
   // chain's state to make this authority use a share that it received with another invitation.
   const deal = isInvited ? null : await keeper.deal(change.state, sealingKeys);
-  if (deal === null) throw changeInvalid(say`This authority has no current key share.`);
+  if (deal === null) throw changeInvalid(say`This authority service has no current key share (its piece of the network's secret).`);
   return deal;
 }
 

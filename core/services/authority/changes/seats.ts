@@ -178,7 +178,7 @@ async function requireKnownCode(proposal: Proposal, { rpcUrl, access }: Authorit
   const { network, contract } = proposal;
   const provider = providerOf(network, { rpcUrl, access });
   const isKnown = await withChainErrors(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
-  if (!isKnown) throw changeInvalid(say`The contract in the invitation has code that this program does not know.`);
+  if (!isKnown) throw changeInvalid(say`The invitation names a smart contract that this version of Vouchsafe does not recognise.`);
 }
 
 export function notProposer(): Error {

@@ -167,7 +167,7 @@ function admitApplication({ isKept: _, ...application }: Application, { starting
 
 function tooManyOpen(): AppError {
   return new AppError('ADMISSIONS_FULL', {
-    what: say`At most ${OPEN_MAX} invitations can be open.`,
+    what: say`At most ${OPEN_MAX} invitations can be open (waiting to be accepted) at the same time.`,
     consequence: 'No invitation was made.',
     remedy: 'Withdraw the invitations that you do not need.',
   });
@@ -185,6 +185,6 @@ function alreadyUsed(applicationId: Hex): AppError {
   return new AppError('ADMISSION_USED', {
     what: say`This invitation has already been accepted, with the membership application ${applicationId}.`,
     consequence: 'Nothing was changed. Nobody else can join with this invitation.',
-    remedy: 'If that member must not trade, revoke the member.',
+    remedy: 'To stop the member who accepted the invitation from trading, revoke that membership.',
   });
 }

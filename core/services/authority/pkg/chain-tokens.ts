@@ -71,7 +71,7 @@ async function authoriseKey(context: AuthorityContext, parts: Parts, request: Fa
   const application = applications.byApplicant(key);
   if (application === undefined)
     throw new AppError('REQUEST_KEY_UNKNOWN', {
-      what: 'Only members may read this network, and it does not know you.',
+      what: 'Only members may read this network, and it does not know you as a member.',
       consequence: 'Nothing was read.',
       remedy: 'Apply for membership, or ask the operator for a new access file if you are an auditor.',
     });

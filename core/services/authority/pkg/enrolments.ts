@@ -149,8 +149,8 @@ export class PkgEnrolments {
       if (applications.waiting() >= limits.applicationsMax)
         throw new AppError('PKG_APPLICATIONS_FULL', {
           what: 'The network cannot take more membership applications at the moment.',
-          consequence: 'Your application was not kept.',
-          remedy: 'Ask its operator to decide the pending applications, and apply again later.',
+          consequence: 'Your membership application was not saved.',
+          remedy: "Ask the network's operator to approve or refuse the applications that are waiting. Then apply again.",
         });
       const application = newApplication(applicantKey, { name, contact, roles }, clock.nowMs());
       await applications.save(application);
@@ -166,7 +166,7 @@ export class PkgEnrolments {
       throw new AppError('PKG_APPLICATION_UNKNOWN', {
         what: 'This membership application does not exist, or it belongs to someone else.',
         consequence: 'Nothing was changed.',
-        remedy: 'Check the number of the application and the key that you use.',
+        remedy: 'Check the id of the membership application, and that you use the same key as when you applied.',
       });
     return application;
   }
@@ -181,7 +181,7 @@ export class PkgEnrolments {
     const application = this.#ownApplication(id, applicantKey);
     if (application.state === 'approved') return application;
     throw new AppError('PKG_NOT_APPROVED', {
-      what: say`The application is ${stateLabels[application.state]}.`,
+      what: say`The membership application is ${stateLabels[application.state]}.`,
       consequence: 'No pseudonym was enrolled.',
       remedy:
         application.state === 'pending'
@@ -196,8 +196,8 @@ export class PkgEnrolments {
     const { outcome, roles, reason } = readJsonBody(bodyBytes(request), decisionRequestSchema);
     if (outcome === 'approve' && roles === 0)
       throw new AppError('REQUEST_MALFORMED', {
-        what: 'An approval must include a role.',
-        consequence: 'The application stays as it was.',
+        what: 'To approve a member, you must choose a role for that member, such as owner or buyer.',
+        consequence: 'The membership application is unchanged.',
         remedy: 'Approve it for at least one role, or refuse it.',
       });
     return applications.exclusively(async () => {
@@ -282,8 +282,8 @@ export class PkgEnrolments {
     const holder = applications.byPseudonym(pseudonym.pseudonym);
     if (holder === undefined ? application.state !== 'approved' : holder.applicationId !== applicationId)
       throw new AppError('PKG_PSEUDONYM_NOT_YOURS', {
-        what: say`The account (pseudonym) ${pseudonym.pseudonym} is not known here as yours.`,
-        consequence: 'It was not revoked.',
+        what: say`The key service has no record that the account (pseudonym) ${pseudonym.pseudonym} belongs to you.`,
+        consequence: 'The account was not revoked.',
         remedy: "Ask the network's operator.",
       });
     this.#requirePossession(pseudonym, possession, applicantKey);
@@ -304,7 +304,7 @@ export class PkgEnrolments {
     throw new AppError('PKG_POSSESSION_UNPROVEN', {
       what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} is invalid.`,
       consequence: 'None of the accounts (pseudonyms) in this request was registered.',
-      remedy: 'Sign the keys and roles of the account (pseudonym) with its own chain key.',
+      remedy: "Sign the registration, which lists the account's keys and roles, with the key that this account uses on the chain.",
     });
   }
 
@@ -315,11 +315,11 @@ export class PkgEnrolments {
       throw new AppError('PKG_PSEUDONYM_TAKEN', {
         what: say`The account (pseudonym) ${pseudonym.pseudonym} is already registered.`,
         consequence: 'None of the accounts (pseudonyms) in this request was registered.',
-        remedy: 'Use a fresh pseudonym.',
+        remedy: 'Use a new account (pseudonym) that has never been registered.',
       });
     if ((pseudonym.roles & ~application.roles) !== 0)
       throw new AppError('PKG_ROLES_NOT_APPROVED', {
-        what: 'You requested a role for a pseudonym, but that role was not approved for you.',
+        what: 'You requested a role, such as owner or buyer, for one of your accounts, but that role was not approved for you.',
         consequence: 'None of the accounts (pseudonyms) in this request was registered.',
         remedy: 'Ask for the approved roles only, or ask the operator to approve more.',
       });
@@ -369,7 +369,7 @@ const stateLabels: Readonly<Record<ApplicationStatus['state'], Sentence>> = {
 
 function unknownKey(reason: Sentence): AppError {
   return new AppError('REQUEST_KEY_UNKNOWN', {
-    what: say`The signer is not known here: ${reason}.`,
+    what: say`The service does not know the key that signed this request: ${reason}.`,
     consequence: 'The request was refused and changed nothing.',
     remedy: 'Sign with the right key.',
   });

@@ -186,7 +186,7 @@ const pendingName = (name: string): StoredName => ({ name, state: 'pending', rea
 
 function notYours(pseudonym: Hex): AppError {
   return new AppError('PKG_PSEUDONYM_NOT_YOURS', {
-    what: say`The account (pseudonym) ${pseudonym} is not known here as yours.`,
+    what: say`The key service has no record that the account (pseudonym) ${pseudonym} belongs to you.`,
     consequence: 'Nothing was changed.',
     remedy: "Ask the network's operator.",
   });
@@ -196,7 +196,7 @@ function nameTaken(): AppError {
   return new AppError('NAME_TAKEN', {
     what: 'This name, or one that looks like it, is confirmed for another member.',
     consequence: 'The name was not confirmed.',
-    remedy: 'Add the town and register number to the name. If the other member has no right to it, the operators must revoke that member.',
+    remedy: "Make the name unique by adding the company's town and commercial register number. If the other member uses the name without a right to it, the operators must revoke that member.",
   });
 }
 

@@ -71,17 +71,17 @@ export async function checkPlan(
   const { keys, clock, home } = base;
   const proposerConsent = consents.find(({ author }) => author === plan.proposer);
   if (proposerConsent === undefined || !isSignedPiece(proposerConsent, planId(plan)))
-    throw planInvalid(say`The change lacks its proposer's signature.`);
+    throw planInvalid(say`The proposed change lacks its proposer's signature.`);
   const secondsLeft = plan.until - clock.nowMs() / 1000;
   if (secondsLeft <= 0 || secondsLeft > APPROVAL_SECONDS + ATTEMPT_SECONDS)
     throw planInvalid(say`The change has expired, or the clock of an authority is wrong.`);
   if (state !== undefined && !isDeepStrictEqual(state, plan.start))
-    throw planInvalid(say`The change was planned for another state of the network.`);
+    throw planInvalid(say`The change was planned for another state of the network than this node sees now. For example, another change may have taken effect first.`);
   const cardInPlan = plan.cards.find(({ authority }) => authority.account === keys.account.address);
   if (cardInPlan !== undefined || state === undefined) {
     const own = await authorityNodeCard(home);
     if (cardInPlan === undefined || own === undefined || nodeFingerprint(cardInPlan) !== nodeFingerprint(own))
-      throw planInvalid(say`The change does not have this node's current address.`);
+      throw planInvalid(say`The proposed change does not list this node's current address.`);
   }
   return effectsOf(plan);
 }

@@ -78,7 +78,7 @@ export function validatorChangeEffect(
 export function planDelayed(what: LocalizedText): AppError {
   return new AppError('PLAN_DELAYED', {
     what,
-    consequence: 'The change waits. The steps that are complete stay in effect.',
+    consequence: 'The change to the network cannot continue yet. The steps that are complete stay in effect.',
     remedy: 'Check that the nodes of all companies are running and can reach each other.',
   });
 }

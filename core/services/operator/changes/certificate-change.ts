@@ -53,7 +53,7 @@ interface Renewal {
  */
 export async function renewCertificates(home: string, lock: DocumentLock, onSealed: (code: string) => void): Promise<Renewal> {
   if (isNode(home))
-    refuse(say`Each node has its own certificate.`, say`To replace yours, run \`vouchsafe node move --host HOST --new-certificate\`.`);
+    refuse(say`This command does not renew the certificates of nodes. Each node has its own certificate.`, say`To replace yours, run \`vouchsafe node move --host HOST --new-certificate\`.`);
   const operator = await openOperatorHome(home, lock);
   const stores: HomeStore[] = [];
   try {
@@ -118,7 +118,7 @@ async function requireRenewable(network: Network, urls: readonly string[]): Prom
     );
   if (lacksCheckpoint(network))
     refuse(
-      say`The network file has no checkpoint, so members could not verify the change.`,
+      say`Members could not verify the new certificates, because the network file has no checkpoint (the block from which they verify the chain).`,
       say`Run \`vouchsafe network checkpoint\`, and follow its steps. Then repeat this command.`,
     );
   // Check that no service outside this folder depends on the network's CA.
@@ -127,7 +127,7 @@ async function requireRenewable(network: Network, urls: readonly string[]): Prom
     if (!urls.includes(new URL(url).origin) && (await probeCertificate({ url })) === 'untrusted')
       refuse(
         say`The home of the service at ${url} is not in this folder, so it would get no new certificate.`,
-        say`Move or link its home into the network's folder, under its original name. If you do not need the service, stop it.`,
+        say`Move the folder (home) of that service into the network's folder, or link it there. Keep the folder's original name. If you do not need the service, stop it instead.`,
       );
   return authority;
 }

@@ -50,6 +50,6 @@ function notConfirmed({ data }: AppError): AppError {
   return new AppError('CHECKPOINT_NOT_CONFIRMED', {
     what: say`These authorities have not confirmed the new checkpoint: ${String(data.missing)}.`,
     consequence: 'The network file keeps its present checkpoint.',
-    remedy: 'Ask these companies to check that their authorities run and are up to date. Then publish the checkpoint again.',
+    remedy: 'Ask these companies to check that their authority services are running and up to date. Then publish the checkpoint again.',
   });
 }

@@ -27,7 +27,7 @@ export async function closeChain(home: string, lock: DocumentLock, own: Authorit
     const fault = closingFault(network);
     if (fault !== null)
       throw notClosed(
-        say`The chain cannot be closed, because ${fault}.`,
+        say`The chain cannot be closed to outsiders, because ${fault}.`,
         say`Finish the steps that \`vouchsafe node status\` and \`vouchsafe network checkpoint\` show. Then repeat this step.`,
       );
     await requireUpdatedNodes(network);
@@ -37,7 +37,7 @@ export async function closeChain(home: string, lock: DocumentLock, own: Authorit
     if (withoutToken.length > 0 && !locksOutOlderMembers)
       throw new AppError('CLOSING_NEEDS_CONFIRMATION', {
         what: say`Members who have never fetched a token from your node: ${withoutToken.length}. With an older Vouchsafe, they could not trade until they update.`,
-        consequence: 'The chain stays open.',
+        consequence: 'The chain stays open, so outsiders can still read it.',
         remedy:
           'Ask these members to update Vouchsafe and to start it once. To close the chain to outsiders without waiting for these members, add `--lock-out-older-members`.',
       });
@@ -72,8 +72,8 @@ export function requireValidatorsInNodes(
   const outside = statuses.flatMap(({ groups }) => groups.flat()).find((key) => !inside.has(key));
   if (outside !== undefined)
     throw notClosed(
-      say`The validator ${outside} runs in no node, so it would still show the chain to anybody.`,
-      say`Replace it with a validator of a node, and stop it. Then repeat this step.`,
+      say`The validator ${outside} runs in no node but on its own, so it would still show the chain to anybody.`,
+      say`Replace that validator with one that runs in a company's node, and stop the old validator. Then repeat this step.`,
     );
 }
 

@@ -27,7 +27,7 @@ export async function closeOldPorts(home: string, lock: DocumentLock, locksOutOl
   const { network } = await renewedNetwork(home);
   if (founded === undefined || membershipOf(card, network) !== 'listed')
     throw settingsInvalid(
-      say`The network in ${home} has not moved to one port.`,
+      say`This step is only for a network whose services have moved from separate ports to one shared port. The network in ${home} has not moved to one port.`,
       say`Stop it, start it with \`vouchsafe node up --found\`, and follow the step that this command prints.`,
     );
 

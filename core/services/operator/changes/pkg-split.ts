@@ -59,7 +59,7 @@ export async function splitPkg(
 function explainWaiting(error: unknown): never {
   if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
   const consequence = say`The split is not complete. The contracts are ready, but the key service (PKG) still holds the network's whole secret.`;
-  const remedy = listed([error.sentences.remedy, say`After they approve, repeat the split to complete it.`], ' ');
+  const remedy = listed([error.sentences.remedy, say`After the other companies have approved, repeat the split to complete it.`], ' ');
   throw new AppError(error.code, { what: error.sentences.what, consequence, remedy }, { data: error.data });
 }
 

@@ -75,7 +75,7 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   const { threshold } = network;
   if (proxies.length < storageQuorum(threshold))
     throw new AppError('NETWORK_PROXIES_FEW', {
-      what: say`The network has ${proxies.length} storage nodes. With the threshold ${threshold}, version 2 needs ${storageQuorum(threshold)}.`,
+      what: say`The network has ${proxies.length} storage nodes, which is too few for the upgrade. Because ${threshold} must work together for a delivery (the threshold), version 2 needs ${storageQuorum(threshold)}.`,
       consequence: 'Nothing was changed. The network works as before.',
       remedy: 'Make a new network with more storage nodes.',
     });

@@ -140,7 +140,7 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     });
   if (plan.founding === undefined && (await addressOf(plan.home)) !== null)
     throw planInvalid(
-      say`${plan.home} contains the authority of a company. To create a network in this folder, add at least one other company as a founder.`,
+      say`${plan.home} already contains a company's authority service, so the folder can only be used for a network of several companies. To create one, add at least one other company as a founder.`,
     );
   const restored = await restoreNetworkFile(plan, folders);
   if (restored !== null) return restored;
@@ -299,7 +299,7 @@ function checkPlan(plan: NetworkPlan): void {
       say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`,
     );
   if (plan.proxies < storageQuorum(plan.threshold))
-    throw planInvalid(say`With the threshold ${plan.threshold}, a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`);
+    throw planInvalid(say`If ${plan.threshold} storage nodes must work together for a delivery (the threshold), a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`);
   if (plan.firstPort !== 0 && !(plan.firstPort + countPorts(plan) - 1 <= PORT_MAX))
     throw planInvalid(
       say`The validators, the key service (PKG) and the storage nodes need ${countPorts(plan)} ports, and no port can be above ${PORT_MAX}.`,

@@ -76,7 +76,7 @@ export async function gatherFounders(plan: FoundingPlan, founding: Founding, por
     if (url.startsWith('https:') === (plan.reach !== undefined)) continue;
     throw planInvalid(
       plan.reach === undefined
-        ? say`The network needs a host name, because the authority of ${name} has one.`
+        ? say`The network needs a host name. The authority service of ${name} uses one, and either all founders use a host name or none does.`
         : say`The authority service of ${name} has no host name, so other machines cannot reach it.`,
     );
   }

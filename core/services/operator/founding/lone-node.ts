@@ -86,7 +86,7 @@ async function isComplete(home: string): Promise<boolean> {
   if (isNode(home) && (await readNode(home)).founded !== undefined) return network?.nodes !== undefined;
   if (network === undefined ? isNode(home) : (network.authorities?.members.length ?? 1) > 1 || network.nodes !== undefined)
     throw settingsInvalid(
-      say`The folder ${home} belongs to a network of several companies, or waits for one.`,
+      say`The folder ${home} belongs to a network of several companies, or holds a node that is waiting to join such a network.`,
       say`Start it without \`--found\`, or found the network in a new folder.`,
     );
   return false;

@@ -35,7 +35,7 @@ export async function surveyCheckpoint(home: string, network: Network, provider:
   if (checkpoint === undefined) {
     const before = await stepsBeforeFirstCheckpoint(network, provider);
     const after = {
-      text: say`Update the storage nodes, and ask the members to update. Older programs keep working, unprotected.`,
+      text: say`Update the storage nodes, and ask the members to update. Older versions of Vouchsafe keep working, but the checkpoint does not protect them from false answers about the chain.`,
       isDone: null,
     };
     return {
@@ -71,8 +71,8 @@ async function stepsBeforeFirstCheckpoint(network: Network, provider: ChainProvi
   ]);
   const steps = [
     updateStep(say`Update Vouchsafe on all validators, and restart them.`, nodes),
-    updateStep(say`Update and restart each authority, and its own chain node if it has one.`, authorities),
-    { text: say`Update the program of each operator. An older one cannot change a network file with a checkpoint.`, isDone: null },
+    updateStep(say`Update and restart each authority service. If an authority service reads the chain from its own chain node, update and restart that node too.`, authorities),
+    { text: say`Update Vouchsafe on each operator's computer. Older versions cannot change a network file that contains a checkpoint.`, isDone: null },
   ];
   if (network.markets.length === 0) steps.push({ text: say`Upgrade the network to version 2.`, isDone: false });
   return steps;
