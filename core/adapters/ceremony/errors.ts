@@ -5,8 +5,8 @@ import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 export function keyInvalid(what: Sentence): AppError {
   return new AppError('CEREMONY_KEY_INVALID', {
     what,
-    consequence: 'The key was refused, because a changed key can allow false proofs.',
-    remedy: 'Try again. If the key is refused again, tell the operators of all authorities.',
+    consequence: 'The proving key was refused, because a manipulated key could make false proofs look valid.',
+    remedy: 'Try again. If the key is refused again, tell all companies that operate the network.',
   });
 }
 

@@ -44,7 +44,7 @@ export async function readCheckedKey(arithmetic: Arithmetic, paths: KeyPaths): P
   if (!equalBytes(first.chain.seed, latest.chain.seed) || !haveSameFixedBytes(first.sections, latest.sections))
     throw keyInvalid(say`The proving key was not made from the first key of this ceremony.`);
   if (!(await matchesChain(arithmetic, first.sections, latest)))
-    throw keyInvalid(say`The proving key has points that do not match its contributions.`);
+    throw keyInvalid(say`The proving key is damaged or was altered: its contents do not match the contributions that it lists.`);
   return latest;
 }
 

@@ -45,7 +45,7 @@ export async function readCheckedPowers(arithmetic: Arithmetic, path: string, kn
   const chains = await readChains(arithmetic.curve, sections, power);
   arithmetic.expectCost(costOfCheck(sections, power));
   if (!(await matchesChains(arithmetic, sections, chains, power)))
-    throw powersInvalid(say`The phase 1 file has points that do not match its contributions.`);
+    throw powersInvalid(say`The phase 1 file is damaged or was altered: its contents do not match the contributions that it lists.`);
   return { power, sections, chains };
 }
 

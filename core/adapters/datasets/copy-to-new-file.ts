@@ -29,7 +29,7 @@ export async function saveOriginal(
   throw new AppError('RECEIVED_DATA_DAMAGED', {
     what: say`The received file in ${folder.path} has changed since it was checked: its SHA-256 differs.`,
     consequence: 'The copy was thrown away.',
-    remedy: 'Restore the home from a backup, or check the disk.',
+    remedy: 'Restore your Vouchsafe data folder (home) from a backup, or check the disk.',
   });
 }
 

@@ -114,7 +114,7 @@ function notSealed(cause: AppError): AppError {
   return new AppError(
     'STORED_DATA_NOT_ENCRYPTED',
     {
-      what: say`Some data in this home is not encrypted yet. ${cause.sentences.what}`,
+      what: say`Some data in this Vouchsafe data folder (home) is not encrypted yet. ${cause.sentences.what}`,
       consequence: 'Nothing was lost, and you can keep working.',
       remedy: say`${fileAdvice(cause.cause ?? cause)} Encryption continues when the home is opened again.`,
     },

@@ -551,7 +551,7 @@ export class TableDatasets extends HomeFolders {
       await rm(ciphertext, { force: true });
       throw new AppError('RECEIVED_DATA_DAMAGED', {
         what: 'The encrypted file has changed on this disk since it was downloaded.',
-        consequence: 'It was deleted; nothing was confirmed.',
+        consequence: 'The file was deleted, and its receipt was not confirmed.',
         remedy: 'Repeat the step: the file is downloaded again. If this happens again, check the disk.',
       });
     }

@@ -506,7 +506,7 @@ function contentInvalid(reason: Sentence): AppError {
 
 function tooLarge(): AppError {
   return new AppError('BACKUP_TOO_LARGE', {
-    what: 'The home holds more than a backup can: 1 TiB, or about 2.5 million files.',
+    what: 'The Vouchsafe data folder (home) is too large to back up. A backup holds at most 1 TiB, or about 2.5 million files.',
     consequence: 'No backup was made. An existing backup with this name is unchanged.',
     remedy:
       'If you have subscriptions, let Vouchsafe run until it has archived their deliveries. Otherwise leave out the encrypted datasets, or stop Vouchsafe and copy the folder of the home.',
@@ -519,7 +519,7 @@ function sourceChanged(path: string): AppError {
     {
       what: say`The file ${path} changed while the backup was being written.`,
       consequence: 'No backup was made. An existing backup with this name is unchanged.',
-      remedy: 'Save the backup again. If this repeats, stop the programs that use the home during the backup.',
+      remedy: 'Save the backup again. If the error repeats, first stop the programs that use this Vouchsafe data folder (home).',
     },
     { data: { path } },
   );

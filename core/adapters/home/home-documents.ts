@@ -22,8 +22,8 @@ export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' 
         throw new AppError(
           'DOCUMENT_NOT_SAVED',
           {
-            what: say`The document ${name} would be unreadable after saving (${invalidFieldsOf(error)}).`,
-            consequence: 'The document was not saved. The last saved version is unchanged.',
+            what: say`Vouchsafe cannot save its internal file ${name}, because the file would be unreadable after saving (${invalidFieldsOf(error)}).`,
+            consequence: 'The change was not saved. The last saved version is unchanged.',
             remedy: 'Repeat the step with shorter names and texts. If that does not help, report the fault.',
           },
           { data: { name } },

@@ -99,7 +99,7 @@ function socketFailed(home: string, cause: unknown): AppError {
     {
       what: say`The socket of \`vouchsafe run\` in ${home} cannot be used (${reason}).`,
       consequence: 'Nothing was changed.',
-      remedy: 'Try again. If this repeats, move the home to a local disk that you may write to.',
+      remedy: 'Try again. If this repeats, move the Vouchsafe data folder (home) to a local disk that you may write to.',
     },
     { data: { home, reason }, cause },
   );

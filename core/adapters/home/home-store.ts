@@ -456,9 +456,9 @@ async function readConsistentDocuments(folder: string): Promise<Map<string, Uint
   throw new AppError(
     'HOME_BUSY',
     {
-      what: say`The documents of the home ${folder} change faster than they can be read.`,
+      what: say`The Vouchsafe data folder ${folder} cannot be read, because another process keeps changing its files.`,
       consequence: 'Nothing was read or changed.',
-      remedy: 'Try again in a moment, or end the process that uses the home first.',
+      remedy: 'Try again in a moment, or first stop the process that uses this folder.',
     },
     { data: { folder } },
   );
@@ -477,7 +477,7 @@ function readOrNull(folder: string, name: string): Uint8Array | null {
     throw new AppError(
       'HOME_UNREADABLE',
       {
-        what: say`The document ${name} of the home ${folder} cannot be read (${reason}).`,
+        what: say`The internal file ${name} in the Vouchsafe data folder ${folder} cannot be read (${reason}).`,
         consequence: 'Nothing was changed.',
         remedy: fileAdvice(cause),
       },
@@ -527,9 +527,9 @@ function parseDocument<T>(name: string, schema: z.ZodType<T>, value: unknown): T
   throw new AppError(
     'HOME_DOCUMENT_INVALID',
     {
-      what: say`The document ${name} was decrypted, but does not have the expected form (${places}).`,
+      what: say`The internal file ${name} was decrypted, but does not have the expected form (${places}).`,
       consequence: 'It was not used and not changed.',
-      remedy: 'Open the home with the version of Vouchsafe that wrote it, or restore a backup.',
+      remedy: 'Open this data folder (home) with the version of Vouchsafe that wrote it, or restore a backup.',
     },
     { data: { name, places } },
   );

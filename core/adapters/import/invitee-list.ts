@@ -74,7 +74,7 @@ function parseTable(text: string, path: string): { rows: Row[]; nameAt: number; 
   const columns = header?.cells ?? [];
   const overlongRow = rows.find(({ cells }) => cells.slice(columns.length).some((cell) => cell !== ''));
   if (overlongRow !== undefined)
-    throw invalid(say`Line ${overlongRow.line} of ${path} has more cells than titles; put its name in double quotes.`);
+    throw invalid(say`Line ${overlongRow.line} of ${path} has more cells than titles; put the company's name in double quotes.`);
   // A title in quotes may contain the delimiter, so the positions come from the parsed row.
   return { rows, nameAt: columns.indexOf(titles[nameAt] as string), coinsAt: columns.findIndex((title) => coinsTitle.test(title)) };
 }
@@ -85,7 +85,7 @@ function plainRows(text: string, path: string): Row[] {
   const split = rowsIn(text, ',');
   const hasColumns =
     rows.some(({ cells }) => /[\t;]/.test(cells.join())) || (rows.length > 0 && split.every(({ cells }) => cells.length > 1));
-  if (hasColumns) throw invalid(say`The file ${path} needs a first line with titles, and "name" above the companies.`);
+  if (hasColumns) throw invalid(say`The file ${path} needs a first line with titles. The column of company names must have the title "name".`);
   return rows;
 }
 

@@ -59,7 +59,7 @@ export async function requireNotation(recipe: Recipe, earlier: Notation, importO
   if (cell === undefined) return;
   throw needsOwnerError(
     say`The number "${cell}" would be read with another decimal mark than the earlier numbers.`,
-    say`Import the file by hand, choose the decimal mark, and keep the settings.`,
+    say`Import the file by hand, choose the decimal mark, and keep the settings. Vouchsafe then uses them for later files too.`,
   );
 }
 
@@ -68,7 +68,7 @@ export function isOtherNotation(recipe: Recipe, other: Notation): boolean {
   return isOtherOrder(recipe.plan, other) || columnsWithOtherMark(recipe, other).length > 0;
 }
 
-const chooseDateOrderRemedy = say`Import the file by hand, choose the order of its dates, and keep the settings.`;
+const chooseDateOrderRemedy = say`Import the file by hand, choose the order of day and month, and keep the settings. Vouchsafe then uses them for later files too.`;
 
 function needsOwnerError(what: Sentence, remedy: Sentence): AppError {
   return new AppError('IMPORT_NEEDS_OWNER', { what, consequence: 'The file is not imported yet.', remedy });

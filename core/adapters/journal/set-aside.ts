@@ -19,16 +19,16 @@ interface Reason {
 
 const checkFormat = say`Correct the format in the sender's settings.`;
 const checkSensor = say`If this goes on, check the sensor.`;
-const setClock = say`Set the machine's clock, or choose which time counts for this value.`;
+const setClock = say`Set the machine's clock, or choose another timestamp for this value, such as the time of arrival.`;
 
 export const reasons: Readonly<Record<SetAside, Reason>> = {
   unreadable: { why: say`The line cannot be read.`, step: checkFormat, isQuiet: true },
   'wrong-token': {
-    why: say`A write from this address was refused, because its token is wrong.`,
+    why: say`Data sent from this address was refused, because the sender's access token is wrong.`,
     step: say`Give the sender this source's token. If the token is lost, make a new one.`,
   },
   'refused-write': {
-    why: say`A write from this address was refused as a whole. The sender may have discarded it.`,
+    why: say`A whole batch of readings from this address was refused. The sending program may have discarded these readings.`,
     step: say`Change the sender's settings as the example says.`,
   },
   future: {
@@ -38,7 +38,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   'no-time': {
     why: say`The time is missing or lies before 1971.`,
-    step: say`Check the clock of the machine and the precision of its times.`,
+    step: say`Check the machine's clock, and the precision of its timestamps, for example seconds or nanoseconds.`,
     action: 'rule',
   },
   'no-value': { why: say`The value is not a finite number.`, step: checkSensor, isQuiet: true },
@@ -54,7 +54,7 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
   },
   'other-series': {
     why: say`Another series has the same name, but other tags.`,
-    step: say`Rename one of them at the machine. If the earlier one has ended, reset the series.`,
+    step: say`Rename one of the two series at the machine. If the machine no longer sends the older series, reset that series instead.`,
     action: 'reset',
   },
   'too-many': {
@@ -66,20 +66,20 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     step: say`Let the machine send the time with each message.`,
     isQuiet: true,
   },
-  'frozen-time': { why: say`The value changes, but its time does not.`, step: setClock, action: 'rule' },
+  'frozen-time': { why: say`The value changes, but its timestamp stays the same.`, step: setClock, action: 'rule' },
   'time-ahead': { why: say`The time of the value is ahead of this computer's clock.`, step: setClock, action: 'rule' },
   'time-behind': { why: say`The time of the value is far behind this computer's clock.`, step: setClock, action: 'rule' },
   'other-variable': {
-    why: say`The node of this series has another path now, so it may be another variable.`,
+    why: say`This series may now be reading the wrong variable, because its OPC UA node has another path on the server than before.`,
     step: say`Tick the right variable, and continue the series from it.`,
     action: 'continue',
   },
   overflow: {
-    why: say`The server's queue was full, and dropped changes.`,
+    why: say`Some readings were lost, because the OPC UA server's queue was full.`,
     step: say`Ask the plant's administrator for a larger queue or a shorter publishing interval.`,
   },
   'new-unit': {
-    why: say`The machine now states a unit, which also applies to the earlier readings.`,
+    why: say`The machine has started to send a unit for this series. Vouchsafe applies this unit to the earlier readings too.`,
     step: say`If the earlier readings had another unit, reset the series. Otherwise keep the series.`,
     action: 'reset',
   },
@@ -101,11 +101,11 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     isQuiet: true,
   },
   'large-message': {
-    why: say`The message has more than 1 MiB, 20,000 values or 16 levels. Sparkplug B may have 16 MiB and 100,000 values.`,
+    why: say`The message exceeds a limit: 1 MiB, 20,000 values or 16 levels of nesting. A Sparkplug B message may have up to 16 MiB and 100,000 values.`,
     step: say`Let the machine send smaller messages.`,
   },
   'unclear-time': {
-    why: say`The time of the message has no zone, has an unknown form, or is one of several.`,
+    why: say`The time of the message is unclear: its timestamp has no time zone or an unknown format, or the message has several timestamps.`,
     step: say`Choose the time field, or the time of arrival.`,
     action: 'rule',
   },
@@ -115,8 +115,8 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     action: 'rule',
   },
   interleaved: {
-    why: say`The values alternate between separate levels, in step with another field. They may belong to several sensors.`,
-    step: say`If they do, name the field that identifies the sensor. Each sensor then gets its own series. If a feed uses the old series, continue that series from the right sensor.`,
+    why: say`This series may mix the readings of several sensors, because its values jump between separate levels whenever another field changes.`,
+    step: say`If there are several sensors, name the field that identifies the sensor. Each sensor then gets its own series. If a feed uses the old series, continue that series with the readings of the right sensor.`,
     action: 'rule',
   },
   'unclear-quality': {
@@ -136,22 +136,22 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     action: 'answer',
   },
   'unclear-column': {
-    why: say`A column of the files may tell machines or sensors apart.`,
+    why: say`The files may mix several machines or sensors. One column seems to say which of them each row belongs to.`,
     step: say`If the column names machines or sensors, split the series into one for each. If the column is ordinary data, keep the series.`,
     action: 'answer',
   },
   'stored-bad': {
-    why: say`The source has stored values that the file marks as bad. Further bad values leave gaps.`,
-    step: say`Tell everybody who has received these periods. To get the past readings without the bad values, import the files as a dataset.`,
+    why: say`The source has already stored values that the file marks as bad. From now on, it skips such values, which leaves gaps.`,
+    step: say`If a feed has already delivered the bad values, tell everybody who received them. To get the past readings without the bad values, import the files as a dataset.`,
   },
   'long-list': {
-    why: say`The message has long lists. Each may hold the samples of one sensor, or one value of many sensors.`,
+    why: say`The message has long lists. A list may hold many samples of one sensor, or one value for each of many sensors.`,
     step: say`Choose how the lists are read.`,
     action: 'rule',
   },
   'no-rate': {
     why: say`The message has samples, but its sample rate is unknown.`,
-    step: say`Give the rate in Hz, or name its field.`,
+    step: say`Enter the sample rate in Hz, or name the message field that holds the rate.`,
     action: 'rule',
   },
   'no-birth': {

@@ -128,7 +128,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
     'DISK_FULL',
     {
       what: say`Copying the ledger from other validators would leave less than ${bytes} bytes free on the disk of ${folder}.`,
-      consequence: 'The copy was cancelled. The existing ledger catches up block by block.',
+      consequence: 'The copy was cancelled. The validator keeps its existing ledger, and fetches the missing blocks one by one instead.',
       remedy: 'If that takes too long, free some disk space and start the validator again.',
     },
     { data: { path: folder, bytes } },

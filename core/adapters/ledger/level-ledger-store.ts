@@ -167,9 +167,9 @@ async function loadLevel() {
     throw new AppError(
       'LEDGER_PLATFORM_UNSUPPORTED',
       {
-        what: say`The database of validators cannot be loaded on this system (${process.platform}, ${process.arch}).`,
+        what: say`The database software that a validator needs cannot be loaded on this system (${process.platform}, ${process.arch}).`,
         consequence: 'The validator did not start and nothing was changed.',
-        remedy: 'Install Vouchsafe again. On Windows, use Node for x64, also on ARM. On Linux, use a current distribution with glibc.',
+        remedy: 'Install Vouchsafe again. On Windows, use Node for x64, even on an ARM computer. On Linux, use a current distribution with glibc.',
       },
       { cause },
     );

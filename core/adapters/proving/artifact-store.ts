@@ -66,7 +66,7 @@ export class ArtifactStore {
         'NETWORK_CIRCUIT_UNKNOWN',
         {
           what: say`The network "${this.#network.name}" has no keys for the circuit ${circuit}.`,
-          consequence: 'Statements of this kind cannot be proved there.',
+          consequence: 'Proofs of this kind cannot be made in that network.',
           remedy: 'Ask the operator for the current network file.',
         },
         { data: { circuit } },

@@ -177,7 +177,7 @@ function witnessRefused(circuit: string, reason: string): AppError<'PROOF_WITNES
   return new AppError(
     'PROOF_WITNESS_REFUSED',
     {
-      what: say`The data does not meet the statement that the circuit ${circuit} proves.`,
+      what: say`The data does not meet the conditions that the proof must show (proof type ${circuit}).`,
       consequence: 'No proof was made.',
       remedy: 'Check the dataset against the request, in the app or with `vouchsafe offer check`. The check shows which condition fails.',
     },
@@ -190,7 +190,7 @@ export function crashed(reason: Sentence, cause?: unknown): AppError<'PROOF_PROV
   return new AppError(
     'PROOF_PROVER_CRASHED',
     {
-      what: say`The prover's process failed: ${reason}.`,
+      what: say`The process that creates proofs failed: ${reason}.`,
       consequence: 'This proof was not made. Earlier proofs are kept.',
       remedy: 'Prove again. If it fails each time, restart the computer, and report the fault with this text.',
     },
@@ -202,7 +202,7 @@ function filesDamaged(circuit: string, reason: string): AppError<'PROOF_FILES_DA
   return new AppError(
     'PROOF_FILES_DAMAGED',
     {
-      what: say`A proving file of the circuit ${circuit} is missing or damaged.`,
+      what: say`A file that is needed to create proofs of the type ${circuit} is missing or damaged.`,
       consequence: 'This proof was not made. Earlier proofs are kept.',
       remedy: 'Connect to the network and prove again. The file is then downloaded from a storage node.',
     },
@@ -214,10 +214,10 @@ function programUnknown(circuit: string, sha256: Hex): AppError<'PROOF_PROGRAM_U
   return new AppError(
     'PROOF_PROGRAM_UNKNOWN',
     {
-      what: say`The network names a program for the circuit ${circuit} that is not part of this version of Vouchsafe.`,
+      what: say`For proofs of the type ${circuit}, the network asks for a program that is not part of this version of Vouchsafe.`,
       consequence: 'The program was not run and got none of your data. No proof was made.',
       remedy:
-        'Update Vouchsafe, but not with an installer from the operator. If the error stays, tell the operator, and use another network.',
+        'Update Vouchsafe, but not with an installer from the operator, because that installer could contain the unknown program. If the error stays, tell the operator, and use another network.',
     },
     { data: { circuit, sha256 } },
   );
@@ -230,7 +230,7 @@ function keyFaulty(circuit: string, reason: string): AppError<'PROOF_KEY_FAULTY'
       what: say`The network's proving key for the circuit ${circuit} gave a proof that is invalid or would not hide your data.`,
       consequence:
         "The proof was not sent. A manipulated key can be made to fail only for certain data, so even the missing proof may tell the key's creator something about your data.",
-      remedy: 'Pause your feeds, and offer no other data. Ask the operator for new proving keys from a ceremony.',
+      remedy: 'Pause your feeds, and offer no other data. Ask the operator for new proving keys from a ceremony, in which several members make the keys together.',
     },
     { data: { circuit, reason } },
   );

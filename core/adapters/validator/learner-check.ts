@@ -162,7 +162,7 @@ function learnerNotReady({ hasConnected, fault }: Report, newest: number): AppEr
   if (hasConnected)
     return refused(
       say`The new validator has not caught up: it lacks block ${newest}.`,
-      say`Repeat the step when it has all blocks. If it fetches none, create it again from the current network file.`,
+      say`Repeat the step when the new validator has all blocks. If it fetches no blocks, create the validator again from the current network file.`,
     );
   return unreachable(
     fault ? say`The new validator does not answer. ${sentenceOf(fault.sentences.what)}` : say`The new validator does not answer.`,
@@ -187,7 +187,7 @@ function notReady({ validator, hasConnected, isOutdated, fault }: Report, newest
 }
 
 function unreachable(what: Sentence): AppError {
-  return refused(what, say`Start it, and make sure that the authorities and this computer can reach its port. Then repeat the step.`);
+  return refused(what, say`Start the validator, and make sure that its port can be reached from this computer and from the network's authority services. Then repeat the step.`);
 }
 
 function refused(what: Sentence, remedy: Sentence): AppError {

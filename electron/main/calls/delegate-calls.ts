@@ -106,7 +106,7 @@ async function withPaths(ports: DelegateCallPorts, name: ChannelName, request: R
 
 function noBucket(): AppError {
   return new AppError('REQUEST_INVALID', {
-    what: 'The choice of a bucket is incomplete.',
+    what: 'The settings for the S3 bucket are incomplete.',
     consequence: 'Nothing was done.',
     remedy: 'Correct it and try again.',
   });

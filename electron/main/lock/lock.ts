@@ -325,7 +325,7 @@ function notLost(): AppError {
 
 function notEmpty(): AppError {
   return new AppError('INSTALLATION_NOT_EMPTY', {
-    what: 'You have set up Vouchsafe again since you started over.',
+    what: 'Vouchsafe cannot go back to your earlier data, because you have added a profile, network or validator since you started over.',
     consequence: 'Nothing was changed.',
     remedy: 'To go back anyway, follow "Back up and restore" in Help.',
   });

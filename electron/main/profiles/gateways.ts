@@ -60,7 +60,7 @@ async function newPassphrase({ askSecret, lock }: GatewayPorts): Promise<string 
     const problem = await passphraseProblem(text);
     if (problem !== null) return problem;
     if (await lock.isPassphrase(text))
-      return say`This passphrase unlocks Vouchsafe. Choose another, because a thief of the gateway may find it.`;
+      return say`This passphrase unlocks Vouchsafe on this computer. Choose a different one for the gateway, because somebody who steals the gateway may find its passphrase.`;
     passphrase = text;
     return null;
   });

@@ -33,7 +33,7 @@ export function pdfOf(html: string): Promise<Uint8Array> {
         {
           what: 'The PDF could not be made.',
           consequence: 'Nothing was saved.',
-          remedy: 'Save the page to print, and print it from your browser.',
+          remedy: 'Save it as "Page to print" instead, then open that file in your browser and print it.',
         },
         { cause },
       );

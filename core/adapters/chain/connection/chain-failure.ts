@@ -32,9 +32,9 @@ export function chainFailure(error: unknown): unknown {
     return new AppError(
       'CHAIN_UNREACHABLE',
       {
-        what: 'The chain node is busy and keeps refusing requests.',
+        what: 'The blockchain server (chain node) is busy and keeps refusing requests.',
         consequence: 'Transactions that are waiting to be sent are kept. Vouchsafe sends them when the chain answers again.',
-        remedy: 'Try again in a few minutes. If this happens often, ask the network operator to raise the limits of the node.',
+        remedy: 'Try again in a few minutes. If this happens often, ask the network operator to raise the request limits of that server.',
       },
       { data: { busy: true }, cause: error },
     );

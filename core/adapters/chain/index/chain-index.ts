@@ -620,9 +620,9 @@ function nodeBehind(cause: unknown): AppError {
   return new AppError(
     'CHAIN_UNREACHABLE',
     {
-      what: 'The chain node lacks blocks or events that are already recorded.',
+      what: 'The blockchain server (chain node) is behind: it lacks blocks or events that are already recorded.',
       consequence: 'Its answers were not used. Your data is unchanged.',
-      remedy: 'Wait until the node has caught up, or use another node. Then repeat the step.',
+      remedy: 'Wait until the chain node has caught up, or use another chain node. Then repeat the step.',
     },
     { cause },
   );
@@ -632,7 +632,7 @@ function stillBuilding(): AppError {
   return new AppError('CHAIN_UNREACHABLE', {
     what: "Vouchsafe is still reading the network's history.",
     consequence: 'Requests and trades appear when it has finished.',
-    remedy: 'Leave Vouchsafe running. Meanwhile you can apply, import files and connect sources.',
+    remedy: 'Leave Vouchsafe running. Meanwhile you can apply for membership, import files and connect sources.',
   });
 }
 

@@ -91,7 +91,7 @@ export function feeTooHigh(method: string | null, neededWei: bigint, limitWei: b
       what: say`The fee for this step would be up to ${needed} coins, but the fee limit is ${limit}.`,
       consequence:
         method === null
-          ? 'The transaction is signed with a lower fee. The chain may still record it when fees fall.'
+          ? 'The transaction was already signed with a lower fee than the chain now needs. The chain may still record it when fees fall.'
           : 'Nothing was signed and nothing was sent.',
       remedy:
         'Wait until fees fall, or raise the limit in the settings or with `vouchsafe fees --limit`. Services read the limit from VOUCHSAFE_FEE_LIMIT.',

@@ -13,7 +13,7 @@ import { askAll, commonRefusal, isOneNodesFailure, rpcErrorIn } from '../verifie
 const LIMIT_EXCEEDED = -32_005;
 
 /** The consequence of a refusal after sending. A node can refuse a transaction, and still keep it or pass it on. */
-export const mayBeRecorded = say`The transaction was refused. It is signed, so the chain may still record it.`;
+export const mayBeRecorded = say`The transaction was refused for now. Because it is already signed, the chain may still record it later.`;
 
 /** A node's response to a transaction. `rival` means that another transaction with the same nonce is pending. */
 export type Reception = { readonly kind: 'taken' | 'rival' } | { readonly kind: 'underpriced'; readonly error: unknown };
@@ -78,7 +78,7 @@ export function limitReached(reason: string, consequence: Sentence, cause?: unkn
     {
       what: say`The node accepts no more transactions from this account now: ${reason.replace(/\.$/, '')}.`,
       consequence,
-      remedy: 'Wait until your earlier transactions are final, or ask the network operator for coins. Then repeat the step.',
+      remedy: 'Wait until your earlier transactions are recorded, or ask the network operator for coins. Then repeat the step.',
     },
     { data: { reason }, cause },
   );

@@ -14,7 +14,7 @@ export function requireValidators({ chain }: Pick<Network, 'chain'>): void {
     throw new AppError('CHAIN_WITHOUT_VALIDATORS', {
       what: 'This network uses an external chain and has no validators of its own.',
       consequence: 'Nothing was changed.',
-      remedy: 'The operators of that chain decide who makes its blocks.',
+      remedy: 'For questions about who makes the blocks, ask the operators of the external chain. Vouchsafe has no control over this.',
     });
 }
 

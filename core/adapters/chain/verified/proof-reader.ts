@@ -116,7 +116,7 @@ function noProofs(cause: unknown): AppError {
   return new AppError(
     'CHAIN_UNREACHABLE',
     {
-      what: 'The validators that answer give no proofs, but this network requires them.',
+      what: 'The validators give no proofs that their answers are correct, but this network requires such proofs.',
       consequence: 'Their answers were not used. Transactions that are waiting to be sent are kept.',
       remedy: 'Ask the network operator to update all validators, then repeat the step.',
     },

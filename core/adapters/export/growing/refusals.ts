@@ -24,7 +24,7 @@ export function changedByOthers(path: string): AppError {
     what: say`Another program has changed ${path}.`,
     consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
     remedy:
-      'Rename it, or choose another destination. Vouchsafe then writes all deliveries that are on this computer, also those bought meanwhile. Keep the old table until you have checked the new one.',
+      'Rename it (the changed file or folder), or choose another destination. Vouchsafe then writes a new table with all deliveries that are on this computer, including those that arrived in the meantime. Keep the old table until you have checked the new one.',
   });
 }
 
@@ -76,9 +76,9 @@ export function bucketFailed(address: string, reason: string): AppError {
 
 export function noConditionalWrites(address: string): AppError {
   return new AppError('TABLE_BUCKET_FAILED', {
-    what: say`The service of ${address} has no conditional writes, so two programs could overwrite each other's changes.`,
+    what: say`The storage service of ${address} offers no conditional writes. Vouchsafe needs this S3 feature to keep two programs from overwriting each other's changes.`,
     consequence: 'Nothing was written there. The deliveries are kept in Vouchsafe.',
-    remedy: 'Update the service, or choose a folder.',
+    remedy: 'Update the storage service, or save the table in a folder instead of a bucket.',
   });
 }
 

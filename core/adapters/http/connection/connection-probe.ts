@@ -100,7 +100,7 @@ async function diagnoseNoResponse({ code }: NodeJS.ErrnoException, url: URL, { t
   if (code === 'ECONNREFUSED' && (url.protocol === 'http:' || ['127.0.0.1', 'localhost', '::1'].includes(name)))
     return {
       cause: 'server',
-      reason: say`this address means your own computer, and the network does not run here`,
+      reason: say`this address points to your own computer, and the network does not run here`,
       remedy: say`If the network is yours, start it. Otherwise ask its operator for a file with an address that other computers reach.`,
     };
   if (code === 'ECONNREFUSED') return blocked(say`the connection is refused, either by a firewall or because the server is off`);
@@ -145,7 +145,7 @@ function inspectionFault({ issuer }: ProbeResponse): ConnectionFault {
   return {
     cause: 'inspected-tls',
     reason: say`the certificate comes from “${issuer ?? '?'}”, so something on the way inspects encrypted connections`,
-    remedy: say`Ask your IT department for an exception. If it does not know this issuer, tell the operator.`,
+    remedy: say`Ask your IT department to exempt these connections from TLS inspection. If your IT department does not know the issuer of the certificate, tell the network operator.`,
   };
 }
 

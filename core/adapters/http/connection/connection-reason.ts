@@ -29,8 +29,8 @@ export interface ConnectionFault {
 
 export const nameLookupFault: ConnectionFault = {
   cause: 'name-lookup',
-  reason: say`this computer cannot look up the name`,
-  remedy: say`Check this computer's connection. If other websites work, ask your IT department about the name, or whether you need a web proxy.`,
+  reason: say`this computer cannot look up the name in DNS`,
+  remedy: say`Check this computer's connection. If other websites work, ask your IT department why this host name is not found, and whether you need a web proxy.`,
 };
 
 /** Returns null if the host is silent, or if no specific cause is known. */

@@ -44,13 +44,13 @@ export function brokerAddressOf(address: string): BrokerAddress {
       say`Use + for one whole level and # for all levels at the end, as in plant/+/press/#.`,
     );
   if (/^\$(share|queue)\//.test(topic))
-    throw addressInvalid(say`A shared subscription would take messages away from other programs.`, say`Give the topic alone.`);
+    throw addressInvalid(say`An MQTT shared subscription ($share) cannot be used, because it would take messages away from other programs.`, say`Give the topic without $share and the group name.`);
   // A Sparkplug filter must cover all message types.
   // Without birth messages nothing can be decoded, and without data and death messages an old value would seem valid for ever.
   const [namespace, , type = '+', , device = '#'] = topic.split('/');
   if (namespace === 'spBv1.0' && !(['+', '#'].includes(type) && device === '#'))
     throw addressInvalid(
-      say`A Sparkplug source needs all messages of a node.`,
+      say`The topic is too narrow. A Sparkplug source needs all messages of an edge node.`,
       say`Write the topic like spBv1.0/GROUP/# or spBv1.0/GROUP/+/NODE/#.`,
     );
   const port = Number(url.port || PORTS[scheme]);

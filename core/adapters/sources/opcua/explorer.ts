@@ -122,7 +122,7 @@ class ServerExplorer implements Explorer {
       const watched = this.#watched.get(id);
       if (watched === undefined)
         throw choiceInvalid(
-          say`This is not a single number or text that this user may read.`,
+          say`This entry cannot be used: its value is not a single number or text, or this OPC UA user may not read it.`,
           say`Browse the server, and choose at least one value.`,
         );
       const { variable, samples } = watched;
@@ -210,7 +210,7 @@ class ServerExplorer implements Explorer {
         return [id, { live: { ...live, id }, variable }];
       }),
     );
-    return ids.map((id) => views.get(id) ?? { live: noValue(id, say`This is not a single number or text that this user may read.`) });
+    return ids.map((id) => views.get(id) ?? { live: noValue(id, say`This entry cannot be used: its value is not a single number or text, or this OPC UA user may not read it.`) });
   }
 
   /** Caches a variable, and evicts the least recently used one if the cache is full. */
@@ -243,7 +243,7 @@ function describeLiveValue(watched: Watched, { dataValue, arrivalMs }: Sample, c
   const reading = readingOf(dataValue, chosenMoment(choice, dataValue, arrivalMs));
   if (typeof reading === 'string') {
     const note = isGood(dataValue.statusCode)
-      ? say`The server gives no value with a time.`
+      ? say`The server sends no timestamped value for this variable.`
       : say`The server marks this value as not good (${dataValue.statusCode.name}).`;
     return { ...noValue(variable.id, note), recent: [...recent] };
   }

@@ -177,7 +177,7 @@ export class Follower {
     const userNotes = this.#subscriptions.facts();
     if (moved > 0)
       userNotes.push(say`The server has renumbered its nodes. For ${moved} of the variables, the earlier history is not read.`);
-    if (retimed > 0) userNotes.push(say`For ${retimed} of the variables, the source time is not used, so the history is not read.`);
+    if (retimed > 0) userNotes.push(say`For ${retimed} of the variables, past readings are not fetched from the server, because these variables do not use the OPC UA source timestamp.`);
     this.#context.inform?.(userNotes);
     const batch = this.#context.journal.batch();
     for (const { series, isRenamed } of variables) if (!isRenamed) batch.resolve('other-variable', series.name);
@@ -288,7 +288,7 @@ function recordChange(sink: ChangeSink, { item, dataValue, sinceMs, arrivalMs }:
 
 function pathMissing(name: string): AppError {
   return new AppError('SOURCE_VARIABLE_MISSING', {
-    what: say`The server has no variable at the path of "${name}", or several. Its node has another path now.`,
+    what: say`The variable for "${name}" cannot be identified on the server. Its OPC UA node has another path now, and the old path leads to no variable or to several.`,
     consequence: 'This series has no new readings. The others are still read.',
     remedy: 'Tick the right variable, and continue the series from it.',
   });
