@@ -66,7 +66,7 @@ export function fileRefused(defect: FileDefect, chunk: number): AppError {
     case 'truncated':
       return new AppError(
         'FILE_TRUNCATED',
-        { what: say`The encrypted file ends early, in or after chunk ${chunk}.`, consequence, remedy: refetch },
+        { what: say`The encrypted file is incomplete: it ends early, in or after chunk ${chunk}.`, consequence, remedy: refetch },
         { data },
       );
     case 'trailing':
@@ -135,7 +135,7 @@ export function decodeFileHeader(bytes: Uint8Array): FileHeader {
     throw new AppError(
       'FILE_NEWER_VERSION',
       {
-        what: say`The file is of format version ${version}; this program knows version ${formatVersion}.`,
+        what: say`The file has format version ${version}, but this version of Vouchsafe reads only format version ${formatVersion}.`,
         consequence: 'It was left as it is.',
         remedy: 'Update Vouchsafe and open the file again.',
       },

@@ -76,7 +76,7 @@ export function parsePhrase(text: string): string {
     throw new AppError(
       'PHRASE_UNKNOWN_WORD',
       {
-        what: say`Word ${unknown + 1} of the phrase is not in the BIP-39 English list.`,
+        what: say`Word ${unknown + 1} of the phrase is not in the list of words that recovery phrases use (the BIP-39 English list).`,
         consequence,
         remedy: say`Check the spelling of word ${unknown + 1} against your written copy.`,
       },

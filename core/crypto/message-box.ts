@@ -114,7 +114,7 @@ export async function openBox(
     throw new AppError(
       'BOX_NEWER_VERSION',
       {
-        what: say`The message is of format version ${version}; this program knows version ${boxVersion}.`,
+        what: say`The message has format version ${version}, but this version of Vouchsafe reads only format version ${boxVersion}.`,
         consequence: 'It was left unopened.',
         remedy: 'Update Vouchsafe and fetch the message again.',
       },

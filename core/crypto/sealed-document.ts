@@ -70,7 +70,7 @@ export async function sealDocument(ports: SealingPorts, name: string, lock: Docu
     throw new AppError(
       'SEALED_TOO_LARGE',
       {
-        what: say`The document ${name} has ${plaintext.length} bytes; at most ${documentBytesMax} can be sealed.`,
+        what: say`The document ${name} is too large to be saved in encrypted form. It has ${plaintext.length} bytes, and the limit is ${documentBytesMax} bytes.`,
         consequence: 'It was not saved; its last saved state is unchanged.',
         remedy: 'Move large data to a file of its own and keep only its key and digest in the document.',
       },
@@ -106,7 +106,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
     throw new AppError(
       'SEALED_NEWER_VERSION',
       {
-        what: say`The sealed document ${name} is of format version ${version}; this program knows version ${formatVersion}.`,
+        what: say`The encrypted document ${name} has format version ${version}, but this version of Vouchsafe reads only format version ${formatVersion}.`,
         consequence: 'It was not opened and not changed.',
         remedy: 'Open it with the version of Vouchsafe that wrote it, or a newer one.',
       },
@@ -126,8 +126,8 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
       {
         what:
           kind === lockKinds.passphrase
-            ? say`The sealed document ${name} is locked with a passphrase, not by a stored key.`
-            : say`The sealed document ${name} is locked by a stored key, not with a passphrase.`,
+            ? say`The encrypted document ${name} is locked with a passphrase, not by a stored key.`
+            : say`The encrypted document ${name} is locked by a stored key, not with a passphrase.`,
         consequence: 'It was not opened and not changed.',
         remedy: 'Use the same method that locked the document.',
       },
@@ -167,7 +167,7 @@ export function requireAcceptablePassphrase(passphrase: string): void {
       what: short
         ? say`The passphrase has ${length} characters; at least ${passphraseLengthMin} are needed.`
         : say`The passphrase has ${length} characters; at most ${passphraseLengthMax} are allowed.`,
-      consequence: 'Nothing was sealed with it.',
+      consequence: 'Nothing was encrypted with this passphrase.',
       remedy: 'Choose a passphrase of an allowed length, such as several unrelated words.',
     },
     { data: { length } },
@@ -211,7 +211,7 @@ function damaged(name: string, how: Sentence): AppError {
   return new AppError(
     'SEALED_DAMAGED',
     {
-      what: say`${name} is not an intact sealed document: ${how}.`,
+      what: say`The encrypted document ${name} is damaged: ${how}.`,
       consequence: 'Nothing was read from it, and it was not changed.',
       remedy: 'Restore the document from a backup. Members can also restore their keys from the recovery phrase.',
     },

@@ -35,8 +35,8 @@ export function feedDeposits(price: bigint): bigint {
 /** Returns the notice that says who can read a machine's working hours. */
 export function readersOfHours(admits: Admitted): LocalizedText {
   return admits === 'link'
-    ? say`Those who have the link can read the working hours, their time zone and the days off, also after a change.`
-    : say`Every member can read the working hours, their time zone and the days off, also after a change.`;
+    ? say`Those who have the link can read the working hours, their time zone and the days off. If you change these details later, the earlier ones stay readable.`
+    : say`Every member can read the working hours, their time zone and the days off. If you change these details later, the earlier ones stay readable.`;
 }
 
 const feedRef = z.strictObject({ name: shortName });

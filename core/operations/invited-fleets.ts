@@ -150,8 +150,8 @@ export const supplyProblems: Readonly<Partial<Record<SupplyView['state'], { read
     remedy: say`Add that role, and then add the machines.`,
   },
   delegated: {
-    what: say`Your delegates, such as a gateway, send the data to this fleet.`,
-    remedy: say`Add the machines in the home of a delegate.`,
+    what: say`The data for this fleet is sent by your delegates: computers that act for you, such as a gateway.`,
+    remedy: say`Add the machines on such a computer, in the home (data folder) of the delegate.`,
   },
   taken: { what: say`This invitation was used twice.`, remedy: takenRemedy },
   withdrawn: {

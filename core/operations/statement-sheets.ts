@@ -128,7 +128,7 @@ export function ownSheet(statement: OwnStatement, translate: Translate, nowMs: n
     closing: translate(
       isSettled
         ? say`This is your own copy, made from the records of the network. The operator's statement has the details of tax and payment.`
-        : say`All trades were paid in the coins of the chain. Its fees are not listed.`,
+        : say`All trades were paid in the coins of the chain. The transaction fees of that blockchain are not listed.`,
     ),
   };
   return {
@@ -155,7 +155,7 @@ function notesOf({ network, currency, entries }: Pick<OwnStatement, 'network' | 
     notes.push(say`Each trade is converted at the rate of its day, and rounded once. Totals add up the rounded amounts.`);
     if (rate !== undefined && otherRates.length === 0) notes.push(say`Rate: 1 coin = ${{ decimal: rate }} ${currency}`);
     if (entries.some(({ money }) => money === null))
-      notes.push(say`Some trades ended before the first rate. They and their totals have no amount in ${currency}.`);
+      notes.push(say`Some trades ended before the first exchange rate for coins took effect. These trades, and the totals that include them, have no amount in ${currency}.`);
   }
   return notes.map((note) => translate(note));
 }

@@ -181,7 +181,7 @@ function cellRefused(line: number, { problem, column, text }: RowRefusal): AppEr
     'missing-time': [say`the time is missing`, say`Fill in the time or remove the row.`],
     'out-of-range': [
       say`${cell} is outside ${low} to ${high}, the range of ${column.width} bits with ${column.scale} decimal places`,
-      say`Choose a larger width or fewer decimal places.`,
+      say`Choose a larger width (more bits for each value) or fewer decimal places for this column.`,
     ],
     'reserved-category': [say`"${cell}" cannot be used as a category`, say`Spell the value in another way.`],
     'time-not-increasing': [

@@ -299,7 +299,7 @@ function checkHeader(
     new AppError(
       'HEADER_MISLEADING',
       {
-        what: say`The owner recorded an invalid header: ${reason}.`,
+        what: say`The owner recorded an invalid header (the part of a dataset that holds its encrypted key): ${reason}.`,
         consequence: 'It was not used; no money is at risk.',
         remedy: 'The owner is at fault. Do not buy this offer.',
       },

@@ -66,7 +66,7 @@ function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unk
     early ? 'OFFER_TOO_EARLY' : 'OFFER_WRONG_STATE',
     {
       what: early
-        ? say`The other side still has time until ${due}.`
+        ? say`It is too early for this step. The other side still has time until ${due}.`
         : say`The offer is ${stateLabels[offer.state]}, so "${step}" is not possible.`,
       consequence: 'Nothing was sent. The offer and your money are unchanged.',
       remedy: early ? 'Repeat the step after that time.' : 'See the history and the next step with: vouchsafe activity OFFER.',
@@ -141,7 +141,7 @@ async function ownDelivery(home: FirstHome, offerId: string): Promise<PostedDeli
   if (work.state === 'granted' || work.state === 'grant-recorded')
     return deliveryToPost(engine, parameters, await offeredDataset(home, work), work, random);
   throw new AppError('OFFER_NOT_GRANTED', {
-    what: 'The offer is not granted yet, or has ended, so no delivery can be posted.',
+    what: 'The delivery cannot be posted on the chain, because you have not yet granted the buyer access to the data, or because the offer has ended.',
     consequence: 'Nothing was sent.',
     remedy: 'Continue the offer first.',
   });

@@ -98,7 +98,7 @@ export function noFile(path: string): AppError {
 /** Returns the error for a file that changed between the inspection and the import. */
 export function fileChanged(): AppError {
   return new AppError('DATASET_FILE_CHANGED', {
-    what: 'The file has fewer columns than when it was inspected.',
+    what: 'The file has changed since Vouchsafe inspected it, and now has fewer columns.',
     consequence: 'Nothing was imported.',
     remedy: 'Choose the file again, and look at its columns.',
   });
@@ -211,7 +211,7 @@ export function tooWide(limit: number): AppError {
 
 export function tooManyKeys(keys: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`The records have at least ${keys} different keys, and the table would be too large and mostly empty.`,
+    what: say`The records in the file have at least ${keys} different keys (field names). Each key would become a column, so the table would be too large and mostly empty.`,
     consequence: nothingImported,
     remedy: 'Export fewer columns, or export one row for each sensor and time.',
   });
@@ -292,7 +292,7 @@ export function noTable(number: number, tables: number): AppError {
 }
 
 export function notJoinable(): AppError {
-  return optionNotApplicable(say`The tables cannot be joined. Each table needs times, and none may have a column of sensors.`);
+  return optionNotApplicable(say`The tables cannot be joined. Joining works only if every table has a time column, and no table has a column that names the sensor of each row.`);
 }
 
 export function otherZone(file: string, referenceFile: string): AppError {
@@ -330,7 +330,7 @@ export function notLongFormat(): AppError {
 
 export function notForFormat(): AppError {
   return optionNotApplicable(
-    say`A choice does not apply to the format of this file. Only workbooks have sheets, and only text files have a delimiter. Ranges and line numbers work in workbooks and text files.`,
+    say`One of the import options that you chose does not apply to the format of this file. Only workbooks have sheets, and only text files have a delimiter. Ranges and line numbers work in workbooks and text files.`,
   );
 }
 
@@ -346,7 +346,7 @@ export function noDataFiles(container: string): AppError {
   return new AppError('DATASET_SOURCE_UNREADABLE', {
     what: say`${container} holds no file with a known extension for tables, such as .csv or .xlsx.`,
     consequence: nothingImported,
-    remedy: 'Choose the files themselves. Unpack an archive first.',
+    remedy: 'Choose the data files directly. If they are in an archive, unpack it first.',
   });
 }
 
@@ -362,7 +362,7 @@ export function tooManyEntries(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: say`The archive or workbook holds more than ${limit} files.`,
     consequence: nothingImported,
-    remedy: 'Unpack an archive, and import fewer files at a time. Save a workbook as CSV.',
+    remedy: 'If the file is an archive, unpack it and import fewer files at a time. If it is a workbook, save it as CSV.',
   });
 }
 
@@ -376,7 +376,7 @@ export function tooManyGaps(files: number, columns: number): AppError {
 
 export function tooManyCorrections(limit: number): AppError {
   return new AppError('DATASET_TOO_LARGE', {
-    what: say`More than ${limit} rows lie in times that several files cover.`,
+    what: say`The time ranges of the files overlap too much. More than ${limit} rows lie in the overlap.`,
     consequence: nothingImported,
     remedy: 'Import fewer files at a time.',
   });

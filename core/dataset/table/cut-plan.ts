@@ -160,7 +160,7 @@ function describedColumns(all: readonly Column[], choice: CutChoice): CutPlan['c
   const isKept = (position: number) => all[position]?.kind === 'time' || chosen?.includes(position) !== false;
   const absent = all.find((_, position) => changed.includes(position) && !isKept(position));
   if (absent !== undefined)
-    throw invalidPart(say`The column "${absent.title}" is not in the part.`, say`Add the column, or neither round nor rename it.`);
+    throw invalidPart(say`You chose to round or rename the column "${absent.title}", but that column is not in the part that you are making.`, say`Add the column to the part, or remove the setting that rounds or renames it.`);
   const columns = all.flatMap((before, source) => {
     if (!isKept(source)) return [];
     const title = rename.findLast(({ column }) => column === source)?.title;
@@ -212,7 +212,7 @@ async function rowsOf(
   if (decimals === undefined) {
     if (!needsTimes) return { firstRow: 0, endRow: table.rows, period: null, losses: [] };
     throw invalidPart(
-      say`The dataset has no time column, so it has neither time ranges nor intervals.`,
+      say`The dataset has no time column, so you cannot choose a time range or an interval.`,
       say`Choose only columns, or import the file again with its time column.`,
     );
   }

@@ -193,7 +193,7 @@ function intervalCutter(column: Column, output: Output): Cutter {
       for (const startMs of intervals?.startsMs ?? []) {
         if ((startMs - (last ?? startMs)) / stepMs > SPREAD_MAX)
           throw invalidPart(
-            say`The times have a gap that is too long for such short intervals.`,
+            say`Two consecutive rows are so far apart in time that their times cannot be stored with the precision of the chosen interval.`,
             say`Choose an interval of whole seconds.`,
           );
         last = startMs;

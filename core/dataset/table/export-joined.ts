@@ -90,7 +90,7 @@ async function joinedColumns(purchases: readonly Purchase[], signal?: AbortSigna
   const addOrKeepSeparate = (joined: Joined, index: number, source: Source) => {
     if (add(joined, index, source)) return;
     const name = nameForPeople(joined.head);
-    const note = say`The values of "${name}" are in a column of their own. Together with the other purchases, they would need more than 18 digits.`;
+    const note = say`The values of "${name}" are in a column of their own. One shared column for all purchases would need numbers with more than 18 digits.`;
     keep(index, { ...source, notes: [...source.notes, note] }, 'unconverted');
   };
   for (const [index, purchase] of purchases.entries()) {

@@ -124,7 +124,7 @@ export function changedRates(rates: Rates | undefined, { from, to }: RateChange)
   const { currency, value } = to;
   if (rates !== undefined && others.length > 0 && currency !== rates.currency)
     throw refused(
-      say`The other rates are in ${rates.currency}, and a network has one currency.`,
+      say`A network uses one currency for all its exchange rates. The other rates are in ${rates.currency}.`,
       say`Use that currency, or remove the other rates first.`,
     );
   const digits = currency === rates?.currency ? rates.digits : digitsOf(currency);

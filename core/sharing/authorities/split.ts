@@ -23,7 +23,7 @@ export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boo
 export function requireCurrentJudges(network: Network, market: Hex): void {
   if (!isEarlierMarket(network, market)) return;
   throw new AppError('OFFER_MARKET_CLOSED', {
-    what: 'This request was published before the network changed to several authorities, so it cannot get offers any more.',
+    what: 'This request cannot get offers any more, because it was published before the key service of the network was split among several companies.',
     consequence: 'Nothing was proved, offered or sent.',
     remedy: 'Ask the buyer to publish the request again.',
   });
@@ -49,7 +49,7 @@ export async function requireJudgeStays(
     if (isEarlierMarket(network, market) && dueAt > lastDue && (await registry.entity(owner))?.revoked === false) lastDue = dueAt;
   if (lastDue < (await trade.timeSeconds())) return;
   throw new AppError('CHANGE_SALES_OPEN', {
-    what: say`Only ${pkg.name} can judge the open sales on the markets from before the split.`,
+    what: say`${pkg.name} cannot be removed yet, because no other company can check certain sales that are still open. These sales use a market from before the key service was split among several companies.`,
     consequence: 'Nothing was changed.',
     remedy: say`Repeat the change when these sales have ended. The last one ends by ${new Date(Number(lastDue) * 1000)}.`,
   });

@@ -125,7 +125,7 @@ export interface TransactionSender {
 
 export function accountInUse(account: Hex): AppError {
   return new AppError('CHAIN_ACCOUNT_IN_USE', {
-    what: say`Another program keeps sending from the account ${account}.`,
+    what: say`Another program keeps sending transactions from the account ${account}, which blocks the transactions of this program.`,
     consequence: 'This step has not happened.',
     remedy: 'Use this recovery phrase on one installation at a time, then repeat the step.',
   });

@@ -232,7 +232,7 @@ function columnMisfit(template: Template, { columns, absent }: Shaped, feed: Pic
     const take = takeOf({ kind: found.kind, take: feed.takes?.[index] }, feed.cadence) ?? '';
     const expectedTake = takeOf(expected, template.cadence) ?? '';
     if (take !== expectedTake)
-      return say`The column "${title}" combines the readings of an interval with "${take}", but the template asks for "${expectedTake}".`;
+      return say`Each row reduces the readings of one interval to a single value, such as their mean. The column "${title}" uses the method "${take}", but the template asks for "${expectedTake}".`;
   }
   return null;
 }

@@ -94,7 +94,7 @@ export function admissionsUnsupported(): AppError {
 
 export function needsHandOver(): AppError {
   return new AppError('ADMISSION_NEEDS_HAND_OVER', {
-    what: 'An invitation can include starting coins only after you have handed the treasury over to your authority. Until then, only your own key can pay them, so they cannot be sent automatically.',
+    what: 'An invitation can include starting coins only after you have handed the treasury (the supply of coins) over to your authority service. Until then, each payment needs your own key, so the service cannot send coins automatically.',
     consequence: 'No invitation was made.',
     remedy:
       'Invite without coins, and send them once the member has joined. Or make the permanent hand-over first, with `vouchsafe authorities change --renew`.',

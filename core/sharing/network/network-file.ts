@@ -427,13 +427,13 @@ function verifyNetworkFile(text: string): SignedNetwork {
   if (network.threshold > network.proxies.length)
     refuse(
       'NETWORK_FILE_MALFORMED',
-      say`The network file lists fewer storage nodes than its threshold requires.`,
+      say`The network file lists fewer storage nodes than are needed to deliver data (the threshold).`,
       say`Ask the operator for a correct file.`,
     );
   if (!fitsChain(network))
     refuse(
       'NETWORK_FILE_MALFORMED',
-      say`The checkpoint or the agreement in the network file does not fit its chain.`,
+      say`The network file has a setting that does not fit its chain: either the block from which programs verify the chain (checkpoint), or the number of servers that must give the same answer (agreement).`,
       say`Ask the operator for a correct file.`,
     );
   return { network, signer: file.data.signer };

@@ -150,7 +150,7 @@ export function listedAlone(content: SharedContent, card: NodeCard): SharedConte
  */
 function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
   if (start.nodes === undefined) throw planInvalid(say`This network does not consist of the nodes of several companies.`);
-  if (plan.cards.length > 0 || plan.leaving.length > 0 || plan.renewsShares) throw planInvalid(say`A ceremony cannot change the nodes.`);
+  if (plan.cards.length > 0 || plan.leaving.length > 0 || plan.renewsShares) throw planInvalid(say`A proposal that starts a ceremony for new proving keys cannot change the nodes of the network at the same time.`);
   if (start.contracts.markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
   const authorities = start.authorities.members;
   return { plan, start, listed: start, payees: [], validatorLists: [], market: null, settled: start, authorities, changesShares: false };
@@ -211,7 +211,7 @@ function requireDistinctName({ name, account }: AuthorityCard, authorities: read
 function requireListable({ nodes = [], chain }: SharedContent): void {
   // A card with the key of another company would pull that company's service to the card's address.
   if (!isDistinct(nodes.flatMap(({ storage, validators }) => [...storage, ...validators])))
-    throw planInvalid(say`A node has a key of another node.`);
+    throw planInvalid(say`One node uses a key of another node, but each node needs its own keys.`);
   if (nodes.length > 2 * authoritiesMax || chain.rpcUrls.length > CHAIN_NODES_MAX)
     throw planInvalid(say`The network file has no room for more nodes.`);
 }
@@ -253,7 +253,7 @@ function nextMarket(markets: readonly TradeMarket[], companies: readonly Company
   });
   if (proxies.length === newest.proxies.length && proxies.every(({ signingKey }) => isInUse(signingKey))) return null;
   if (!isDistinct(proxiesOfAll([...markets, { proxies }]).map(({ account }) => account)))
-    throw planInvalid(say`A node has a key of another node.`);
+    throw planInvalid(say`One node uses a key of another node, but each node needs its own keys.`);
   if (markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
   // The threshold is the number of storage nodes that a delivery needs.
   // If the operators have raised it, keep it as high as the new number of storage nodes allows.

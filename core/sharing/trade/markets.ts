@@ -45,7 +45,7 @@ export async function requireFreeElsewhere(trade: Markets, request: TradeRequest
   throw new AppError(
     'OFFER_EXCLUSIVE',
     {
-      what: 'This dataset was offered or sold on another market of the network, and one of the requests is exclusive.',
+      what: 'This dataset was offered or sold for another request, on another market of the network. One of the two requests is exclusive, which means that its buyer must be the only buyer of the dataset.',
       consequence: 'No money was locked by this step.',
       remedy: 'Use another dataset, or try again when the owner has taken the other offer back.',
     },

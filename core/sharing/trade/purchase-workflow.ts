@@ -244,7 +244,7 @@ async function fetchFile(
 
 function invalidHeaderError(reason: ReturnType<typeof say>): AppError {
   return new AppError('HEADER_MISLEADING', {
-    what: say`The owner recorded an invalid header: ${reason}.`,
+    what: say`The owner recorded an invalid header (the part of a dataset that holds its encrypted key): ${reason}.`,
     consequence: 'It was not used; no money is at risk.',
     remedy: 'The owner is at fault. Do not buy this offer.',
   });
