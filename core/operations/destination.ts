@@ -95,6 +95,7 @@ export function parseBucketAddress(text: string): { readonly address: string; re
       say`The address must have the form s3://bucket/path, with only letters from A to Z, digits and . _ - = in its names.`,
     );
   const address = `s3://${name}${folders}`;
-  if (isCsvPath(address)) throw invalidDestination(say`A growing CSV file cannot be stored in an S3 bucket. Only a Delta table can be stored there.`);
+  if (isCsvPath(address))
+    throw invalidDestination(say`A growing CSV file cannot be stored in an S3 bucket. Only a Delta table can be stored there.`);
   return { address, name, prefix: `${folders}/`.slice(1) };
 }

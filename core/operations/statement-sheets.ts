@@ -155,7 +155,9 @@ function notesOf({ network, currency, entries }: Pick<OwnStatement, 'network' | 
     notes.push(say`Each trade is converted at the rate of its day, and rounded once. Totals add up the rounded amounts.`);
     if (rate !== undefined && otherRates.length === 0) notes.push(say`Rate: 1 coin = ${{ decimal: rate }} ${currency}`);
     if (entries.some(({ money }) => money === null))
-      notes.push(say`Some trades ended before the first exchange rate for coins took effect. These trades, and the totals that include them, have no amount in ${currency}.`);
+      notes.push(
+        say`Some trades ended before the first exchange rate for coins took effect. These trades, and the totals that include them, have no amount in ${currency}.`,
+      );
   }
   return notes.map((note) => translate(note));
 }

@@ -64,7 +64,8 @@ export class FirstDatasets implements FirstWorker {
         'RECEIVED_DATA_REFUSED',
         {
           what: verdict.detail,
-          consequence: 'The delivered data was not kept, and the purchase was not confirmed. The owner has not been paid: the price stays locked.',
+          consequence:
+            'The delivered data was not kept, and the purchase was not confirmed. The owner has not been paid: the price stays locked.',
           remedy: "The owner is at fault. Do not confirm the purchase, and tell the network's operator.",
         },
         { data: { problem: verdict.problem } },

@@ -81,7 +81,9 @@ function plannedOf({ finest, rounded, magnitude }: Span): PlannedColumn {
   while (shifted(magnitude, decimals - DECIMALS_MAX) >= INTEGER_END) decimals--;
   const notes = [(rounded && roundingNote(rounded)) ?? []].flat();
   if (decimals < finest.decimals)
-    notes.push(say`This file rounds "${finest.title}" to ${precisionOf(decimals)}, because the column would otherwise need more than 18 digits to hold the values of all periods.`);
+    notes.push(
+      say`This file rounds "${finest.title}" to ${precisionOf(decimals)}, because the column would otherwise need more than 18 digits to hold the values of all periods.`,
+    );
   const column = { ...finest, decimals, rounded: notes.length > 0 };
   return { recorded: column, column, change: null, notes };
 }

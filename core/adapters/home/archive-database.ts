@@ -83,7 +83,8 @@ export function archiveUnreadable(path: string, reason: string): AppError {
     {
       what: say`The archive of deliveries ${path} cannot be read (${verbatim(reason)}).`,
       consequence: 'Nothing was changed.',
-      remedy: 'Restore your Vouchsafe data folder (home) from a backup or from the recovery phrase. Your tables and coins stay as they are.',
+      remedy:
+        'Restore your Vouchsafe data folder (home) from a backup or from the recovery phrase. Your tables and coins stay as they are.',
     },
     { data: { path } },
   );

@@ -130,7 +130,8 @@ export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, cl
     throw malformed(say`The nonce of the signature is not 16 bytes in hexadecimal.`);
   if (!isHex(keyId) || (keyId.length !== 42 && keyId.length !== 66))
     throw malformed(say`The key id of the signature is neither an address nor a key.`);
-  if (parameters.get('tag') !== signatureTag) throw malformed(say`The request's signature has the wrong tag, so it was not made for Vouchsafe.`);
+  if (parameters.get('tag') !== signatureTag)
+    throw malformed(say`The request's signature has the wrong tag, so it was not made for Vouchsafe.`);
   const createdMs = created * 1000;
   const nowMs = clock.nowMs();
   if (Math.abs(nowMs - createdMs) > signatureWindowMs)
@@ -169,7 +170,8 @@ function parseSignatureInput(field: string): { components: string[]; parameters:
   if (members.size !== 1 || member === undefined || !isInnerList(member))
     throw malformed(say`The request must have exactly one signature, with the name "${signatureLabel}".`);
   const components = member[0].map(([name, parameters]) => {
-    if (typeof name !== 'string' || parameters.size > 0) throw malformed(say`A component in the request's Signature-Input header has parameters, which this service does not accept.`);
+    if (typeof name !== 'string' || parameters.size > 0)
+      throw malformed(say`A component in the request's Signature-Input header has parameters, which this service does not accept.`);
     return name;
   });
   return { components, parameters: member[1] };

@@ -85,7 +85,8 @@ function plainRows(text: string, path: string): Row[] {
   const split = rowsIn(text, ',');
   const hasColumns =
     rows.some(({ cells }) => /[\t;]/.test(cells.join())) || (rows.length > 0 && split.every(({ cells }) => cells.length > 1));
-  if (hasColumns) throw invalid(say`The file ${path} needs a first line with titles. The column of company names must have the title "name".`);
+  if (hasColumns)
+    throw invalid(say`The file ${path} needs a first line with titles. The column of company names must have the title "name".`);
   return rows;
 }
 

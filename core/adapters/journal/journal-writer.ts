@@ -153,7 +153,8 @@ export class JournalWriter {
     if (!isFull()) return;
     const error = new AppError('JOURNAL_FULL', {
       what: 'The storage of this source is full of readings that a feed still needs.',
-      consequence: 'The source takes no new readings. If you send them with Telegraf, Telegraf keeps them for a while and sends them again.',
+      consequence:
+        'The source takes no new readings. If you send them with Telegraf, Telegraf keeps them for a while and sends them again.',
       remedy: 'Resume or end the feeds of this source.',
     });
     this.onRefused(error);

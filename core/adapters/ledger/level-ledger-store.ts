@@ -169,7 +169,8 @@ async function loadLevel() {
       {
         what: say`The database software that a validator needs cannot be loaded on this system (${process.platform}, ${process.arch}).`,
         consequence: 'The validator did not start and nothing was changed.',
-        remedy: 'Install Vouchsafe again. On Windows, use Node for x64, even on an ARM computer. On Linux, use a current distribution with glibc.',
+        remedy:
+          'Install Vouchsafe again. On Windows, use Node for x64, even on an ARM computer. On Linux, use a current distribution with glibc.',
       },
       { cause },
     );

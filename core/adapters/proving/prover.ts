@@ -230,7 +230,8 @@ function keyFaulty(circuit: string, reason: string): AppError<'PROOF_KEY_FAULTY'
       what: say`The network's proving key for the circuit ${circuit} gave a proof that is invalid or would not hide your data.`,
       consequence:
         "The proof was not sent. A manipulated key can be made to fail only for certain data, so even the missing proof may tell the key's creator something about your data.",
-      remedy: 'Pause your feeds, and offer no other data. Ask the operator for new proving keys from a ceremony, in which several members make the keys together.',
+      remedy:
+        'Pause your feeds, and offer no other data. Ask the operator for new proving keys from a ceremony, in which several members make the keys together.',
     },
     { data: { circuit, reason } },
   );

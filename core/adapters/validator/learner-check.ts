@@ -187,7 +187,10 @@ function notReady({ validator, hasConnected, isOutdated, fault }: Report, newest
 }
 
 function unreachable(what: Sentence): AppError {
-  return refused(what, say`Start the validator, and make sure that its port can be reached from this computer and from the network's authority services. Then repeat the step.`);
+  return refused(
+    what,
+    say`Start the validator, and make sure that its port can be reached from this computer and from the network's authority services. Then repeat the step.`,
+  );
 }
 
 function refused(what: Sentence, remedy: Sentence): AppError {

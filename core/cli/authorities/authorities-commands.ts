@@ -11,7 +11,10 @@ export function authoritiesCommand(): Command {
   const operator = (name: string, description: string) =>
     homeCommand(authorities, name, description, { home: 'folder of your company or network, with the operator’s keys' });
 
-  operator('init', "create your company's authority service, which admits members and issues keys together with those of the other companies, and print its address")
+  operator(
+    'init',
+    "create your company's authority service, which admits members and issues keys together with those of the other companies, and print its address",
+  )
     .requiredOption('--name <name>', 'name of your company')
     .requiredOption('--port <number>', 'the port to which members and other authorities connect; 0 picks a free port')
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
@@ -40,7 +43,10 @@ export function authoritiesCommand(): Command {
     .option('--renew', "replace each authority service's piece of the network's secret key, even if no service is added or removed")
     .action(async (options) => (await import('./authorities-actions.ts')).change(options));
 
-  operator('split', "replace the network's single key service (PKG) with one authority service per company, each of which holds a piece of the master secret")
+  operator(
+    'split',
+    "replace the network's single key service (PKG) with one authority service per company, each of which holds a piece of the master secret",
+  )
     .requiredOption('--add <addresses...>', 'addresses of the authority services to add, as `authorities init` prints them')
     .option('--name <name>', 'name of your company (default: the name of the network)')
     .action(async (options) => (await import('./authorities-actions.ts')).split(options));

@@ -8,10 +8,17 @@ import { homeCommand } from '../homes/home-command.ts';
 const actions = () => import('./ceremony-actions.ts');
 
 export function ceremonyCommand(): Command {
-  const ceremony = new Command('ceremony').description('let several members make the keys that create and check proofs, so that no single party can forge proofs');
+  const ceremony = new Command('ceremony').description(
+    'let several members make the keys that create and check proofs, so that no single party can forge proofs',
+  );
   const operatorHome = { home: 'folder of the network or of your company' };
   const memberHome = { home: 'your home folder as a member' };
-  homeCommand(ceremony, 'begin', 'begin a ceremony, in which members make new keys for proofs together; your authority service hosts it', operatorHome)
+  homeCommand(
+    ceremony,
+    'begin',
+    'begin a ceremony, in which members make new keys for proofs together; your authority service hosts it',
+    operatorHome,
+  )
     .argument(
       '[file]',
       "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the members make phase 1 themselves",
@@ -24,11 +31,17 @@ export function ceremonyCommand(): Command {
   homeCommand(ceremony, 'check', "check the network's keys and any open ceremony, and list the contributors", memberHome).action(
     async (options) => (await actions()).check(options),
   );
-  homeCommand(ceremony, 'finish', 'finish the current phase of the ceremony; after the second and last phase, the network uses the new keys', operatorHome).action(
-    async (options) => (await actions()).finish(options),
-  );
-  homeCommand(ceremony, 'cancel', 'discard the ceremony that your authority service hosts, with all its contributions', operatorHome).action(
-    async (options) => (await actions()).cancel(options),
-  );
+  homeCommand(
+    ceremony,
+    'finish',
+    'finish the current phase of the ceremony; after the second and last phase, the network uses the new keys',
+    operatorHome,
+  ).action(async (options) => (await actions()).finish(options));
+  homeCommand(
+    ceremony,
+    'cancel',
+    'discard the ceremony that your authority service hosts, with all its contributions',
+    operatorHome,
+  ).action(async (options) => (await actions()).cancel(options));
   return ceremony;
 }

@@ -52,19 +52,28 @@ function readAs(command: Command): Command {
     )
     .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
     .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
-    .option('--outliers <column=choice...>', 'how to treat values or times that lie far from all others: "missing" treats them as missing, and "reading" keeps them')
+    .option(
+      '--outliers <column=choice...>',
+      'how to treat values or times that lie far from all others: "missing" treats them as missing, and "reading" keeps them',
+    )
     .option('--cell-values <which>', 'if a workbook shows numbers in thousands or millions, read them as shown or as stored')
     .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
     .option('--decimal-mark <mark>', 'whether numbers have a decimal point or a decimal comma, if the file is ambiguous')
     .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])
     .option('--missing <texts...>', 'values to treat as missing in number columns', [])
     .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
-    .option('--repeated-hour <which>', 'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time');
+    .option(
+      '--repeated-hour <which>',
+      'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time',
+    );
 }
 
 function addInspect(dataset: Command): void {
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
-    .argument('<files...>', 'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input')
+    .argument(
+      '<files...>',
+      'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input',
+    )
     .option(
       '--home <folder>',
       'your home folder, in which to look for saved import settings (a preset) that fit the file; VOUCHSAFE_HOME is used only with --preset',
@@ -84,7 +93,10 @@ function addCut(dataset: Command): void {
     .option('--columns <names...>', 'names or numbers of the columns to keep; the time column is always included')
     .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
     .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
-    .option('--every <length>', 'combine the readings into one row per interval of this length, such as 30s, 15min, 1h or 1d; intervals count from midnight; needs --take')
+    .option(
+      '--every <length>',
+      'combine the readings into one row per interval of this length, such as 30s, 15min, 1h or 1d; intervals count from midnight; needs --take',
+    )
     .option('--take <which>', 'how to combine the readings of each interval: mean, min, max or last')
     .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
     .option('--rename <old=new...>', 'give a column another name')
@@ -96,10 +108,19 @@ export function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import files as datasets, and publish, cut or delete them');
   addInspect(dataset);
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
-    .argument('<files...>', 'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input')
-    .option('--columns <names...>', 'import only these columns and the time column; if several columns have the same name, pick one with its number, as in "(column 5)"')
+    .argument(
+      '<files...>',
+      'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input',
+    )
+    .option(
+      '--columns <names...>',
+      'import only these columns and the time column; if several columns have the same name, pick one with its number, as in "(column 5)"',
+    )
     .option('--rename <column=name...>', 'give a column or sensor another name; if names are equal, use the number of the column')
-    .option('--no-original', 'store only the table of readings; by default the original file is stored too, and buyers of the whole dataset get it')
+    .option(
+      '--no-original',
+      'store only the table of readings; by default the original file is stored too, and buyers of the whole dataset get it',
+    )
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <request>', "id of a buyer's request; columns that have no unit in the file get their units from that request")
@@ -110,9 +131,16 @@ export function datasetCommand(): Command {
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
   addCut(dataset);
-  homeCommand(dataset, 'publish', 'prepare a dataset for sale: encrypt and upload it, record its fingerprint on the blockchain, and compute proofs about its readings')
+  homeCommand(
+    dataset,
+    'publish',
+    'prepare a dataset for sale: encrypt and upload it, record its fingerprint on the blockchain, and compute proofs about its readings',
+  )
     .argument('<dataset>', 'id of the dataset')
-    .option('--no-proofs', 'publish the dataset without computing proofs now; they are computed when you make an offer, for the columns that it needs')
+    .option(
+      '--no-proofs',
+      'publish the dataset without computing proofs now; they are computed when you make an offer, for the columns that it needs',
+    )
     .addOption(acceptUnsealedOption())
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
   homeCommand(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue')

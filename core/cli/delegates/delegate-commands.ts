@@ -12,13 +12,23 @@ export function delegateCommand(): Command {
   const delegate = new Command('delegate').description(
     'set up delegates: homes that act for you on unattended computers, without your recovery phrase',
   );
-  homeCommand(delegate, 'create', 'create the home folder with which an unattended computer acts for you, register its account in the network, and send it coins')
+  homeCommand(
+    delegate,
+    'create',
+    'create the home folder with which an unattended computer acts for you, register its account in the network, and send it coins',
+  )
     .argument('<folder>', 'folder for the new home')
     .requiredOption('--coins <amount>', 'the coins that the delegate starts with; automatic top-ups can add at most the same amount again')
     .option('--name <name>', 'a name that only you see (default: the name of the folder)')
-    .option('--pseudonym <index>', 'which of your accounts (pseudonyms) sends the coins to the delegate, by number (default: the one with the most coins)')
+    .option(
+      '--pseudonym <index>',
+      'which of your accounts (pseudonyms) sends the coins to the delegate, by number (default: the one with the most coins)',
+    )
     .option('--payout <address>', "the address that receives the delegate's earnings (default: your account that sends it the coins)")
-    .option('--delegate-passphrase-fd <number>', "read the delegate's passphrase from this file descriptor (default: the next line of --passphrase-fd)")
+    .option(
+      '--delegate-passphrase-fd <number>',
+      "read the delegate's passphrase from this file descriptor (default: the next line of --passphrase-fd)",
+    )
     .action(async (folder, options) => (await actions()).create(folder, options));
   homeCommand(delegate, 'list', 'list your delegates with their coins and trades').action(async (options) =>
     (await actions()).list(options),

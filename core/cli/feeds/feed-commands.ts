@@ -15,7 +15,10 @@ const withColumns = (command: Command, flag: string, help: string, isRequired = 
   command
     .addOption(new Option(`${flag} <series...>`, `${help}, each as SERIES or SERIES=TITLE`).makeOptionMandatory(isRequired))
     .option('--unit <title=unit...>', 'the units of columns, such as temperature=°C')
-    .option('--column-take <title=which...>', 'how to combine the readings of each interval in a particular column; for example, parts=last keeps the last value of the column "parts"');
+    .option(
+      '--column-take <title=which...>',
+      'how to combine the readings of each interval in a particular column; for example, parts=last keeps the last value of the column "parts"',
+    );
 
 const withPromises = (command: Command) =>
   command
@@ -23,7 +26,10 @@ const withPromises = (command: Command) =>
     .option('--coverage <percent>', 'promise that each period has at least this percentage of the expected readings, such as 95')
     .option('--max-gap <length>', 'promise that no gap between rows is longer than this, such as 5min')
     .option('--min-rows <number>', 'promise that each period has at least this many rows')
-    .option('--hours <shifts...>', "the machine's working hours in the time zone of --zone, such as Mon-Fri 07:30-16:15; outside these hours, missing readings raise no alarm")
+    .option(
+      '--hours <shifts...>',
+      "the machine's working hours in the time zone of --zone, such as Mon-Fri 07:30-16:15; outside these hours, missing readings raise no alarm",
+    )
     .option('--days-off <days...>', 'holidays and other days on which no shift begins, such as 2027-05-01 2027-12-24..2027-12-31')
     .option('--description <text>', 'a description of the data, for the catalogue')
     .option('--keywords <words...>', 'words that help buyers find the feed')
@@ -62,7 +68,10 @@ function addTemplateOptions(add: Command): void {
 export function feedCommand(): Command {
   const feed = new Command('feed').description("sell a machine's new readings period by period, for example every hour");
   const named = (name: string, description: string) => homeCommand(feed, name, description).argument('<name>', 'name of the feed');
-  const add = named('add', "start a feed, which sells a source's readings period by period, and publish its listing for buyers").requiredOption('--source <name>', 'the source of the readings');
+  const add = named(
+    'add',
+    "start a feed, which sells a source's readings period by period, and publish its listing for buyers",
+  ).requiredOption('--source <name>', 'the source of the readings');
   withColumns(add, '--columns', 'the series to sell', true)
     .requiredOption('--period <length>', 'how much time each delivery (period) covers, from 15min to 1d')
     .requiredOption('--price <coins>', 'the price of one period; 0 is free')
@@ -76,7 +85,10 @@ export function feedCommand(): Command {
       '--from <time>',
       'begin with the period that contains this time (default: the first whole period of the source; with --record-within, now)',
     )
-    .option('--check-on-delivery', 'do not prove in advance that every reading meets your promises; buyers check the readings after delivery')
+    .option(
+      '--check-on-delivery',
+      'do not prove in advance that every reading meets your promises; buyers check the readings after delivery',
+    )
     .option(
       '--record-within <length>',
       'promise to record each period on the blockchain within this time after the period ends, such as 2h; a period that misses this deadline is never sent',
@@ -106,11 +118,17 @@ export function feedCommand(): Command {
     ),
   )
     .addOption(acceptUnsealedOption())
-    .option('--template <file>', 'a newer template file from the buyer; its new columns stay empty unless you choose series for them with --add-columns')
+    .option(
+      '--template <file>',
+      'a newer template file from the buyer; its new columns stay empty unless you choose series for them with --add-columns',
+    )
     .addOption(differenceOption())
     .option(`${gapWaitSetting.flag} <length>`, gapWaitSetting.help)
     .option('--drop-range <title...>', 'remove the promised range of these columns')
-    .option('--public-conditions', 'if only you and your partners can read the feed (it is sealed): agree that every member can see its new conditions, with their column names and limits')
+    .option(
+      '--public-conditions',
+      'if only you and your partners can read the feed (it is sealed): agree that every member can see its new conditions, with their column names and limits',
+    )
     .option('--zone <zone>', 'the time zone of the working hours')
     .option('--no-hours', 'remove the working hours and the days off')
     .option('--no-days-off', 'remove the days off')

@@ -9,7 +9,10 @@ import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
 
 const actions = () => import('./fleet-actions.ts');
-const into = ['--into <folder>', "the folder, or s3://bucket/path, for the table with all machines' readings, in Delta Lake format"] as const;
+const into = [
+  '--into <folder>',
+  "the folder, or s3://bucket/path, for the table with all machines' readings, in Delta Lake format",
+] as const;
 const out = ['--out <file>', "save the fleet's template to this file; machine owners use it to set up their feeds"] as const;
 const checkColumns = [
   '--check-columns',
@@ -19,8 +22,13 @@ const checkColumns = [
 export function fleetCommand(): Command {
   const fleet = new Command('fleet').description('collect the feeds of many machines in one table');
   const about = (name: string, description: string) => homeCommand(fleet, name, description).argument('<name>', 'name of the fleet');
-  const create = about('create', "create a fleet, which collects many machines' readings in one table; its columns, units, period and conditions are copied from a feed or a template file")
-    .addOption(new Option('--like <listing>', 'the feed to copy the settings from: its id, its link or its invitation file').conflicts('template'))
+  const create = about(
+    'create',
+    "create a fleet, which collects many machines' readings in one table; its columns, units, period and conditions are copied from a feed or a template file",
+  )
+    .addOption(
+      new Option('--like <listing>', 'the feed to copy the settings from: its id, its link or its invitation file').conflicts('template'),
+    )
     .option('--template <file>', 'a template that you have saved or written')
     .requiredOption(...into)
     .option(...out)
@@ -35,13 +43,17 @@ export function fleetCommand(): Command {
     .option('--budget <coins>', "the maximum total cost of this machine's data; a free feed needs no budget")
     .option('--from <time>', 'if you add the feed by its link: begin with the period that contains this time (default: the current period)')
     .option('--until <time>', 'if you add the feed by its link: receive only the periods that end by this date or time (default: no end)')
-    .option('--pay-again', 'if you add the feed by its link: buy periods even if another computer that acts for you (a delegate) has already bought them')
+    .option(
+      '--pay-again',
+      'if you add the feed by its link: buy periods even if another computer that acts for you (a delegate) has already bought them',
+    )
     .option('--replace', 'use this feed for a machine of the same name that you removed earlier');
   acceptingOptions(add).action(async (name, feed, options) => (await import('./adding.ts')).add(name, feed, options));
   homeCommand(fleet, 'list', 'list your fleets').action(async (options) => (await actions()).list(options));
-  about('show', 'list the machines, worst first, with their health, when their data last arrived, their delivered periods and their cost').action(async (name, options) =>
-    (await actions()).show(name, options),
-  );
+  about(
+    'show',
+    'list the machines, worst first, with their health, when their data last arrived, their delivered periods and their cost',
+  ).action(async (name, options) => (await actions()).show(name, options));
   about('template', "save the fleet's template to a file, for the owners of the machines")
     .requiredOption(...out)
     .action(async (name, options) => (await actions()).saveTemplate(name, options));

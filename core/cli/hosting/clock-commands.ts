@@ -16,7 +16,9 @@ export function clockCommand(): Command {
     .action(async (options) => (await actions()).show(options));
   clock
     .command('confirm')
-    .description("confirm that this computer's date is right; data that has expired by this date is then deleted permanently, and validators on this computer use the date")
+    .description(
+      "confirm that this computer's date is right; data that has expired by this date is then deleted permanently, and validators on this computer use the date",
+    )
     .requiredOption('--home <folder>', home)
     .action(async (options) => (await actions()).confirm(options));
   return clock;

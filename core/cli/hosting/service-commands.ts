@@ -15,7 +15,10 @@ export function serviceCommands(): Command[] {
   const validator = new Command('validator')
     .description('run or create validators: the services that store the blockchain and vote on its new blocks')
     .enablePositionalOptions()
-    .option('--home <folders...>', "the validator's home folder; if you give several folders, their validators run in one process and share the work of checking signatures")
+    .option(
+      '--home <folders...>',
+      "the validator's home folder; if you give several folders, their validators run in one process and share the work of checking signatures",
+    )
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => (await actions()).runValidators(options));
@@ -67,7 +70,10 @@ function memberCommand(): Command {
   operatorCommand(member, 'approve', 'approve applications for membership')
     .argument('<application...>', 'id of the membership application, from `member list`')
     .option('--reason <text>', 'the reason that the applicant sees', '')
-    .option('--coins <amount>', 'the coins that the new member starts with; if several companies approve, each must enter the same amount, and the member gets it only once')
+    .option(
+      '--coins <amount>',
+      'the coins that the new member starts with; if several companies approve, each must enter the same amount, and the member gets it only once',
+    )
     .option(
       '--no-wait',
       'do not wait until the member has finished joining; if you are the only operator, repeat the command later to send the coins',

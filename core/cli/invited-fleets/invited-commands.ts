@@ -24,7 +24,10 @@ function addMakerCommands(fleet: Command): void {
   const withNode = (command: Command, purpose: string) =>
     command
       .option('--network-home <folder>', `if you are an operator: your node's folder; give it to ${purpose}`)
-      .option('--network-passphrase-fd <number>', "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)");
+      .option(
+        '--network-passphrase-fd <number>',
+        "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)",
+      );
 
   const invite = about('invite', 'write an invitation for each customer; when a customer accepts, its machines are added automatically')
     .argument('[customers...]', 'your names for the customers; each customer sees its name in its invitation')
@@ -51,7 +54,10 @@ function addMakerCommands(fleet: Command): void {
   about('customers', 'list the invited customers and their states, and add any new machines of theirs to the fleet').action(
     async (name, options) => (await maker()).list(name, options),
   );
-  const withdraw = about('withdraw', "withdraw a customer's invitation, and stop receiving data from all its machines; their rows stay in the table");
+  const withdraw = about(
+    'withdraw',
+    "withdraw a customer's invitation, and stop receiving data from all its machines; their rows stay in the table",
+  );
   withNode(
     withdraw.argument('<customer>', 'name of the customer'),
     'also prevent anybody from joining the network with the unused invitation',
@@ -68,7 +74,10 @@ function matchingOptions(command: Command): Command {
       'which of your sensors (series) goes into which column of the maker\'s table; for example, temp1=temperature sends your series "temp1" as the column "temperature"; the choice for the first machine is reused for the others',
     )
     .addOption(withoutOption())
-    .option('--unit <title=unit...>', 'the unit in which your machine measures a column, such as temperature=°F; use it if the source gives no unit')
+    .option(
+      '--unit <title=unit...>',
+      'the unit in which your machine measures a column, such as temperature=°F; use it if the source gives no unit',
+    )
     .addOption(differenceOption())
     .option('--yes', 'agree to send the data without being asked');
 }
@@ -80,7 +89,10 @@ function addSupplyCommand(fleet: Command): void {
     "accept a machine maker's invitation, and send your machines' data to that maker; repeat the command to continue or to add machines",
   )
     .argument('<invitation>', "the maker's invitation file, or the name of a fleet to which you already send data")
-    .option('--code <code>', 'the code that the maker tells you by phone, to check that the invitation is genuine; you need it once for each maker')
+    .option(
+      '--code <code>',
+      'the code that the maker tells you by phone, to check that the invitation is genuine; you need it once for each maker',
+    )
     .option('--source <source>', 'the source that has the readings')
     .option('--machine <names...>', 'your names for the machines, which the maker sees');
   matchingOptions(supply)
@@ -122,10 +134,10 @@ function addSuppliedCommands(supplied: Command): void {
   machines('end', 'stop sending permanently; the maker keeps the data that it has received').action(async (fleet, names, options) =>
     (await customer()).end(fleet, names, options),
   );
-  const answer = about('answer', 'decide whether to send the columns that the maker has added, and choose which of your sensors (series) fills each one').argument(
-    '[machines...]',
-    'names of the machines (default: all with a new column)',
-  );
+  const answer = about(
+    'answer',
+    'decide whether to send the columns that the maker has added, and choose which of your sensors (series) fills each one',
+  ).argument('[machines...]', 'names of the machines (default: all with a new column)');
   matchingOptions(answer).action(async (fleet, names, options) => (await customer()).answer(fleet, names, options));
   about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again').action(async (fleet, options) =>
     (await customer()).confirm(fleet, options),

@@ -32,9 +32,14 @@ export function backupCommand(): Command {
     .action(async (file, options) => (await actions()).check(file, options));
   secret(home(backup.command('restore').description('restore a home from a backup'), 'an empty folder, or one that does not exist yet'))
     .argument('<file>', 'the backup')
-    .option('--same-validators', 'restore a node with its old validator keys instead of new ones; use this only if so many nodes are lost that the blockchain has stopped')
+    .option(
+      '--same-validators',
+      'restore a node with its old validator keys instead of new ones; use this only if so many nodes are lost that the blockchain has stopped',
+    )
     .action(async (file, options) => (await actions()).restore(file, options));
-  const schedule = backup.command('schedule').description('back up a network, a key service (PKG) or a storage node regularly while it runs');
+  const schedule = backup
+    .command('schedule')
+    .description('back up a network, a key service (PKG) or a storage node regularly while it runs');
   const scheduled = "the network's folder, or the home of a key service (PKG) or a storage node";
   secret(home(schedule.command('set').description('set or change the schedule; omitted options keep their values'), scheduled))
     .option('--folder <folder>', 'an existing folder for the backups, best on another disk')

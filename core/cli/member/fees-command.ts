@@ -5,7 +5,11 @@ import type { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 
 export function addFeesCommand(program: Command): void {
-  homeCommand(program, 'fees', 'show or change the highest fee that you pay for one transaction, if your network uses an external blockchain')
+  homeCommand(
+    program,
+    'fees',
+    'show or change the highest fee that you pay for one transaction, if your network uses an external blockchain',
+  )
     .option('--limit <coins>', 'the new limit')
     .action(async (options) => (await import('./fees-action.ts')).fees(options));
 }

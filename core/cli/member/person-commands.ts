@@ -14,13 +14,19 @@ export function personCommands(): Command[] {
     .description('join a network with its file or an invitation: create a home and a recovery phrase, and apply for membership')
     .requiredOption('--home <folder>', 'folder for the new home')
     .requiredOption('--network <file>', 'the network file, or an invitation')
-    .option('--network-code <code>', "the code that shows that the file belongs to the right network; the file's sender tells it to you by phone (required for an invitation)")
+    .option(
+      '--network-code <code>',
+      "the code that shows that the file belongs to the right network; the file's sender tells it to you by phone (required for an invitation)",
+    )
     .option(
       '--name <name>',
       "your real name: only the network's operator sees it (required, unless you restore or the invitation names you)",
     )
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', ['owner', 'buyer'])
+    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', [
+      'owner',
+      'buyer',
+    ])
     .option('--restore', 'enter an existing recovery phrase instead of creating a new one')
     .option('--phrase-fd <number>', 'read the existing phrase from this file descriptor')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
@@ -38,7 +44,10 @@ export function personCommands(): Command[] {
   home(identity.command('apply').description('apply for membership, if that failed during join'))
     .requiredOption('--name <name>', "your real name: only the network's operator sees it")
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', ['owner', 'buyer'])
+    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', [
+      'owner',
+      'buyer',
+    ])
     .action(async (options) => (await actions()).applyAgain(options));
   home(
     identity
@@ -53,17 +62,29 @@ export function personCommands(): Command[] {
   home(identity.command('phrase').description('show your recovery phrase of 24 words')).action(async (options) =>
     (await actions()).showPhrase(options),
   );
-  home(identity.command('show').description('show the state of your membership, and your accounts (pseudonyms) with their balances and expiry dates')).action(
-    async (options) => (await actions()).show(options),
-  );
+  home(
+    identity
+      .command('show')
+      .description('show the state of your membership, and your accounts (pseudonyms) with their balances and expiry dates'),
+  ).action(async (options) => (await actions()).show(options));
   home(identity.command('enrol').description('create more accounts (pseudonyms) for yourself, and register them with the network'))
     .option('--count <number>', 'how many accounts to create', '4')
     .action(async (options) => (await actions()).enrol(options));
-  home(identity.command('renew').description('renew the registration of your accounts (pseudonyms) now; trading commands and `vouchsafe run` do this automatically when it is due'))
+  home(
+    identity
+      .command('renew')
+      .description(
+        'renew the registration of your accounts (pseudonyms) now; trading commands and `vouchsafe run` do this automatically when it is due',
+      ),
+  )
     .option('--pseudonym <index>', 'renew only the account with this number (default: all)')
     .action(async (options) => (await actions()).renew(options));
   home(
-    identity.command('name').description("show your company's name to all members on one of your accounts (pseudonyms); the network's operators must confirm the name first; this cannot be undone"),
+    identity
+      .command('name')
+      .description(
+        "show your company's name to all members on one of your accounts (pseudonyms); the network's operators must confirm the name first; this cannot be undone",
+      ),
   )
     .argument('<name>', 'the name that all members will see, such as "Metering Ltd, Hamburg, HRB 12345"')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) gets the name, by number')
@@ -90,9 +111,9 @@ export function personCommands(): Command[] {
     .argument('<file>', 'the file to write')
     .action(async (file, options) => (await historyActions()).exportHistory(file, options));
   const people = new Command('people').description('list the members that you deal with, and give them names that only you see');
-  list(people.command('list').description('list your trading partners, the buyers who have open requests, and your own accounts (pseudonyms)')).action(
-    async (options) => (await historyActions()).listPeople(options),
-  );
+  list(
+    people.command('list').description('list your trading partners, the buyers who have open requests, and your own accounts (pseudonyms)'),
+  ).action(async (options) => (await historyActions()).listPeople(options));
   home(people.command('name').description('give an address a name that only you see'))
     .argument('<address>', "the address of a member's account")
     .argument('[name]', 'the name; leave it out to remove the name')

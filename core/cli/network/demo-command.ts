@@ -14,29 +14,21 @@ export function demoCommand(): Command {
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC')
     .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
     .option('--keep <folder>', 'keep everything in this new folder')
-    .option('--force', "go on even if the data does not meet the request, to show that the proof system and the market's contract both refuse it")
-    .addOption(
-      new Option('--feed', 'demonstrate a subscription: a machine produces four hours of readings, and the buyer pays only for the three good hours').conflicts([
-        'data',
-        'column',
-        'between',
-        'rows',
-        'authorities',
-        'force',
-      ]),
+    .option(
+      '--force',
+      "go on even if the data does not meet the request, to show that the proof system and the market's contract both refuse it",
     )
     .addOption(
-      new Option('--fleet', "demonstrate a fleet: a machine maker invites two customers, and collects their machines' readings in one table").conflicts([
-        'data',
-        'column',
-        'between',
-        'rows',
-        'chain',
-        'authorities',
-        'force',
-        'feed',
-        'companies',
-      ]),
+      new Option(
+        '--feed',
+        'demonstrate a subscription: a machine produces four hours of readings, and the buyer pays only for the three good hours',
+      ).conflicts(['data', 'column', 'between', 'rows', 'authorities', 'force']),
+    )
+    .addOption(
+      new Option(
+        '--fleet',
+        "demonstrate a fleet: a machine maker invites two customers, and collects their machines' readings in one table",
+      ).conflicts(['data', 'column', 'between', 'rows', 'chain', 'authorities', 'force', 'feed', 'companies']),
     )
     .addOption(
       new Option('--companies <number>', 'let 4 companies found a network and sell a feed; a fifth joins, and the first one leaves')

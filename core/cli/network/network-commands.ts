@@ -20,9 +20,15 @@ const DEFAULT_FIRST_PORT = 17600;
 export function networkCommand(): Command {
   const network = new Command('network').description('make and run a network, change its validators, and settle its accounts');
   const command = (name: string, description: string, home = 'folder of the network') => homeCommand(network, name, description, { home });
-  command('create', 'create a network: its keys, its blockchain with the contracts, the keys for proofs, and the signed network file with which members join')
+  command(
+    'create',
+    'create a network: its keys, its blockchain with the contracts, the keys for proofs, and the signed network file with which members join',
+  )
     .option('--name <name>', 'name of the network', 'Development network')
-    .option('--founders <addresses>', 'create the network with other companies; give the addresses of their authority services, separated by commas')
+    .option(
+      '--founders <addresses>',
+      'create the network with other companies; give the addresses of their authority services, separated by commas',
+    )
     .option('--company <name>', 'with --founders: name of your company (default: the name of the network)')
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of creating a chain')
     .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
@@ -94,8 +100,14 @@ export function networkCommand(): Command {
     'after the network was restored from a backup: resend the records that it has lost, and list unpaid data',
     'your home: the folder with your keys and data',
   )
-    .option('--accept <code>', "agree to go back to the restored network's older network file, by giving the code that identifies the file; check with the operator first")
-    .option('--file <file>', 'the network file that the operator has sent you; use it if you cannot reach the restored network with your current file')
+    .option(
+      '--accept <code>',
+      "agree to go back to the restored network's older network file, by giving the code that identifies the file; check with the operator first",
+    )
+    .option(
+      '--file <file>',
+      'the network file that the operator has sent you; use it if you cannot reach the restored network with your current file',
+    )
     .option('--dismiss', 'stop mentioning this restore in the status')
     .action(async (options) => (await import('./reconcile-action.ts')).reconcile(options));
   command('settlement', 'show what each member bought, sold and is owed, month by month')
@@ -127,7 +139,10 @@ export function networkCommand(): Command {
     .description('list the recorded proofs that validators broke the rules')
     .option('--home <folder>', 'folder of the network')
     .option('--network <file>', 'the network file')
-    .option('--access <file>', 'an access file from `node auditor add`; needed if only members may read the blockchain and you give no --home')
+    .option(
+      '--access <file>',
+      'an access file from `node auditor add`; needed if only members may read the blockchain and you give no --home',
+    )
     .hook(
       'preAction',
       homeVariableOnlyIf(({ network }) => network === undefined),

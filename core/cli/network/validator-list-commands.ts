@@ -8,7 +8,9 @@ import { homeCommand } from '../homes/home-command.ts';
 const actions = () => import('./validator-list-actions.ts');
 
 export function validatorsCommand(): Command {
-  const validators = new Command('validators').alias('members').description('list and change the validators: the services that store the blockchain and vote on its new blocks');
+  const validators = new Command('validators')
+    .alias('members')
+    .description('list and change the validators: the services that store the blockchain and vote on its new blocks');
   const command = (name: string, description: string) => homeCommand(validators, name, description, { home: 'folder of the network' });
   command('list', 'list the validators by group').action(async (options) => (await actions()).list(options));
   command('add', 'add a validator that `validator init` created; start it first, so that it has all blocks')
@@ -18,7 +20,10 @@ export function validatorsCommand(): Command {
   command('remove', 'remove a validator')
     .argument('<key>', 'the key of the validator')
     .action(async (text, options) => (await actions()).remove(text, options));
-  command('replace', 'replace a validator in one step; if the new validator has the same key as the old one, only the connection details change')
+  command(
+    'replace',
+    'replace a validator in one step; if the new validator has the same key as the old one, only the connection details change',
+  )
     .argument('<key>', 'the key of the old validator')
     .argument('<file>', 'the validator.json of the new validator')
     .action(async (text, file, options) => (await actions()).replace(text, file, options));

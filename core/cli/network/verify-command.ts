@@ -3,7 +3,9 @@ import { Command } from 'commander';
 
 export function verifyCommand(): Command {
   return new Command('verify')
-    .description('check that the validators have signed a block, using only the genesis document, which defines the start of the blockchain')
+    .description(
+      'check that the validators have signed a block, using only the genesis document, which defines the start of the blockchain',
+    )
     .requiredOption('--block <height>', 'height of the block')
     .requiredOption('--genesis <file>', "the network's genesis.json")
     .requiredOption('--node <url>', 'the validator to fetch the block from; it need not be trusted')

@@ -11,9 +11,14 @@ import { addPlanCommands } from './plan-commands.ts';
 import { addReaderCommands } from './reader-commands.ts';
 
 export function nodeCommand(): Command {
-  const node = new Command('node').description("run your company's server (node) in a network; it admits members, keeps the blockchain and stores encrypted data");
+  const node = new Command('node').description(
+    "run your company's server (node) in a network; it admits members, keeps the blockchain and stores encrypted data",
+  );
   homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
-    .option('--found', 'create a network that your company runs alone; if the folder already holds a network with one operator, turn it into a node that serves members on a single port')
+    .option(
+      '--found',
+      'create a network that your company runs alone; if the folder already holds a network with one operator, turn it into a node that serves members on a single port',
+    )
     .option('--name <text>', "your company's name")
     .option('--host <name>', 'host name or IP address at which other machines reach the node (default: only this machine)')
     .option('--port <number>', 'the port to which members connect (initially 17800, or 443 with --reverse-proxy)')

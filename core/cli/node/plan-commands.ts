@@ -6,7 +6,8 @@
 import { type Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 
-const handOverHelp = "if you are the only operator so far: confirm that you permanently give up sole control of the network; the companies' authority services then decide by majority";
+const handOverHelp =
+  "if you are the only operator so far: confirm that you permanently give up sole control of the network; the companies' authority services then decide by majority";
 
 export function addPlanCommands(node: Command): void {
   const planCommand = (name: string, description: string) =>
@@ -21,7 +22,10 @@ export function addPlanCommands(node: Command): void {
 
   planCommand('remove', 'propose to remove a company; it need not agree or be online')
     .argument('<company>', "the company's name")
-    .option('--successor <addresses...>', "address of the node that replaces the company's node; needed if fewer than four companies would remain")
+    .option(
+      '--successor <addresses...>',
+      "address of the node that replaces the company's node; needed if fewer than four companies would remain",
+    )
     .option('--hand-over', handOverHelp)
     .action(async (company, options) => (await import('./plan-actions.ts')).remove(company, options));
 
@@ -37,13 +41,20 @@ export function addPlanCommands(node: Command): void {
     .option('--direct', 'let members connect directly again: remove the saved --listen, --reverse-proxy and --certificate settings')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
 
-  homeCommand(node, 'close-old-ports', 'close the ports that your network used before `node up --found` moved its services to a single port', {
-    home: "your node's folder",
-  })
+  homeCommand(
+    node,
+    'close-old-ports',
+    'close the ports that your network used before `node up --found` moved its services to a single port',
+    {
+      home: "your node's folder",
+    },
+  )
     .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
     .action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
 
-  homeCommand(node, 'ceremony', 'propose a ceremony, in which all nodes together make new keys for creating and checking proofs', { home: "your node's folder" })
+  homeCommand(node, 'ceremony', 'propose a ceremony, in which all nodes together make new keys for creating and checking proofs', {
+    home: "your node's folder",
+  })
     .argument(
       '[file]',
       "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too",

@@ -9,7 +9,12 @@ const actions = () => import('./reader-actions.ts');
 const own = { home: "your node's folder" };
 
 export function addReaderCommands(node: Command): void {
-  homeCommand(node, 'close-chain', 'permanently stop outsiders from reading the blockchain; the command first lists the members who may need to update Vouchsafe', own)
+  homeCommand(
+    node,
+    'close-chain',
+    'permanently stop outsiders from reading the blockchain; the command first lists the members who may need to update Vouchsafe',
+    own,
+  )
     .option('--lock-out-older-members', 'go ahead although the listed members will be unable to trade until they update Vouchsafe')
     .action(async (options) => (await actions()).closeChain(options));
 

@@ -28,14 +28,21 @@ export function catalogueCommands(): Command[] {
     .action(async (owner, options) => (await actions()).sales(owner, options));
 
   const listing = new Command('listing').description('put your datasets into the catalogue, and sell them at a fixed price');
-  homeCommand(listing, 'add', 'put a published dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms')
+  homeCommand(
+    listing,
+    'add',
+    'put a published dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms',
+  )
     .argument('<dataset>', 'id of the dataset')
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
     .option('--price <coins>', 'sell the dataset automatically at this price; 0 is free')
     .option('--description <text>', 'a description of the data')
     .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
-    .option('--conditions <file>', 'a JSON file with what you promise about the data, in the format of `request publish --file` (default: rounded limits taken from the data)')
+    .option(
+      '--conditions <file>',
+      'a JSON file with what you promise about the data, in the format of `request publish --file` (default: rounded limits taken from the data)',
+    )
     .option('--no-original', 'sell only the table; otherwise buyers also get the imported file')
     .option('--check-on-delivery', "prove only the dataset's statistics in advance; the individual readings are checked after delivery")
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('public'))
@@ -51,7 +58,11 @@ export function catalogueCommands(): Command[] {
     .argument('<buyer>', 'address of the buyer, from `listing show`')
     .option('--refuse', 'make no more offers to this buyer')
     .action(async (id, buyer, options) => (await actions()).approve(id, buyer, options));
-  homeCommand(listing, 'deposits', 'show or limit how many of your coins are locked as deposits, which guarantee the offers that your listings and feeds make')
+  homeCommand(
+    listing,
+    'deposits',
+    'show or limit how many of your coins are locked as deposits, which guarantee the offers that your listings and feeds make',
+  )
     .option('--limit <coins>', 'the maximum for all deposits together (initially 100)')
     .action(async (options) => (await actions()).deposits(options));
   alsoUnder(listing, catalogue, ['show']);

@@ -18,7 +18,9 @@ export function consumerCommands(): Command[] {
 
 function requirementCommand(): Command {
   const requirement = new Command('request').alias('requirement').description('publish requests for data, and see their offers');
-  withConditions(homeCommand(requirement, 'publish', 'publish a request that describes the data you need; no money is locked until you buy'))
+  withConditions(
+    homeCommand(requirement, 'publish', 'publish a request that describes the data you need; no money is locked until you buy'),
+  )
     .addOption(ignoredOption('--scale <places>', 'every decimal place counts'))
     .addOption(ignoredOption('--width <bits>'))
     .requiredOption('--price <coins>', 'the price that you pay for one offer')
@@ -26,7 +28,10 @@ function requirementCommand(): Command {
     .addOption(ignoredOption('--bond <coins>', "the owner's deposit is a tenth of the price"))
     .option('--days <number>', 'days until the deadline', String(requestDefaults.days))
     .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
-    .option('--check-on-delivery', 'for large datasets: owners need not prove every reading in advance; you get a refund if the delivered data does not meet the conditions')
+    .option(
+      '--check-on-delivery',
+      'for large datasets: owners need not prove every reading in advance; you get a refund if the delivered data does not meet the conditions',
+    )
     .option('--named-owners', "buy only from owners with a confirmed name, which the network's operators have checked")
     .addOption(ignoredOption('--grant-hours <number>'))
     .addOption(ignoredOption('--deliver-hours <number>'))
@@ -46,7 +51,10 @@ function requirementCommand(): Command {
   onRequest('offers', 'list the offers made for a request').action(async (id, options) =>
     (await import('./request-offers-action.ts')).listOffers(id, options),
   );
-  onRequest('export', "save all data bought for your request as one table (.csv, .xlsx or .parquet), with the request's column names and units")
+  onRequest(
+    'export',
+    "save all data bought for your request as one table (.csv, .xlsx or .parquet), with the request's column names and units",
+  )
     .argument('<file>', 'the file to write')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
     .action(async (id, file, options) => (await import('../trades/received-actions.ts')).exportAll(id, file, options));

@@ -45,7 +45,10 @@ export function shareCommand(): Command {
     'accept an invitation to receive data, and join its network first if you have no home yet; repeat the command to continue',
   )
     .argument('<file>', 'the invitation')
-    .option('--into <path>', 'where to save the data: a folder or a CSV file; a dataset can also go to an .xlsx or .parquet file, and a feed to s3://bucket/path')
+    .option(
+      '--into <path>',
+      'where to save the data: a folder or a CSV file; a dataset can also go to an .xlsx or .parquet file, and a feed to s3://bucket/path',
+    )
     .option('--price <coins>', 'agree to this price')
     .option('--budget <coins>', 'only if the shared feed has a price: its maximum total cost')
     .option('--terms <hash>', 'agree to the terms of use with this hash')
@@ -97,7 +100,10 @@ function invitationOptions(command: Command): Command {
         "if you are an operator: your node's folder; give it to let a partner who is new to the network join without waiting for approval",
       ).conflicts('admission'),
     )
-    .option('--network-passphrase-fd <number>', "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)")
+    .option(
+      '--network-passphrase-fd <number>',
+      "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)",
+    )
     .option('--coins <amount>', 'with --network-home: starting coins for the newcomer (default: none)')
     .option(
       '--admission <file>',

@@ -22,7 +22,10 @@ function withAccess(command: Command, certificate = 'the user certificate for lo
     .option('--password-fd <number>', "read the machine's password from this file descriptor, after the passphrase")
     .option('--certificate <file>', certificate)
     .option('--private-key <file>', 'private key of the certificate (PEM)')
-    .option('--authority <file>', "the certificate of a certificate authority (CA); a server is trusted if this CA has issued the server's certificate")
+    .option(
+      '--authority <file>',
+      "the certificate of a certificate authority (CA); a server is trusted if this CA has issued the server's certificate",
+    )
     .option('--fingerprint <sha256>', "trust the server's certificate with this fingerprint (default: ask at the terminal)")
     .option('--unencrypted', 'allow an unencrypted OPC UA connection, or allow sending the password to an MQTT broker unencrypted')
     .option('--client-id <id>', "the client id, if the broker requires a certain one; '' removes it")
@@ -47,13 +50,23 @@ function withChoice(command: Command): Command {
 
 export function sourceCommand(): Command {
   const source = new Command('source').description("bring a machine's readings into this home");
-  const add = homeCommand(source, 'add', 'add a source: a connection to a machine or folder, which collects readings while `vouchsafe run` is running')
+  const add = homeCommand(
+    source,
+    'add',
+    'add a source: a connection to a machine or folder, which collects readings while `vouchsafe run` is running',
+  )
     .argument('<name>', 'a name of your choice')
     .argument('<url>', `${machineUrls}; influx://127.0.0.1:8086 to listen for writes to InfluxDB; or a folder whose files appear or grow`)
-    .option('--preset <name>', "read all files in the folder with these saved import settings (default: the saved settings that match each file's columns)")
+    .option(
+      '--preset <name>',
+      "read all files in the folder with these saved import settings (default: the saved settings that match each file's columns)",
+    )
     .option('--keep-days <days>', `keep readings for this many days after their arrival (default: ${sourceDefaults.keepDays})`)
     .option('--keep-mb <megabytes>', `keep at most this many megabytes of readings (default: ${sourceDefaults.keepBytes / 1e6})`);
-  withAccess(add, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM), needed if other computers can reach it');
+  withAccess(
+    add,
+    'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM), needed if other computers can reach it',
+  );
   withChoice(add).action(async (name, url, options) => (await actions()).add(name, url, options));
   addMachineCommands(source);
   homeCommand(source, 'list', 'show your sources').action(async (options) => (await actions()).list(options));
@@ -63,7 +76,11 @@ export function sourceCommand(): Command {
     .action(async (name, searchTerms, options) => (await actions()).show(name, searchTerms, options));
   addRuleCommand(source);
   addRepairCommands(source);
-  homeCommand(source, 'token', 'replace the access token with which programs write to an influx:// source; the old token stops working at once')
+  homeCommand(
+    source,
+    'token',
+    'replace the access token with which programs write to an influx:// source; the old token stops working at once',
+  )
     .argument('<name>', 'name of the source')
     .action(async (name, options) => (await actions()).token(name, options));
   homeCommand(source, 'remove', 'remove a source and delete its readings; datasets that were made from them stay')
@@ -82,11 +99,20 @@ function addRuleCommand(source: Command): void {
     'choose which fields of a message hold the time, the sensor and the quality, and try the choice on live messages',
   )
     .argument('<name>', 'name of the source')
-    .requiredOption('--for <topic>', 'what the rule applies to: an MQTT topic, a topic filter with + or #, a series, an OPC UA variable, or an InfluxDB measurement')
-    .option('--time-field <name>', "where each reading's time comes from: the name of a field, `arrival` (when it is received) or `auto`; for OPC UA also the `source` or `server` timestamp")
+    .requiredOption(
+      '--for <topic>',
+      'what the rule applies to: an MQTT topic, a topic filter with + or #, a series, an OPC UA variable, or an InfluxDB measurement',
+    )
+    .option(
+      '--time-field <name>',
+      "where each reading's time comes from: the name of a field, `arrival` (when it is received) or `auto`; for OPC UA also the `source` or `server` timestamp",
+    )
     .option('--sensor-field <names...>', 'the fields that tell sensors apart, or `none` or `auto`')
     .option('--quality-field <name>', 'the field with the quality, or `none` or `auto`')
-    .option('--good <codes...>', 'the values of the quality field that mark a reading as good, or `auto`; a reading with any other value counts as missing')
+    .option(
+      '--good <codes...>',
+      'the values of the quality field that mark a reading as good, or `auto`; a reading with any other value counts as missing',
+    )
     .addOption(new Option('--lists <how>', lists).choices([...listChoices, 'auto']))
     .option('--sample-rate <hz>', 'the sample rate in Hz: a number, the name of a field, or `auto`')
     .option('--dry-run', 'show the result, and save nothing')
@@ -108,7 +134,10 @@ function addRepairCommands(source: Command): void {
   homeCommand(source, 'reset', 'discard the readings of a series, and restart it with the type and unit of its next reading')
     .argument('<name>', 'name of the source')
     .requiredOption('--series <name>', 'the series; it must not be part of a feed')
-    .requiredOption('--discard-readings', 'confirm that the stored readings of the series will be deleted; to keep them, first save them as a dataset with `source import`')
+    .requiredOption(
+      '--discard-readings',
+      'confirm that the stored readings of the series will be deleted; to keep them, first save them as a dataset with `source import`',
+    )
     .action(async (name, options) => (await repairActions()).reset(name, options));
   homeCommand(
     source,
@@ -117,7 +146,10 @@ function addRepairCommands(source: Command): void {
   )
     .argument('<name>', 'name of the source')
     .requiredOption('--series <name>', 'the existing series to continue; it keeps its name')
-    .option('--from <series>', "the series in which the sensor's readings now arrive; if it is a new OPC UA variable, first pick it with `source change`")
+    .option(
+      '--from <series>',
+      "the series in which the sensor's readings now arrive; if it is a new OPC UA variable, first pick it with `source change`",
+    )
     .option('--undo', 'undo this, and read the series from its original topic or variable again')
     .action(async (name, options) => (await repairActions()).continueSeries(name, options));
 }
@@ -137,9 +169,14 @@ function addMachineCommands(source: Command): void {
     .option('--seconds <count>', 'stop after this time (default: at Ctrl-C)')
     .action(async (target, ids, options) => (await machineActions()).watch(target, ids, options));
   const change = homeCommand(source, 'change', "change a source's address, login, certificate or values; its readings and feeds stay");
-  withChoice(withAccess(change, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM)'))
+  withChoice(
+    withAccess(change, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM)'),
+  )
     .argument('<name>', 'name of the source')
-    .option('--address <url>', "the source's new address, of the same kind as the old one; if it is a different server, you must enter the password again")
+    .option(
+      '--address <url>',
+      "the source's new address, of the same kind as the old one; if it is a different server, you must enter the password again",
+    )
     .option('--no-rebirth', 'stop asking Sparkplug nodes to describe their values again (a "rebirth")')
     .option('--no-unencrypted', 'require encryption again')
     .option('--all', "take all values under a broker's topic again")

@@ -7,13 +7,19 @@ import { bucketOptions } from '../input/bucket-options.ts';
 
 export function destinationOptions(command: Command): Command {
   command
-    .option('--compact', 'merge the small files of the Delta table into larger ones; a script that reads all files in the folder directly may then see rows twice')
+    .option(
+      '--compact',
+      'merge the small files of the Delta table into larger ones; a script that reads all files in the folder directly may then see rows twice',
+    )
     .option('--no-compact', 'do not merge files, so each new period stays in its own file (the default for a new table, except in a fleet)')
     .option(
       '--keep-days <days>',
       'received data is stored both in the table and in your home folder; delete the copy in the home folder after this many days; Vouchsafe then cannot repair that part of the table',
     )
-    .option('--no-keep-days', 'never delete the second copy of the received data, which Vouchsafe keeps in your home folder to repair the table (the default)')
+    .option(
+      '--no-keep-days',
+      'never delete the second copy of the received data, which Vouchsafe keeps in your home folder to repair the table (the default)',
+    )
     .option('--endpoint <url>', 'if the table is at s3://bucket/path: the URL of the S3-compatible service');
   return bucketOptions(command);
 }

@@ -41,7 +41,10 @@ export function subscriptionCommand(): Command {
     .option('--budget <coins>', 'the maximum cost of all periods together; a free feed needs none')
     .requiredOption('--until <time>', 'when the subscription ends: buy only the periods that end by this date or time')
     .option('--from <time>', 'begin with the period that contains this time (default: the current period)')
-    .option('--record-within <length>', 'subscribe only if the owner promises to record each period on the blockchain within this time after the period ends, such as 2h')
+    .option(
+      '--record-within <length>',
+      'subscribe only if the owner promises to record each period on the blockchain within this time after the period ends, such as 2h',
+    )
     .option('--pay-again', 'buy periods even if another computer that acts for you (a delegate) has already bought them')
     .option(...into)
     .action(async (listing, options) => (await actions()).add(listing, options));
@@ -52,7 +55,10 @@ export function subscriptionCommand(): Command {
   const change = about('change', 'change the budget, the end or the folder of a subscription')
     .option('--budget <coins>', 'the maximum cost of all periods together, including those that you have already paid for')
     .option('--until <time>', 'when the subscription ends: buy only the periods that end by this date or time')
-    .option('--into <folder>', 'write the received data to this table from now on; earlier deliveries that are missing from this table are added too')
+    .option(
+      '--into <folder>',
+      'write the received data to this table from now on; earlier deliveries that are missing from this table are added too',
+    )
     .action(async (id, options) => (await actions()).change(id, options));
   about('accept', 'accept the new version of the feed that `subscription show` describes; earlier spending still counts towards any budget')
     .argument('<version>', 'number of the new version')
@@ -63,7 +69,11 @@ export function subscriptionCommand(): Command {
   exportOptions(about('export', 'write the received data to one file; the table of the subscription stays as it is')).action(
     async (id, file, options) => (await actions()).exportTimeRange(id, file, options),
   );
-  homeCommand(subscription, 'found', 'after you have restored your home: find your unfinished subscriptions on the blockchain, and show how to continue them')
+  homeCommand(
+    subscription,
+    'found',
+    'after you have restored your home: find your unfinished subscriptions on the blockchain, and show how to continue them',
+  )
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .action(async (options) => (await import('./found-actions.ts')).found(options));
   const continueFound = about('continue', 'continue a subscription that `subscription found` lists, with the same price, budget and end')

@@ -30,8 +30,14 @@ function offerCommand(): Command {
     .argument('<request>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
-    .option('--only-asked', 'offer only the requested columns and period, without the original file; they are published as a new dataset (a part)')
-    .option('--accept-overlap', 'make the offer even if some of its readings may also be part of an exclusive trade, which allows only one buyer')
+    .option(
+      '--only-asked',
+      'offer only the requested columns and period, without the original file; they are published as a new dataset (a part)',
+    )
+    .option(
+      '--accept-overlap',
+      'make the offer even if some of its readings may also be part of an exclusive trade, which allows only one buyer',
+    )
     .option('--accept-units', 'make the offer even if Vouchsafe is unsure that your units match those of the request')
     .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))

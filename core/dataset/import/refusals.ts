@@ -292,7 +292,9 @@ export function noTable(number: number, tables: number): AppError {
 }
 
 export function notJoinable(): AppError {
-  return optionNotApplicable(say`The tables cannot be joined. Joining works only if every table has a time column, and no table has a column that names the sensor of each row.`);
+  return optionNotApplicable(
+    say`The tables cannot be joined. Joining works only if every table has a time column, and no table has a column that names the sensor of each row.`,
+  );
 }
 
 export function otherZone(file: string, referenceFile: string): AppError {

@@ -160,7 +160,10 @@ function describedColumns(all: readonly Column[], choice: CutChoice): CutPlan['c
   const isKept = (position: number) => all[position]?.kind === 'time' || chosen?.includes(position) !== false;
   const absent = all.find((_, position) => changed.includes(position) && !isKept(position));
   if (absent !== undefined)
-    throw invalidPart(say`You chose to round or rename the column "${absent.title}", but that column is not in the part that you are making.`, say`Add the column to the part, or remove the setting that rounds or renames it.`);
+    throw invalidPart(
+      say`You chose to round or rename the column "${absent.title}", but that column is not in the part that you are making.`,
+      say`Add the column to the part, or remove the setting that rounds or renames it.`,
+    );
   const columns = all.flatMap((before, source) => {
     if (!isKept(source)) return [];
     const title = rename.findLast(({ column }) => column === source)?.title;

@@ -135,7 +135,8 @@ export class KeyIssuer {
         {
           what: 'The public parameters on the chain do not match the secret or the network file of this authority.',
           consequence: 'No key is issued, because the key could not decrypt any data. The secret of this authority service is unchanged.',
-          remedy: 'Check that the folder (home) of the authority service and the network file belong to the same network. Then start the authority service again.',
+          remedy:
+            'Check that the folder (home) of the authority service and the network file belong to the same network. Then start the authority service again.',
         },
         { data: { onChain, own } },
       );

@@ -80,7 +80,8 @@ export class KeyRights {
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
         what: 'The network has not recorded this dataset or offer for the account (pseudonym) that asks for its key.',
         consequence: 'No key was issued.',
-        remedy: 'For a dataset, record it in the network first. For an offer, wait until the network has recorded it. Then ask for the key again.',
+        remedy:
+          'For a dataset, record it in the network first. For an offer, wait until the network has recorded it. Then ask for the key again.',
       });
   }
 

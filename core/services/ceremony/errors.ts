@@ -33,7 +33,8 @@ export function ceremonyPlanned(proposer: string): AppError {
   return new AppError('CEREMONY_EXISTS', {
     what: say`${proposer} has proposed a ceremony among the nodes. It runs by itself once all companies have approved.`,
     consequence: 'Nothing was changed.',
-    remedy: 'Approve or cancel the proposed ceremony in the app. On the command line, approve it with `vouchsafe authorities approve`, or cancel it with `vouchsafe node ceremony --cancel`.',
+    remedy:
+      'Approve or cancel the proposed ceremony in the app. On the command line, approve it with `vouchsafe authorities approve`, or cancel it with `vouchsafe node ceremony --cancel`.',
   });
 }
 
@@ -58,7 +59,9 @@ export function fileSizeInvalid(): AppError {
 }
 
 export function foreignPowers(): AppError {
-  return fileInvalid(say`This node would refuse to sign the keys of this ceremony, because it cannot trust the file from phase 1. That file is not a public file that Vouchsafe knows, and lacks this node's contribution.`);
+  return fileInvalid(
+    say`This node would refuse to sign the keys of this ceremony, because it cannot trust the file from phase 1. That file is not a public file that Vouchsafe knows, and lacks this node's contribution.`,
+  );
 }
 
 export function fileInvalid(what: Sentence): AppError {

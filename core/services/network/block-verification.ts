@@ -104,7 +104,8 @@ function notVerified(height: number, reason: Sentence): AppError {
     {
       what: say`The block given for height ${height} could not be verified as final: ${reason}.`,
       consequence: 'Do not rely on the content of this block.',
-      remedy: 'Fetch the block from another validator. Also check that the genesis document, which defines the start of the chain, belongs to this network.',
+      remedy:
+        'Fetch the block from another validator. Also check that the genesis document, which defines the start of the chain, belongs to this network.',
     },
     { data: { height } },
   );

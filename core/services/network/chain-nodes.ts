@@ -57,7 +57,9 @@ export function nextAgreement(
   const majority = majorityOf(rpcUrls.length);
   const next = requestedAgreement ?? (isValidAgreement(agreement, rpcUrls) ? agreement : Math.max(2, majority));
   if (!isValidAgreement(next, rpcUrls))
-    refuseChange(say`You cannot require the same answer from ${next} chain nodes when the network lists ${rpcUrls.length}. Choose a majority, or 1.`);
+    refuseChange(
+      say`You cannot require the same answer from ${next} chain nodes when the network lists ${rpcUrls.length}. Choose a majority, or 1.`,
+    );
   return next === 1 ? undefined : next;
 }
 
@@ -97,7 +99,8 @@ export async function requireServingNodes(network: Network, next: string[], agre
  */
 async function requireClosedNode(network: Network, rpcUrls: readonly string[]): Promise<void> {
   const endpoints = rpcUrls.filter((url) => nodeEndpoints(network).includes(url));
-  if (endpoints.length === 0) refuseChange(say`This network is closed to outsiders, so only the nodes of the companies that run it can be listed as chain nodes.`);
+  if (endpoints.length === 0)
+    refuseChange(say`This network is closed to outsiders, so only the nodes of the companies that run it can be listed as chain nodes.`);
   const { found } = await askFirst(endpoints, async (url, signal) => {
     const node = validatorAt(network, url, signal);
     return (genesisHash(await node.genesis()) === network.chain.genesisHash && (await node.status()).isCaughtUp) || null;

@@ -40,7 +40,9 @@ function sealedTrust(home: HomeStore): TrustStore {
         return isOpen() ? ((await documents.load(document)) ?? null) : null;
       } catch (error) {
         if (!isDamage(error)) throw error;
-        notifySlowService(say`The record of verified blocks in ${home.folder} is damaged. Vouchsafe verifies the chain again automatically, from the starting point that the network file names.`);
+        notifySlowService(
+          say`The record of verified blocks in ${home.folder} is damaged. Vouchsafe verifies the chain again automatically, from the starting point that the network file names.`,
+        );
         return null;
       }
     },

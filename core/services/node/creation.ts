@@ -88,7 +88,10 @@ export async function prepareMove(options: NodeOptions & { readonly newCertifica
   const firstPort = known.place.host === undefined && options.host !== undefined ? defaultPublicPort(options) : undefined;
   const place = await changedEndpoint(known.place, { ...options, port: options.port || firstPort }, known.founded);
   if (newCertificate && !isPinned(place))
-    throw settingsInvalid(say`This node does not use a certificate made by Vouchsafe, so Vouchsafe cannot renew it.`, say`To renew a certificate from a public certificate authority, replace the certificate's files.`);
+    throw settingsInvalid(
+      say`This node does not use a certificate made by Vouchsafe, so Vouchsafe cannot renew it.`,
+      say`To renew a certificate from a public certificate authority, replace the certificate's files.`,
+    );
   // Replace the root certificate only if the network file lists it.
   // An unlisted root is new and still awaits approval, so a repeated call keeps it.
   const outdated = newCertificate ? (await listedNode(home, known.card))?.authority : undefined;

@@ -34,7 +34,8 @@ export async function checkPlanRequest(home: string, request: PlanRequest, hands
   throw new AppError('HAND_OVER_NEEDS_CONFIRMATION', {
     what: "This proposal hands your control of the treasury (the network's coins), the validators and the network file to the authority services, which decide by majority. That is permanent, even if the other companies refuse to join.",
     consequence: 'Nothing was changed.',
-    remedy: 'Confirm the hand-over, in the app or with `--hand-over`. Until the other companies have joined, yours is the only authority service, so you still decide alone.',
+    remedy:
+      'Confirm the hand-over, in the app or with `--hand-over`. Until the other companies have joined, yours is the only authority service, so you still decide alone.',
   });
 }
 

@@ -124,7 +124,8 @@ export function waitForPlan(
 
 async function joinedNode(home: string) {
   const own = await ownNodeCard(home);
-  if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. To join a network, ask one of the companies that run it to add this node.`);
+  if (!hasJoined(home))
+    throw planInvalid(say`This node belongs to no network yet. To join a network, ask one of the companies that run it to add this node.`);
   return { own, content: sharedContentOf((await companyNetwork(home)).text) };
 }
 

@@ -57,7 +57,8 @@ async function post<Value>(home: string, own: AuthorityOperatorClient, route: st
 }
 
 async function requireNodes(home: string): Promise<void> {
-  if (!hasJoined(home)) throw planInvalid(say`This node belongs to no network yet. To join a network, ask one of the companies that run it to add this node.`);
+  if (!hasJoined(home))
+    throw planInvalid(say`This node belongs to no network yet. To join a network, ask one of the companies that run it to add this node.`);
   if ((await companyNetwork(home)).network.nodes !== undefined) return;
   throw new AppError('CEREMONY_NEEDS_NODES', {
     what: 'This network does not consist of the nodes of several companies.',

@@ -170,7 +170,10 @@ function acceptLetter(store: MailboxStore, id: Hex, letter: Letter): void {
   if (stored.some((other) => other.author === letter.author && isNewer(other, letter))) throw outdated();
   const letters = withLetter(stored, letter);
   if (!letters.some(({ signature }) => signature === letter.signature))
-    throw noRoom(say`The storage node has no room for more messages between the two sides of this invitation.`, say`Ask its sender for a new invitation.`);
+    throw noRoom(
+      say`The storage node has no room for more messages between the two sides of this invitation.`,
+      say`Ask its sender for a new invitation.`,
+    );
   save(store, id, letter.opener, letters);
 }
 

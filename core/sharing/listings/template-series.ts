@@ -109,7 +109,9 @@ function differs(column: TemplateColumn, { name, kind, unit }: Stated): SeriesMa
   const isPressure = units.some(isGauge) && units.every((each) => unitInSi(plainUnit(each)).si === 'Pa');
   return {
     fit: 'differs',
-    why: isPressure ? say`${what} Vouchsafe cannot convert between the two. Gauge and absolute pressure differ by the air pressure, which is unknown.` : what,
+    why: isPressure
+      ? say`${what} Vouchsafe cannot convert between the two. Gauge and absolute pressure differ by the air pressure, which is unknown.`
+      : what,
   };
 }
 

@@ -150,7 +150,8 @@ export function listedAlone(content: SharedContent, card: NodeCard): SharedConte
  */
 function ceremonyEffects(plan: Plan, start: SharedContent): PlanEffects {
   if (start.nodes === undefined) throw planInvalid(say`This network does not consist of the nodes of several companies.`);
-  if (plan.cards.length > 0 || plan.leaving.length > 0 || plan.renewsShares) throw planInvalid(say`A proposal that starts a ceremony for new proving keys cannot change the nodes of the network at the same time.`);
+  if (plan.cards.length > 0 || plan.leaving.length > 0 || plan.renewsShares)
+    throw planInvalid(say`A proposal that starts a ceremony for new proving keys cannot change the nodes of the network at the same time.`);
   if (start.contracts.markets.length >= MARKETS_MAX) throw planInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
   const authorities = start.authorities.members;
   return { plan, start, listed: start, payees: [], validatorLists: [], market: null, settled: start, authorities, changesShares: false };

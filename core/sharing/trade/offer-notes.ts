@@ -84,7 +84,9 @@ function otherRounding(stated: StatedRounding, { columns }: ColumnMapping): Sent
     );
   }
   if (stated.count > known.size)
-    notes.push(say`The owner states that more columns are rounded (${stated.count - known.size}). After delivery, you see how much they are rounded.`);
+    notes.push(
+      say`The owner states that more columns are rounded (${stated.count - known.size}). After delivery, you see how much they are rounded.`,
+    );
   return notes;
 }
 

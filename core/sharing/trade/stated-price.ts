@@ -39,7 +39,8 @@ export async function requireStatedPrice(
   if (matchesStatedPrice(words, request)) return;
   throw new AppError('OFFER_OTHER_PRICE', {
     what: 'The offer does not match the request: the owner made it for another price, or for another period of exclusive use.',
-    consequence: 'Nobody gets the key to the offered data. If the offer was already bought, the locked price goes back to the buyer after 7 days.',
+    consequence:
+      'Nobody gets the key to the offered data. If the offer was already bought, the locked price goes back to the buyer after 7 days.',
     remedy: 'Do not buy or confirm this offer. Tell the operator of the network.',
   });
 }

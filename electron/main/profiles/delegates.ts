@@ -288,6 +288,7 @@ function notEnded(): AppError {
   return new AppError('DELEGATE_NOT_ENDED', {
     what: 'The feeds and subscriptions on this computer have not ended yet.',
     consequence: 'Nothing was changed.',
-    remedy: 'In Settings, revoke the key that these feeds and subscriptions use. Then wait until the coins that they hold have returned to you.',
+    remedy:
+      'In Settings, revoke the key that these feeds and subscriptions use. Then wait until the coins that they hold have returned to you.',
   });
 }

@@ -103,6 +103,7 @@ function mismatch(difference: Sentence): AppError {
   return new AppError('NETWORK_CHAIN_MISMATCH', {
     what: say`The chain is not the one that the network file describes: ${difference}.`,
     consequence: 'Nothing was signed or sent. Your keys and data are unchanged.',
-    remedy: 'Check the address of the blockchain server (chain node). If the address is right, ask the operator for the network file of this chain.',
+    remedy:
+      'Check the address of the blockchain server (chain node). If the address is right, ask the operator for the network file of this chain.',
   });
 }

@@ -255,7 +255,8 @@ function insufficientForRaise(account: Hex): AppError {
     'CHAIN_INSUFFICIENT_FUNDS',
     {
       what: say`Fees have risen, and the account ${account} does not hold enough coins for the higher fee.`,
-      consequence: 'The transaction was already signed with a lower fee than the chain now needs. The chain may still record it when fees fall.',
+      consequence:
+        'The transaction was already signed with a lower fee than the chain now needs. The chain may still record it when fees fall.',
       remedy: 'Ask the network operator for coins, then repeat the step.',
     },
     { data: { account } },

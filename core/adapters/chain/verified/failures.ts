@@ -55,7 +55,8 @@ export function forked({ height, blocks }: Fork): AppError {
     {
       what: say`The validators have signed two conflicting histories at block ${height} (${blocks.map(({ url }) => url).join(', ')}).`,
       consequence: 'This computer has stopped using the chain, and keeps both blocks as evidence.',
-      remedy: 'Tell the network operator. By replacing a validator, the operator can set a new checkpoint, the block from which programs verify the chain. See "vouchsafe network anchor".',
+      remedy:
+        'Tell the network operator. By replacing a validator, the operator can set a new checkpoint, the block from which programs verify the chain. See "vouchsafe network anchor".',
     },
     { data: { height } },
   );

@@ -44,7 +44,10 @@ export function brokerAddressOf(address: string): BrokerAddress {
       say`Use + for one whole level and # for all levels at the end, as in plant/+/press/#.`,
     );
   if (/^\$(share|queue)\//.test(topic))
-    throw addressInvalid(say`An MQTT shared subscription ($share) cannot be used, because it would take messages away from other programs.`, say`Give the topic without $share and the group name.`);
+    throw addressInvalid(
+      say`An MQTT shared subscription ($share) cannot be used, because it would take messages away from other programs.`,
+      say`Give the topic without $share and the group name.`,
+    );
   // A Sparkplug filter must cover all message types.
   // Without birth messages nothing can be decoded, and without data and death messages an old value would seem valid for ever.
   const [namespace, , type = '+', , device = '#'] = topic.split('/');

@@ -12,7 +12,11 @@ export const source: SourceKind = {
   discoversByListening: true,
   check: async ({ address }) => brokerAddressOf(address).text,
   checkChoice({ historyFromMs, rules = [] }) {
-    if (historyFromMs !== undefined) throw choiceInvalid(say`A broker keeps no history, so this source cannot read past readings.`, say`Leave out the start of the history.`);
+    if (historyFromMs !== undefined)
+      throw choiceInvalid(
+        say`A broker keeps no history, so this source cannot read past readings.`,
+        say`Leave out the start of the history.`,
+      );
     const invalid = rules.find(({ match }) => !isTopicFilter(match));
     if (invalid !== undefined)
       throw choiceInvalid(

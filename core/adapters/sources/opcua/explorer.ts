@@ -210,7 +210,12 @@ class ServerExplorer implements Explorer {
         return [id, { live: { ...live, id }, variable }];
       }),
     );
-    return ids.map((id) => views.get(id) ?? { live: noValue(id, say`This entry cannot be used: its value is not a single number or text, or this OPC UA user may not read it.`) });
+    return ids.map(
+      (id) =>
+        views.get(id) ?? {
+          live: noValue(id, say`This entry cannot be used: its value is not a single number or text, or this OPC UA user may not read it.`),
+        },
+    );
   }
 
   /** Caches a variable, and evicts the least recently used one if the cache is full. */

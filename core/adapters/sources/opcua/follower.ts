@@ -177,7 +177,10 @@ export class Follower {
     const userNotes = this.#subscriptions.facts();
     if (moved > 0)
       userNotes.push(say`The server has renumbered its nodes. For ${moved} of the variables, the earlier history is not read.`);
-    if (retimed > 0) userNotes.push(say`For ${retimed} of the variables, past readings are not fetched from the server, because these variables do not use the OPC UA source timestamp.`);
+    if (retimed > 0)
+      userNotes.push(
+        say`For ${retimed} of the variables, past readings are not fetched from the server, because these variables do not use the OPC UA source timestamp.`,
+      );
     this.#context.inform?.(userNotes);
     const batch = this.#context.journal.batch();
     for (const { series, isRenamed } of variables) if (!isRenamed) batch.resolve('other-variable', series.name);

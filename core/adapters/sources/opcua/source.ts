@@ -14,7 +14,8 @@ export const source: SourceKind = {
   checkChoice({ picks, timeField, rules, rebirth, clientId, alpn }) {
     if (picks.length === 0)
       throw choiceInvalid(say`No value of the OPC UA server is chosen.`, say`Browse the server, and choose at least one value.`);
-    if (rebirth || clientId || alpn) throw choiceInvalid(say`The settings for Sparkplug rebirth, client id and ALPN apply only to an MQTT broker.`, say`Leave it out.`);
+    if (rebirth || clientId || alpn)
+      throw choiceInvalid(say`The settings for Sparkplug rebirth, client id and ALPN apply only to an MQTT broker.`, say`Leave it out.`);
     checkRules({ timeField, rules });
   },
   start: async (context) => (await import('./subscriber.ts')).start(context),

@@ -208,7 +208,13 @@ export class Ceremonies {
 function nodesMissing(awaited: readonly NodeState[]): AppError {
   const failures = awaited.flatMap(({ failure }) => failure ?? []);
   return new AppError('CEREMONY_NODES_MISSING', {
-    what: listed([say`The nodes of these companies have not contributed to the ceremony, so they would refuse to sign its proving keys: ${namesOf(awaited)}.`, ...failures], ' '),
+    what: listed(
+      [
+        say`The nodes of these companies have not contributed to the ceremony, so they would refuse to sign its proving keys: ${namesOf(awaited)}.`,
+        ...failures,
+      ],
+      ' ',
+    ),
     consequence: 'The phase stays open.',
     remedy: 'Finish the phase when these nodes work again. If a node has missed phase 1, discard the ceremony and begin again.',
   });

@@ -94,7 +94,8 @@ export class FoundingDriver implements BackgroundTask {
     const known = await this.#openRun();
     if (known !== undefined && isDeepStrictEqual(known.planned.plan.settings, settings)) return known;
     const planned = plannedNetwork({ settings, chainId: randomChainId(random), timestampSeconds: Math.floor(clock.nowMs() / 1000) });
-    if (planned.proposer.account !== keys.account.address) throw planInvalid(say`Only the first founder, the company that proposed the new network, may send the plan for founding it.`);
+    if (planned.proposer.account !== keys.account.address)
+      throw planInvalid(say`Only the first founder, the company that proposed the new network, may send the plan for founding it.`);
     await founder.consent(planned, []);
     await approvals.decide(planned.id, 'approved');
     await documents.save(planDocument, { version: 1, plan: planned.plan });

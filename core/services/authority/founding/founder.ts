@@ -66,7 +66,8 @@ export class Founder {
       const sender = await this.#base.authentication.signer(request, (keyId) => keyId);
       const { plan, consents } = readJsonBody(bodyBytes(request), founderRequestSchema);
       const planned = plannedNetwork(plan);
-      if (sender !== planned.proposer.requestKey) throw planInvalid(say`Only the first founder, the company that proposed the new network, may send the plan for founding it.`);
+      if (sender !== planned.proposer.requestKey)
+        throw planInvalid(say`Only the first founder, the company that proposed the new network, may send the plan for founding it.`);
       return { version: 3, piece: await this.consent(planned, consents) };
     });
   }
@@ -107,7 +108,9 @@ export class Founder {
     // Each change of the validators, or of who controls them, begins a new epoch. Handing over control cannot also change their list.
     // So if epoch 1 is the hand-over, the validators are still those of the genesis document.
     if (epoch.number !== 1 || epoch.authorities !== contract)
-      throw planInvalid(say`The company that proposed the network has not handed over control of the planned validators to the authority services of all founders.`);
+      throw planInvalid(
+        say`The company that proposed the network has not handed over control of the planned validators to the authority services of all founders.`,
+      );
   };
 
   async #started() {

@@ -196,7 +196,8 @@ function nameTaken(): AppError {
   return new AppError('NAME_TAKEN', {
     what: 'This name, or one that looks like it, is confirmed for another member.',
     consequence: 'The name was not confirmed.',
-    remedy: "Make the name unique by adding the company's town and commercial register number. If the other member uses the name without a right to it, the operators must revoke that member.",
+    remedy:
+      "Make the name unique by adding the company's town and commercial register number. If the other member uses the name without a right to it, the operators must revoke that member.",
   });
 }
 

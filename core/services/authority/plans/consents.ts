@@ -76,7 +76,9 @@ export async function checkPlan(
   if (secondsLeft <= 0 || secondsLeft > APPROVAL_SECONDS + ATTEMPT_SECONDS)
     throw planInvalid(say`The change has expired, or the clock of an authority is wrong.`);
   if (state !== undefined && !isDeepStrictEqual(state, plan.start))
-    throw planInvalid(say`The change was planned for another state of the network than this node sees now. For example, another change may have taken effect first.`);
+    throw planInvalid(
+      say`The change was planned for another state of the network than this node sees now. For example, another change may have taken effect first.`,
+    );
   const cardInPlan = plan.cards.find(({ authority }) => authority.account === keys.account.address);
   if (cardInPlan !== undefined || state === undefined) {
     const own = await authorityNodeCard(home);

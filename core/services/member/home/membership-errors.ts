@@ -74,7 +74,9 @@ export function notLive(address: Hex, role: keyof typeof roleLabels, cause?: App
   return new AppError(
     'IDENTITY_NOT_LIVE',
     {
-      what: cause?.sentences.what ?? say`The account (pseudonym) ${address} is not registered as ${roleLabels[role]}, or its registration has ended.`,
+      what:
+        cause?.sentences.what ??
+        say`The account (pseudonym) ${address} is not registered as ${roleLabels[role]}, or its registration has ended.`,
       consequence: 'Nothing was proved and nothing was sent.',
       remedy:
         cause?.sentences.remedy ?? say`Use an account that is registered as ${roleLabels[role]}, or ask the operator to approve this role.`,

@@ -53,7 +53,10 @@ interface Renewal {
  */
 export async function renewCertificates(home: string, lock: DocumentLock, onSealed: (code: string) => void): Promise<Renewal> {
   if (isNode(home))
-    refuse(say`This command does not renew the certificates of nodes. Each node has its own certificate.`, say`To replace yours, run \`vouchsafe node move --host HOST --new-certificate\`.`);
+    refuse(
+      say`This command does not renew the certificates of nodes. Each node has its own certificate.`,
+      say`To replace yours, run \`vouchsafe node move --host HOST --new-certificate\`.`,
+    );
   const operator = await openOperatorHome(home, lock);
   const stores: HomeStore[] = [];
   try {

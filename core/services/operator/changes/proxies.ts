@@ -77,7 +77,9 @@ export function nextProxies({ network }: SignedNetwork, change: ProxyChange): Pr
       say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`,
     );
   if (staying.length < storageQuorum(threshold))
-    refuseChange(say`If ${threshold} storage nodes must work together for a delivery (the threshold), a network needs at least ${storageQuorum(threshold)} storage nodes.`);
+    refuseChange(
+      say`If ${threshold} storage nodes must work together for a delivery (the threshold), a network needs at least ${storageQuorum(threshold)} storage nodes.`,
+    );
   if (network.markets.length >= MARKETS_MAX) refuseChange(say`A network can have at most ${MARKETS_MAX} markets.`);
   return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
 }

@@ -299,7 +299,9 @@ function checkPlan(plan: NetworkPlan): void {
       say`The threshold must be between 1 and the number of storage nodes. It says how many storage nodes must work together for a delivery.`,
     );
   if (plan.proxies < storageQuorum(plan.threshold))
-    throw planInvalid(say`If ${plan.threshold} storage nodes must work together for a delivery (the threshold), a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`);
+    throw planInvalid(
+      say`If ${plan.threshold} storage nodes must work together for a delivery (the threshold), a network needs at least ${storageQuorum(plan.threshold)} storage nodes.`,
+    );
   if (plan.firstPort !== 0 && !(plan.firstPort + countPorts(plan) - 1 <= PORT_MAX))
     throw planInvalid(
       say`The validators, the key service (PKG) and the storage nodes need ${countPorts(plan)} ports, and no port can be above ${PORT_MAX}.`,

@@ -71,8 +71,14 @@ async function stepsBeforeFirstCheckpoint(network: Network, provider: ChainProvi
   ]);
   const steps = [
     updateStep(say`Update Vouchsafe on all validators, and restart them.`, nodes),
-    updateStep(say`Update and restart each authority service. If an authority service reads the chain from its own chain node, update and restart that node too.`, authorities),
-    { text: say`Update Vouchsafe on each operator's computer. Older versions cannot change a network file that contains a checkpoint.`, isDone: null },
+    updateStep(
+      say`Update and restart each authority service. If an authority service reads the chain from its own chain node, update and restart that node too.`,
+      authorities,
+    ),
+    {
+      text: say`Update Vouchsafe on each operator's computer. Older versions cannot change a network file that contains a checkpoint.`,
+      isDone: null,
+    },
   ];
   if (network.markets.length === 0) steps.push({ text: say`Upgrade the network to version 2.`, isDone: false });
   return steps;

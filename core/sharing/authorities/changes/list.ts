@@ -39,7 +39,9 @@ export function requireDistinct(cards: Cards): void {
   for (const { name, url, account, requestKey, messageKey } of cards) {
     const identifiers = [`name ${name.normalize('NFKC').trim().toLowerCase()}`, new URL(url).href, account, requestKey, messageKey];
     if (identifiers.some((mark) => seen.has(mark)))
-      throw changeInvalid(say`${name} has the name, the address or a key of another authority service. Each authority service needs its own.`);
+      throw changeInvalid(
+        say`${name} has the name, the address or a key of another authority service. Each authority service needs its own.`,
+      );
     for (const mark of identifiers) seen.add(mark);
   }
 }
@@ -71,7 +73,9 @@ export function requireOnlyListChanged(known: string, proposed: string, next: Ca
     if (next.some((card) => card.account === account && (card.requestKey !== requestKey || card.messageKey !== messageKey)))
       throw wrongCard(name);
   if (canonicalize(present.filter((card) => hasCard(next, card))) !== canonicalize(next.filter((card) => hasCard(present, card))))
-    throw changeInvalid(say`The proposal is invalid, because it changes the order of the authorities. The authority services that stay in the network must be listed in the same order as in the current network file.`);
+    throw changeInvalid(
+      say`The proposal is invalid, because it changes the order of the authorities. The authority services that stay in the network must be listed in the same order as in the current network file.`,
+    );
 }
 
 export function wrongCard(name: string): Error {

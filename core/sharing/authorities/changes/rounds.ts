@@ -102,7 +102,9 @@ export class ChangeRounds {
     this.#id = documentId({ attempt, pieces: [] });
     requireDistinct(next);
     if (number !== state.changes + 1)
-      throw changeInvalid(say`Changes to the list of authority services are numbered in order. This change has the number ${number}, but the chain expects ${state.changes + 1}.`);
+      throw changeInvalid(
+        say`Changes to the list of authority services are numbered in order. This change has the number ${number}, but the chain expects ${state.changes + 1}.`,
+      );
     const fits = this.isFounding
       ? this.next.join() === state.accounts.join() && hasCard(next, attempt.proposer)
       : this.#parameters !== null;

@@ -81,7 +81,9 @@ async function compareWithTable({ openHome }: MemberContext, target: GrowingTarg
     if (!isAppError(error)) throw error;
     return {
       lastOfOtherFeeds: -1,
-      warnings: [say`Vouchsafe cannot check whether the fleet's table already has data under this machine name. ${sentenceOf(error.sentences.what)}`],
+      warnings: [
+        say`Vouchsafe cannot check whether the fleet's table already has data under this machine name. ${sentenceOf(error.sentences.what)}`,
+      ],
     };
   }
   const { otherName, lastOfOtherFeeds } = holdings;
@@ -108,13 +110,20 @@ export async function checkMachine(member: MemberContext, subscriptions: Subscri
   const currentFleet = subscriptions.fleets.destinationOf(listingId)?.fleet;
 
   if (currentFleet !== undefined && (currentFleet.name !== fleet.name || currentFleet.machine !== known?.name))
-    throw cannotBuy('MACHINE_EXISTS', say`This feed already supplies the readings of the machine "${currentFleet.machine}" in the fleet "${currentFleet.name}".`);
+    throw cannotBuy(
+      'MACHINE_EXISTS',
+      say`This feed already supplies the readings of the machine "${currentFleet.machine}" in the fleet "${currentFleet.name}".`,
+    );
   if (known === undefined && fleet.machines.length >= MACHINES_MAX)
     throw cannotBuy('FLEET_FULL', say`A fleet has at most ${MACHINES_MAX} machines.`, say`Create another fleet.`);
   const isKnownFeed = known?.listingId === listingId;
   const customer = request.customer ?? (isKnownFeed ? known.customer : undefined);
   if (known !== undefined && known.customer !== customer)
-    throw cannotBuy('MACHINE_EXISTS', say`The fleet already has a machine "${known.name}", whose readings come from another supplier.`, say`Choose another name.`);
+    throw cannotBuy(
+      'MACHINE_EXISTS',
+      say`The fleet already has a machine "${known.name}", whose readings come from another supplier.`,
+      say`Choose another name.`,
+    );
   requireFit(
     { template: fleet.template, customer },
     listing,

@@ -205,7 +205,10 @@ function requireById<One extends { readonly subscriptionId: Hex }>(all: readonly
   const start = `0x${idPrefix.toLowerCase().replace(/^0x/, '')}`;
   const [found, other] = start === '0x' ? [] : all.filter(({ subscriptionId }) => subscriptionId.startsWith(start));
   if (found !== undefined && other === undefined) return found;
-  const what = found === undefined ? say`You have no such subscription.` : say`More than one subscription has an id that begins with these characters.`;
+  const what =
+    found === undefined
+      ? say`You have no such subscription.`
+      : say`More than one subscription has an id that begins with these characters.`;
   throw cannotBuy('SUBSCRIPTION_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }
 

@@ -216,7 +216,10 @@ export function isSameClient({ address, machine }: StoredSource, other: Machine)
 export async function validateNewAddress(kind: SourceKindName, given: SourceAddress): Promise<string> {
   const found = await kindAt(given.address);
   if (found?.name === kind) return found.check(given);
-  throw choiceInvalid(say`The new address is for another kind of source. For example, an OPC UA source cannot switch to an MQTT broker.`, say`Check the address, or add a new source for it.`);
+  throw choiceInvalid(
+    say`The new address is for another kind of source. For example, an OPC UA source cannot switch to an MQTT broker.`,
+    say`Check the address, or add a new source for it.`,
+  );
 }
 
 function connectionEnded(): AppError {

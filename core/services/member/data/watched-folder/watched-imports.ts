@@ -186,6 +186,7 @@ function repeatedRowsError({ name }: FileDataset): AppError {
   return new AppError('IMPORT_REPEATS_ROWS', {
     what: say`This file has rows that the dataset "${name}" has too.`,
     consequence: 'Its new rows, if any, are not imported yet.',
-    remedy: 'When the file is complete, import it by hand. The two datasets then have rows in common, so an exclusive sale of one also applies to the other.',
+    remedy:
+      'When the file is complete, import it by hand. The two datasets then have rows in common, so an exclusive sale of one also applies to the other.',
   });
 }

@@ -119,6 +119,7 @@ function describeContents(table: StoredTable | null, isSealed: boolean): Sentenc
   contents.push(
     say`Every reading of the table, without encryption (rows: ${rows}, columns: ${columns.length}). Check that the terms of use allow you to pass it on.`,
   );
-  if (isSealed) contents.push(say`The data of a sealed share. The seal does not protect this file. Anyone who gets the file can read the data.`);
+  if (isSealed)
+    contents.push(say`The data of a sealed share. The seal does not protect this file. Anyone who gets the file can read the data.`);
   return contents;
 }

@@ -63,7 +63,9 @@ async function verifyProof({ openHome }: MemberContext, facts: TradeFacts): Prom
       text: say`The recorded proof is not valid for this request and this record. Do not rely on it, and tell the network's operator.`,
     };
   const valid = say`This computer verified the offer's zero-knowledge proof with the key in your network file.`;
-  const text = provesEveryReading(facts) ? say`${valid} The additional proofs about individual readings were checked by the smart contract, and were not checked again here.` : valid;
+  const text = provesEveryReading(facts)
+    ? say`${valid} The additional proofs about individual readings were checked by the smart contract, and were not checked again here.`
+    : valid;
   return { outcome: 'passed', text };
 }
 

@@ -69,7 +69,10 @@ export function describeProof(facts: TradeFacts): StepReport {
   if (signals === null) return { state: 'done', summary };
 
   const details = [
-    textDetail(say`What it states`, say`The dataset whose fingerprint (root) the owner recorded has columns whose statistics meet these conditions.`),
+    textDetail(
+      say`What it states`,
+      say`The dataset whose fingerprint (root) the owner recorded has columns whose statistics meet these conditions.`,
+    ),
     textDetail(say`What it hides`, say`Every reading, and the exact statistics, such as the lowest value and the mean.`),
     textDetail(say`What the offer shows`, describeDisclosure(facts)),
   ];
@@ -144,6 +147,7 @@ export function provesEveryReading({ offer, events: { verified } }: TradeFacts):
 }
 
 function describeKeys({ market }: TradeFacts): Sentence {
-  if (market?.ceremony === undefined) return say`These are development keys, which one party made alone. There was no ceremony, in which several members make the keys together.`;
+  if (market?.ceremony === undefined)
+    return say`These are development keys, which one party made alone. There was no ceremony, in which several members make the keys together.`;
   return say`According to the network file, these keys were made jointly, in a procedure called a ceremony. Nobody can forge a proof if at least one contributor in each phase of the ceremony was honest.`;
 }

@@ -27,6 +27,9 @@ export function findShare<Item>(
   const running = matching.filter((item) => !describe(item).isEnded);
   const [found, other] = running.length > 0 ? running : matching;
   if (found !== undefined && other === undefined) return found;
-  const what = found === undefined ? say`You have no such share.` : say`More than one share has this name, or an id that begins with these characters.`;
+  const what =
+    found === undefined
+      ? say`You have no such share.`
+      : say`More than one share has this name, or an id that begins with these characters.`;
   throw shareError('SHARE_UNKNOWN', what, say`Look up the id in the list, and try again.`);
 }

@@ -181,6 +181,7 @@ function topUpsUsed(name: string): AppError {
   return new AppError('DELEGATE_TOP_UPS_USED', {
     what: say`The delegate ${name} is low on coins, and has used all top-ups that you allowed.`,
     consequence: 'It gets no more coins, so its purchases and offers may stop.',
-    remedy: "If you expected this spending, set the delegate's working balance again to allow more top-ups. Otherwise end the delegate, because its keys may be stolen.",
+    remedy:
+      "If you expected this spending, set the delegate's working balance again to allow more top-ups. Otherwise end the delegate, because its keys may be stolen.",
   });
 }

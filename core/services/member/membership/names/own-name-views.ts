@@ -38,7 +38,9 @@ async function revealedBy({ documents, keysOf, pseudonyms }: LocalHome, { addres
   const funder = keysOf(funderIndex).account.address;
   const revealed = [say`All past and future trades, requests and subscriptions of ${address}, including those of unlisted listings.`];
   if (named !== undefined)
-    revealed.push(say`The account (pseudonym) ${funder} from which this delegate gets its coins, the trades of that account, and the payout address ${named.payout}.`);
+    revealed.push(
+      say`The account (pseudonym) ${funder} from which this delegate gets its coins, the trades of that account, and the payout address ${named.payout}.`,
+    );
   const linked = delegates.filter(
     (other) => other !== named && (other.pseudonymIndex === funderIndex || other.payout === (named?.payout ?? address)),
   );

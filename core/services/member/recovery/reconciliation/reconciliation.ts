@@ -106,7 +106,9 @@ export class Reconciliation implements Feature<'reconciliation.'> {
     this.#olderFile = await prepare(this.#member.openHome, signal);
     if (this.#olderFile === undefined) this.#reopen();
     else if (before?.text !== this.#olderFile.text)
-      this.#notify(say`You cannot trade until you accept the older network file that the restored network uses. Accept it in the app or with "vouchsafe network reconcile".`);
+      this.#notify(
+        say`You cannot trade until you accept the older network file that the restored network uses. Accept it in the app or with "vouchsafe network reconcile".`,
+      );
   }
 
   /** Accepts the older network file if `code`, which the user has entered, matches the file's short fingerprint. Safe to repeat. */

@@ -82,7 +82,9 @@ export function columnsOf(
 export function cadenceOf({ periodSeconds, zone: zoneText, every }: Pick<FeedChoice, 'periodSeconds' | 'zone' | 'every'>): Cadence {
   // Periods must be whole minutes, because the store of incoming readings (the journal) groups new arrivals by the minute.
   if (!isPeriodLength(periodSeconds) || periodSeconds % 60 !== 0)
-    throw invalidChoice('A period must last from 15 minutes to 1 day, in whole minutes that divide a day. For example, 30 minutes or 8 hours would work.');
+    throw invalidChoice(
+      'A period must last from 15 minutes to 1 day, in whole minutes that divide a day. For example, 30 minutes or 8 hours would work.',
+    );
   const parsedZone = zoneText === undefined ? undefined : readZone(zoneText);
   if (parsedZone?.ok === false)
     throw invalidChoice(

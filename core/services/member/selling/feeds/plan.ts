@@ -217,6 +217,8 @@ function becomesPublic({ admits, recordWithinSeconds, hours }: FeedChoice, hasCh
     ...(chartLater ? [say`The listing gets a chart once a period meets the conditions and has at least ${RUN_VALUES_MIN} rows.`] : []),
     say`Every member sees the offers to subscribers, with their columns, conditions and price.`,
     say`These offers show when the machine ran, how many rows each period has, and which periods missed the conditions.`,
-    ...(recordWithinSeconds ? [say`Even without buyers, the feed's records in the network show when the machine ran and when its readings met the conditions.`] : []),
+    ...(recordWithinSeconds
+      ? [say`Even without buyers, the feed's records in the network show when the machine ran and when its readings met the conditions.`]
+      : []),
   ];
 }

@@ -51,8 +51,12 @@ export function lossesOf({ losses, every }: CutPlan, columns: readonly Column[],
   const texts = every === null || every.take === 'last' ? [] : columns.filter(({ kind }) => kind === 'text').map(({ title }) => title);
   return [
     ...losses,
-    ...(blankRows === 0 ? [] : [say`Number of rows without a value in the chosen columns: ${blankRows}. The buyer still gets the timestamps of these rows.`]),
-    ...(texts.length === 0 ? [] : [say`Texts cannot be averaged, so these columns keep the last text of each interval: ${titleList(texts)}.`]),
+    ...(blankRows === 0
+      ? []
+      : [say`Number of rows without a value in the chosen columns: ${blankRows}. The buyer still gets the timestamps of these rows.`]),
+    ...(texts.length === 0
+      ? []
+      : [say`Texts cannot be averaged, so these columns keep the last text of each interval: ${titleList(texts)}.`]),
     ...columns.flatMap((column) => roundingNote(column) ?? []),
   ];
 }

@@ -30,13 +30,20 @@ export async function identifyPartner(
 ): Promise<Hex> {
   const { stored, share } = own;
   if ([code, name, again].filter(Boolean).length !== 1 || (again && share.confirmed === null))
-    throw shareError('SHARE_INVALID', say`To confirm a partner, give either the code on the partner's screen or the partner's confirmed name.`);
+    throw shareError(
+      'SHARE_INVALID',
+      say`To confirm a partner, give either the code on the partner's screen or the partner's confirmed name.`,
+    );
   if (again && share.confirmed !== null) return share.confirmed.partner;
 
   const addresses = listAskers(openHome, own, book).flatMap(({ address, canBeConfirmed }) => (canBeConfirmed ? address : []));
   if (addresses.length === 0) {
     const what = say`Nobody has accepted this invitation yet.`;
-    throw shareError('SHARE_PARTNER_UNKNOWN', what, say`Wait until your partner has accepted the invitation. Your partner's screen then shows the code that you need.`);
+    throw shareError(
+      'SHARE_PARTNER_UNKNOWN',
+      what,
+      say`Wait until your partner has accepted the invitation. Your partner's screen then shows the code that you need.`,
+    );
   }
 
   if (name) return namedPartner(openHome, addresses, companyName(name));

@@ -119,7 +119,11 @@ export async function planFeedShare(
           ? say`They can see which periods are delivered, and the rough size of each. That shows when the machine ran.`
           : say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
         ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
-        ...(hasDeadline ? [say`Even without buyers, the feed's records in the network show when the machine ran and when its readings met the conditions.`] : []),
+        ...(hasDeadline
+          ? [
+              say`Even without buyers, the feed's records in the network show when the machine ran and when its readings met the conditions.`,
+            ]
+          : []),
         seenWithInvitation,
         ...((existing ? existing.feed?.hours : requestedFeed.hours) ? [say`The invitation also shows the working hours.`] : []),
       ],

@@ -109,7 +109,8 @@ async function shareChoiceOf(context: SupplyContext, supply: Supply, request: Ma
   const { machine: name, source, fromMs = context.member.openHome.clock.nowMs() } = request;
   if (!isMachineName(name)) throw invalid(say`A machine's name has at most ${MACHINE_NAME_MAX} visible characters, and no slash.`);
   const series = template.columns.map(({ title }) => requireMatch(request.columns, title));
-  if (request.columns.length > series.length) throw invalid(say`You can choose series only for columns of the fleet's template, and only one series for each column.`);
+  if (request.columns.length > series.length)
+    throw invalid(say`You can choose series only for columns of the fleet's template, and only one series for each column.`);
 
   const existingMachine = findMachine(supply, name);
   const isRunning = existingMachine !== undefined && (await supply.stateOfMachine(existingMachine)) !== 'ended';
@@ -180,7 +181,10 @@ export async function answerColumns(context: SupplyContext, supply: Supply, requ
     const position = columns.findIndex((column) => column.title === title);
     if (position < 0) throw invalid(say`The template has no column "${title}".`);
     if ((present[position]?.series ?? series) !== series)
-      throw invalid(say`The column "${title}" has a series already.`, say`To choose a different series, end the machine in Vouchsafe, and then add it again.`);
+      throw invalid(
+        say`The column "${title}" has a series already.`,
+        say`To choose a different series, end the machine in Vouchsafe, and then add it again.`,
+      );
     return position;
   });
   const answered = columns.slice(0, Math.max(present.length, ...positions.map((position) => position + 1)));

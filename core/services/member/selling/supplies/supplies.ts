@@ -119,7 +119,10 @@ export class Supplies implements Feature<'supply.'> {
     const live = matching.filter(({ record, customer }) => !record.letter.isWithdrawn && !isShutOut(record.letter, customer));
     const [found, other] = live.length > 0 ? live : matching.slice(0, 1);
     if (found !== undefined && other === undefined) return found;
-    const what = found === undefined ? say`You supply no such fleet.` : say`More than one fleet has this name, or an id that begins with these characters.`;
+    const what =
+      found === undefined
+        ? say`You supply no such fleet.`
+        : say`More than one fleet has this name, or an id that begins with these characters.`;
     throw shareError('SUPPLY_UNKNOWN', what, say`Look up the id in the list, and try again.`);
   }
 
