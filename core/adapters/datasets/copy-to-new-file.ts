@@ -42,6 +42,7 @@ export async function copyToNewFile(
 ): Promise<{ readonly sha256: Hex; readonly bytes: number }> {
   const hash = createHash('sha256');
   const output = createWriteStream(target, { flags: 'wx', flush: true });
+  const closed = new Promise<void>((resolve) => output.once('close', resolve));
   let opened = false;
   let copied = 0;
   output.once('open', () => {
@@ -58,6 +59,8 @@ export async function copyToNewFile(
   try {
     await pipeline(source, hashed, output, { signal });
   } catch (cause) {
+    // The source can fail while the file is still being created, so wait until we know whether there is a file to delete.
+    await closed;
     if (opened) await rm(target, { force: true });
     signal?.throwIfAborted();
     if (isAppError(cause)) throw cause;

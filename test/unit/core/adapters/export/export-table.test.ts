@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Ajv } from 'ajv';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { copyToNewFile } from '../../../../../core/adapters/datasets/copy-to-new-file.ts';
 import { exportFormatOf, exportTable } from '../../../../../core/adapters/export/export-table.ts';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { type ExportFormat, exportFormats } from '../../../../../core/dataset/table/exported.ts';
@@ -162,5 +163,14 @@ test("refuses a table that exceeds Excel's limits, and leaves no file", async ()
   const target = { path, format: 'xlsx', replaces: false } as const;
   await expect(exportTable(long, target, '', {})).rejects.toMatchObject({ code: 'EXPORT_NOT_POSSIBLE' });
   await expect(exportTable({ ...table, rows: 2_000_000 }, target, '', {})).rejects.toMatchObject({ code: 'EXPORT_NOT_POSSIBLE' });
+  expect(() => readFileSync(path)).toThrow();
+});
+
+test('leaves no file if the data fails before the file is open', async () => {
+  const failing = { [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(new Error('no data')) }) };
+  const path = join(folder, 'early.csv');
+  // A file that was left behind would make a later attempt fail with FILE_EXISTS.
+  for (let attempt = 0; attempt < 20; attempt++)
+    await expect(copyToNewFile(failing, path, 0, {})).rejects.toMatchObject({ code: 'FILE_NOT_WRITABLE' });
   expect(() => readFileSync(path)).toThrow();
 });
