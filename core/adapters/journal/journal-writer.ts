@@ -152,7 +152,7 @@ export class JournalWriter {
     this.#dropWhile(isFull);
     if (!isFull()) return;
     const error = new AppError('JOURNAL_FULL', {
-      what: 'The storage of this source is full of readings that a feed still needs.',
+      what: 'This source has no storage space left, and a feed still needs all of its stored readings.',
       consequence:
         'The source takes no new readings. If you send them with Telegraf, Telegraf keeps them for a while and sends them again.',
       remedy: 'Resume or end the feeds of this source.',

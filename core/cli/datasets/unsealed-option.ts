@@ -12,6 +12,6 @@ export interface UnsealedOptions {
 export function acceptUnsealedOption(): Option {
   return new Option(
     '--accept-unsealed',
-    "agree that the network's operator can read this data; needed if the same readings are in a sealed share, which only you and your partners can read",
+    "agree that the network's operator can read this data; needed if the same readings are in a sealed share, which is encrypted for your partners",
   );
 }

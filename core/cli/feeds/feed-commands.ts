@@ -127,7 +127,7 @@ export function feedCommand(): Command {
     .option('--drop-range <title...>', 'remove the promised range of these columns')
     .option(
       '--public-conditions',
-      'if only you and your partners can read the feed (it is sealed): agree that every member can see its new conditions, with their column names and limits',
+      'if the feed is sealed (encrypted for your partners): agree that every member can see its new conditions, with their column names and limits',
     )
     .option('--zone <zone>', 'the time zone of the working hours')
     .option('--no-hours', 'remove the working hours and the days off')

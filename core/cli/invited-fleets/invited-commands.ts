@@ -131,8 +131,8 @@ function addSuppliedCommands(supplied: Command): void {
   machines('resume', 'resume sending after a pause')
     .option('--with-paused', 'also send the readings that were collected during the pause (default: they are never sent)')
     .action(async (fleet, names, options) => (await customer()).resume(fleet, names, options));
-  machines('end', 'stop sending permanently; the maker keeps the data that it has received').action(async (fleet, names, options) =>
-    (await customer()).end(fleet, names, options),
+  machines('end', 'stop sending, unless you add the machine again; the maker keeps the data that it has received').action(
+    async (fleet, names, options) => (await customer()).end(fleet, names, options),
   );
   const answer = about(
     'answer',

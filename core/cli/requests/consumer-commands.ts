@@ -30,7 +30,7 @@ function requirementCommand(): Command {
     .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
     .option(
       '--check-on-delivery',
-      'for large datasets: owners need not prove every reading in advance; you get a refund if the delivered data does not meet the conditions',
+      'for large datasets: owners need not prove every reading in advance; you get a refund if the delivered data differs from what the owner recorded',
     )
     .option('--named-owners', "buy only from owners with a confirmed name, which the network's operators have checked")
     .addOption(ignoredOption('--grant-hours <number>'))

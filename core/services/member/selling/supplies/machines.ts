@@ -33,7 +33,7 @@ function findMachine({ record }: Supply, name: string): SuppliedMachine | undefi
 export function requireMachine(supply: Supply, name: string): SuppliedMachine {
   const found = findMachine(supply, name);
   if (found === undefined)
-    throw shareError('MACHINE_UNKNOWN', say`You supply no machine "${name}" to the fleet "${supply.template.name}".`);
+    throw shareError('MACHINE_UNKNOWN', say`You send no data of a machine named "${name}" to the fleet "${supply.template.name}".`);
   return found;
 }
 

@@ -168,7 +168,7 @@ test.each<[string, CutChoice, string, string]>([
   ['an empty name', { rename: [{ column: 1, title: ' ' }] }, 'PART_INVALID', 'new name'],
   ['a long name', { rename: [{ column: 1, title: 'ä'.repeat(200) }] }, 'PART_INVALID', 'new name'],
   ['a mean with too many places', { every: { ms: 1000, take: 'mean' }, round: [{ column: 1, places: 12 }] }, 'PART_INVALID', '12 decimal'],
-  ['intervals too short for a gap', { every: { ms: 1, take: 'last' } }, 'PART_INVALID', 'gap'],
+  ['intervals too short for a gap', { every: { ms: 1, take: 'last' } }, 'PART_INVALID', 'so far apart in time'],
 ])('refuses %s', async (_, choice, code, words) => {
   const table = tableOf(times([0, 10 ** 7]), numbers('a', [1, 2]), numbers('b', [3, 4]), texts(['x', 'y']));
   await expect(cut(table, choice)).rejects.toMatchObject(refusal(code, words));

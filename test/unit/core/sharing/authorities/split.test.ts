@@ -21,7 +21,7 @@ function remove(leaving: string, ...sales: Partial<TradeOffer>[]): Promise<void>
 test('refuses to remove the only judge of an open sale, and reports when the last open sale ends', async () => {
   const remedy = expect.stringContaining(english(say`${new Date(500_000_000)}`));
   await expect(remove('A', {}, { dueAt: 500_000n }, {})).rejects.toMatchObject({ code: 'CHANGE_SALES_OPEN', text: { remedy } });
-  await expect(remove('A', {})).rejects.toThrow('Only A can judge');
+  await expect(remove('A', {})).rejects.toThrow('A cannot be removed yet');
   await expect(remove('B', {})).resolves.toBeUndefined();
 });
 

@@ -38,7 +38,7 @@ test('if outdated storage nodes cannot hold all periods, the error lists those n
 test('warns if too many nodes have no room for another listing', () => {
   const full = { ...node(), freeListings: 0 };
   expect(check([full, node(), node(), node()], 0)).toEqual([]);
-  expect(check([full, node(), full, node()], 0)).toEqual([expect.stringContaining('pseudonym: 1, 3.')]);
+  expect(check([full, node(), full, node()], 0)).toEqual([expect.stringContaining('(pseudonym): 1, 3.')]);
 });
 
 test('warns if the periods that are still to come may not fit into enough nodes', () => {
