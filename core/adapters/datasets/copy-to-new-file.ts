@@ -60,6 +60,7 @@ export async function copyToNewFile(
     await pipeline(source, hashed, output, { signal });
   } catch (cause) {
     // The source can fail while the file is still being created, so wait until we know whether there is a file to delete.
+    output.destroy();
     await closed;
     if (opened) await rm(target, { force: true });
     signal?.throwIfAborted();
