@@ -48,8 +48,9 @@ export const canaries: readonly Canary[] = [
     edits: [
       {
         file: viewChange,
-        find: '  const summary = summaryOf(viewChanges);\n  if (summary === null) return false;',
-        replace: '  const summary = summaryOf(viewChanges);\n  if (summary !== null) return true;\n  if (summary === null) return false;',
+        find: '  const summary = summarizeViewChanges(viewChanges);\n  if (summary === null) return false;',
+        replace:
+          '  const summary = summarizeViewChanges(viewChanges);\n  if (summary !== null) return true;\n  if (summary === null) return false;',
       },
     ],
     caughtAs: /^S[127]/,

@@ -1,4 +1,5 @@
 /** Wraps the product's dearest modules, so that all companies and members fit into one process. */
+import { existsSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { keccak256, SigningKey } from 'ethers';
 import { loadMclBn254 } from '../../../../core/adapters/ledger/mcl-bn254.ts';
@@ -8,9 +9,9 @@ import { memoized } from './recent.ts';
 
 /** Each has a stand-in of the same name in this folder. */
 const replaced = [
-  'adapters/chain/contract-calls.ts',
-  'adapters/chain/ethers-authorities.ts',
-  'adapters/chain/network-check.ts',
+  'adapters/chain/contracts/contract-calls.ts',
+  'adapters/chain/readers/ethers-authorities.ts',
+  'adapters/chain/contracts/network-check.ts',
   'adapters/http/connection/service-connection.ts',
   'adapters/ledger/json-rpc-server.ts',
   'adapters/proving/circuit-artifacts.ts',
@@ -26,11 +27,16 @@ const shared = {
   'adapters/ledger/wasm-keccak.ts': 'loadKeccak256',
   'adapters/system/node-ed25519.ts': 'rememberingVerifier',
   'ledger/genesis.ts': 'genesisHash',
-  'sharing/network-file.ts': 'networkFileHash',
+  'sharing/network/network-file.ts': 'networkFileHash',
 };
 
 const urlOf = (path: string) => new URL(path, import.meta.url).href;
-const coreUrlOf = (path: string) => urlOf(`../../../../core/${path}`);
+
+function coreUrlOf(path: string): string {
+  const url = urlOf(`../../../../core/${path}`);
+  if (!existsSync(new URL(url))) throw new Error(`core/${path} has moved. Update its path in the list of stand-ins.`);
+  return url;
+}
 
 /** Call it before importing the product. Only a stand-in itself then gets the real module. */
 export async function installStandIns(): Promise<void> {
