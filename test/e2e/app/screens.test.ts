@@ -139,7 +139,7 @@ describe('every screen', () => {
     return readFileSync(path, 'utf8');
   }
 
-  test('the rates, the question before a payment is marked and the own statement pass axe, and nothing overflows', async () => {
+  test("the rates, the payment confirmation and a member's own statement pass axe, and nothing overflows", async () => {
     const { window } = running;
     const { press, type, choose } = handsAt(window);
     await show(window, { name: 'operator-settlement', route: '/settlement', as: 'operator' });
@@ -185,7 +185,7 @@ describe('every screen', () => {
     expect(await checkWindow(running, 'new-authority')).toEqual([]);
   });
 
-  test('the lock screen and its ways back in pass axe, and nothing overflows', async () => {
+  test('the lock screen and its recovery options pass axe, and nothing overflows', async () => {
     const { app, window } = running;
     const passphrase = 'a passphrase for the pictures';
     await Promise.all([ask(window, 'lock.changePassphrase', {}), choosePassphrase(app, passphrase)]);

@@ -69,7 +69,7 @@ test("a key that Electron's synchronous method has sealed still opens", async ()
   expect((await ask(running.window, 'lock.unlock', {})).lock).toBe('unlocked');
 });
 
-test('a keyring that does not answer counts as no keychain, and not as a reset one', async () => {
+test('a keyring that does not respond is treated as missing, not as reset', async () => {
   running = await launch({ userData, environment: { DBUS_SESSION_BUS_ADDRESS: 'disabled:' } });
   expect((await ask(running.window, 'app.get', {})).keychain).toMatchObject({ backend: 'gnome_libsecret', available: false });
   await expect(ask(running.window, 'lock.unlock', {})).rejects.toThrow(/KEYCHAIN_UNAVAILABLE/);

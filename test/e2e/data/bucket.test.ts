@@ -21,7 +21,9 @@ const template = {
   recordWithinSeconds: null,
 };
 
-test('the bucket gets a long session token, and that of an AWS profile once the user has named it', { timeout: 900_000 }, async () => {
+test("the app sends a long session token to the bucket, and an AWS profile's token once the user names the profile", {
+  timeout: 900_000,
+}, async () => {
   const tokens: unknown[] = [];
   const server = createServer(({ headers }, response) => {
     tokens.push(headers['x-amz-security-token']);

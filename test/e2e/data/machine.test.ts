@@ -86,7 +86,7 @@ async function confirmCertificate(name: string): Promise<void> {
   await hands.press('Confirm this certificate');
 }
 
-test('the test names each step that fails, until an OPC UA server is connected', async () => {
+test('the connection test names each failing step, until an OPC UA server is connected', async () => {
   await openConnect();
   await hands.type({ Address: '127.0.0.1' });
   await hands.press('Test the connection');
@@ -205,7 +205,7 @@ test("a source's page shows how to fix a changed certificate and a changed passw
   await see('Rules (1)');
 });
 
-test('a question leads to a rule, and the series goes on at another broker and topic', async () => {
+test("answering a source's question creates a rule, and a series continues from another broker and topic", async () => {
   const { window } = running;
   const next = await startBroker();
   const sending = setInterval(() => {
@@ -257,7 +257,7 @@ test('a question leads to a rule, and the series goes on at another broker and t
   await hands.agree('Cancel');
 });
 
-test('the warning about a missed birth offers rebirth requests', async () => {
+test('the warning about a missed Sparkplug birth message offers to request a new one', async () => {
   // Sparkplug B: the metric with alias 1 has the value 5.
   const data = Buffer.from('1204100150051801', 'hex');
   const sending = setInterval(() => void broker.publish('spBv1.0/hall/NDATA/saw', data), 500);
@@ -285,7 +285,7 @@ test('a listener moves to another port', async () => {
   await see(`influx://${address}`);
 });
 
-test('files for the same time, long lists and unknown codes get their answers', async () => {
+test('the user answers questions about files with overlapping times, long lists and unknown codes', async () => {
   const { window } = running;
   const seriesOf = async (name: string) => (await ask(window, 'source.series', { name })).items.map((series) => series.name);
   const folder = newFolder();
@@ -357,7 +357,7 @@ test('a user logs in with a certificate', async () => {
   expect(await hands.button('Save and set up the feed').isDisabled()).toBe(true);
 });
 
-test("a new owner's page of feeds leads to the screen", async () => {
+test('a new owner can start to connect a machine from the empty Feeds page', async () => {
   const { app, window } = running;
   const own = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const profile = { name: 'Nora', realName: 'Nora', contact: 'sample', network: { own }, restore: false };

@@ -76,7 +76,7 @@ test('a newcomer learns which ports do not answer, and keeps the application', a
   await press('Cancel');
 });
 
-test('the application goes out by itself once the authority answers, and the dot turns green last', async () => {
+test('the application is sent automatically once the authority is reachable, and Online shows once all services are', async () => {
   for (const firewall of [...net.chain, net.authority]) firewall.allow();
   await says(running, 'Awaiting approval', 120_000);
   await dot('Limited').click();
@@ -114,7 +114,7 @@ async function openMovedFile(key: Uint8Array): Promise<string> {
   return text;
 }
 
-test('after a move, a member is told the remedy, and only the genuine file reaches the profile and its delegate', async () => {
+test('after a network moves, the app says what to do, and profile and delegate accept only the genuine network file', async () => {
   const { window } = running;
   await admitWithSource();
   net.dropAll();

@@ -287,7 +287,7 @@ describe('a feed that promises completeness', () => {
     expect(await send(lines.slice(-1))).toBe(204);
   }
 
-  test('the plan suggests the promise and tidy rows, and a period with a gap is not for sale', async () => {
+  test('the feed form suggests a minimum coverage and one row per minute, and a period with a gap is not for sale', async () => {
     const { window } = running;
     await hands.become('Ada');
     await addKiln();
@@ -374,7 +374,7 @@ describe('a feed that promises completeness', () => {
     expect(await subscription()).toMatchObject({ into: table, bucket: null });
   });
 
-  test('the owner corrects it, and the subscriber gets the period with the gap after accepting', async () => {
+  test('the owner relaxes the conditions, and the subscriber gets the period with the gap after accepting them', async () => {
     const { window } = running;
     await hands.become('Ada');
     await hands.open('Feeds');
@@ -407,7 +407,7 @@ describe('a feed that promises completeness', () => {
     expect(await subscription()).toMatchObject({ title: 'Kiln 2', spent: String((7n * coin) / 4n), into: table });
   });
 
-  test('its silent machine shows on the source and on the feed', async () => {
+  test('the source and the feed both show that the machine has stopped sending', async () => {
     await hands.become('Ada');
     await hands.open('Feeds');
     await hands.row(/Kiln.*(Late|Stopped)/, 'Sources').click({ timeout: 4 * PATIENCE_MS });

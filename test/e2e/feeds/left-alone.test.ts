@@ -109,7 +109,7 @@ test('the app locks itself, and the next period still reaches the table', async 
   expect(await isKeptAwake()).toBe(true);
 });
 
-test('Quit says what would stop', async () => {
+test('quitting warns the user which work would stop', async () => {
   const question = await quitFromMenu(running.app, 'Keep running');
   expect(question).toMatch(/stops for all members.*Sources that stop: \d.*Feeds that stop: \d.*Subscriptions that stop: 1/s);
 });

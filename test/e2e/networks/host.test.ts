@@ -159,7 +159,7 @@ describe('a new host', () => {
     expect(await admissions()).toMatchObject([{ state: 'withdrawn' }, { state: 'used', usedBy: { name: 'Acme Ltd' } }]);
   });
 
-  test('the operator’s screens speak of one computer and one port', async () => {
+  test('the operator’s screens describe the network as one computer with one port', async () => {
     const { window } = host;
     const { become, open, pick, agree } = handsAt(window);
     await become('Operator');

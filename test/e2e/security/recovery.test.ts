@@ -93,7 +93,7 @@ test('a backup and its passphrase replace the passphrase', async () => {
   await showsTheOldData();
 });
 
-test('the prompt and the ways back in pass axe, and nothing overflows', async () => {
+test('the passphrase prompt and the recovery options pass axe, and nothing overflows', async () => {
   await ask(running.window, 'lock.lock', {});
   const faults = await checkSecret(running, 'secret-forgot', await secretPage(running.app));
   await pressInPrompt('Forgot your passphrase?');

@@ -85,7 +85,7 @@ test('a member reads that answers are verified, and verifies again after a resto
   await says(running, verified, 60_000);
 });
 
-test('a buyer goes back with the file of the operator, and sees what it has received but not paid', async () => {
+test("after a network restore, a buyer loads the operator's network file, and sees data that is received but unpaid", async () => {
   const { app, window } = running;
   const { become, press } = handsAt(window);
   await become('Carl');
@@ -107,7 +107,7 @@ test('a buyer goes back with the file of the operator, and sees what it has rece
   await says(running, 'Received but unpaid');
 });
 
-test('the operator revokes a pseudonym without a member', async () => {
+test('the operator revokes a pseudonym that belongs to no known member', async () => {
   const { become, type, press, agree } = handsAt(running.window);
   await become('Operator');
   await running.window.evaluate(() => location.assign('#/advanced/revoke'));

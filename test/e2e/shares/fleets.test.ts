@@ -211,7 +211,7 @@ test('forgets a removed machine without deliveries, and gives another one a new 
   await hands.row(/SN-2.*0\.2 coins/).waitFor(patience);
 });
 
-test('a dissolved fleet leaves its subscriptions, and its template makes a new one', async () => {
+test('dissolving a fleet keeps its subscriptions, and its template can create a new fleet', async () => {
   const { app, window } = running;
   await hands.pick(MENU, 'Dissolve the fleet');
   await hands.agree('Dissolve the fleet');

@@ -231,7 +231,7 @@ test('the maker sees the overheated hour, and adds a column', async () => {
   await row(/Acme.*Not answered: Speed/).waitFor();
 });
 
-test('the customer answers the new column, pauses, and confirms after a restore', async () => {
+test('the customer accepts or declines the new column for each machine, pauses, and confirms after a restore', async () => {
   const { window, userData } = customer;
   const { open, press, pick, agree, row } = handsAt(window);
   await supplied();
@@ -269,7 +269,7 @@ test('the customer answers the new column, pauses, and confirms after a restore'
   await picture(customer, 'invited-shares');
 });
 
-test('a machine’s feed fills an empty column and skips its pause, and a template asks about kelvins', async () => {
+test('a feed offers to fill an empty column and resumes without its paused periods, and a template asks about kelvins', async () => {
   const { window } = customer;
   const { open, press, pick, agree, choose: openRow } = handsAt(window);
   await open('Feeds');
@@ -333,7 +333,7 @@ test('a gateway counts as a second use of the invitation until the app signs it,
   await picture(maker, 'invited-ended');
 });
 
-test('the maker readmits, withdraws and issues again, and the member needs no second code', async () => {
+test('the maker readmits a machine, and withdraws and reissues invitations; the customer needs no second code', async () => {
   const { pick, agree, row } = handsAt(maker.window);
   await ask(maker.window, 'fleet.remove', { ...fleet, machine: 'Acme/press2' });
   await acme();

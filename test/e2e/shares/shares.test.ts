@@ -224,7 +224,7 @@ test('a sealed feed takes no price, and a further condition needs consent', asyn
   await choose(/Kiln/);
 });
 
-test('ending lists what was delivered and tells the partner, who keeps the readings', async () => {
+test('ending a share lists its deliveries and notifies the partner, who keeps the readings', async () => {
   const { press, agree } = handsAt(owner.window);
   await says(owner, /^\d periods?$/);
   await press('End share');

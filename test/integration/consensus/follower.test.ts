@@ -193,7 +193,7 @@ describe('blocks and events', () => {
     expect(await liarsOf(later)).toEqual([liar.url]);
   });
 
-  it('refuses an invented end of an epoch that names the true successors', async () => {
+  it('refuses a forged last block of an epoch, even if it names the correct next validators', async () => {
     const chain = await startChain(1);
     await replaceValidator(chain.url);
     await chain.addBlock();
@@ -308,7 +308,7 @@ describe('freshness', () => {
     await expect.poll(() => provider.getBlockNumber()).toBe(2);
   });
 
-  it('asks a liar nothing while an honest node is only slow', async () => {
+  it('sends no request to a node that has lied while an honest node is merely slow', async () => {
     const chain = await startChain(1);
     const [liar, slow] = [await relay(chain, () => endless), await relay(chain)];
     const provider = connect([liar, slow], { clock: newClock() });
@@ -321,7 +321,7 @@ describe('freshness', () => {
     expect(asked).not.toHaveBeenCalled();
   });
 
-  it('still reaches a former liar if all other nodes are silent', async () => {
+  it('falls back to a node that has lied if no other node responds', async () => {
     const chain = await startChain(1);
     const liar = await relay(chain, () => endless);
     const others = [await relay(chain), await relay(chain), await relay(chain)];
@@ -343,7 +343,7 @@ describe('freshness', () => {
     expect((await follower.fresh()).height).toBe(height);
   });
 
-  it('does not share a transfer that was signed before the call', async () => {
+  it('a freshness check does not reuse a transfer that was signed before the check began', async () => {
     const sent = Promise.withResolvers<void>();
     const node = await relay(
       await startChain(0),
@@ -359,7 +359,7 @@ describe('freshness', () => {
     expect(anchors.map(({ height }) => height)).toEqual([1, 2, 2]);
   });
 
-  it('takes no old block for the new transfer', async () => {
+  it('refuses a receipt that places the new transfer in an old block', async () => {
     const chain = await startChain(1);
     const liar = await relay(
       chain,
@@ -451,14 +451,14 @@ describe('forks and restores', () => {
     expect(home.records.at(-1)).toMatchObject({ chain: { anchor: await restored.head() }, liars: [] });
   });
 
-  it('does not go back while a listed node has the anchor', async () => {
+  it('does not roll back while a listed node still has the last verified block', async () => {
     const chain = await startChain(1);
     const restored = await startChain(0, await chain.backUp());
     await chain.addBlock();
     await expect(connect([restored, chain]).follower.freshFromNow()).rejects.toMatchObject(forked);
   });
 
-  it('goes back past an epoch only on command', async () => {
+  it('rolls back into an earlier epoch only on an explicit command', async () => {
     const lost = await startChain(1);
     const restored = await startChain(0, await lost.backUp());
     await replaceValidator(lost.url);

@@ -121,7 +121,7 @@ test.each<[string | null, string | RegExp, string]>([
   ['"Hits" where the template has "Strokes"', 'Strokes', 'Hits'],
   ['numbers in °F, but the template has numbers in °C', 'Cel', '[degF]'],
   ['numbers without a unit, but the template has texts', '"text"', '"number"'],
-  ['the rule "max"', '"last"', '"max"'],
+  ['the method "max"', '"last"', '"max"'],
   ['between 0 and 90.5', '"90.5"', '"90.50000000000000001"'],
   ['between 0 and 90.5', '"Cel","claims"', '"K","claims"'],
   ['between 0 and 90.5', '"asks":"Temperature"', '"asks":"Strokes"'],

@@ -56,7 +56,7 @@ test('goes on for the others if the first caller cancels', async () => {
   expect(second.outcome).toBe('done');
 });
 
-test('is cancelled by its last caller, who waits for its end, as does the run of a new caller', async () => {
+test('is cancelled when its last caller cancels; that caller and any new run wait until it has ended', async () => {
   const { runs, call } = heldTasks();
   const [first, last] = [await call(), await call()];
   first.cancel('first');

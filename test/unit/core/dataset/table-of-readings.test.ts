@@ -46,7 +46,7 @@ test('keeps exact values, and leaves a cell empty where a series has no reading'
   expect(table.columns.filter(({ rounded }) => rounded)).toEqual([]);
 });
 
-test('a silent series is an empty text column, and no reading makes no table', () => {
+test('a series without readings becomes an empty text column, and no table is made if there are no readings at all', () => {
   const table = tableOf([each(1), []], null, 'bar');
   expect(table.columns.map(({ kind, unit }) => `${kind} ${unit}`)).toEqual(['time s', 'number bar', 'text ']);
   expect(tableOf([[], []])).toBeNull();
@@ -78,20 +78,20 @@ test('a mean gets at most three more decimal places', () => {
   expect([textsOf(table, 1), table.columns[1]?.rounded]).toEqual([['0.333'], true]);
 });
 
-test('refuses what no column of numbers can hold', () => {
+test('refuses readings that a number column cannot store', () => {
   expect(() => tableOf([each(1, 3.4e38)])).toThrow('too large');
   expect(() => tableOf([each(1, 1e300)])).toThrow('too large');
   expect(() => tableOf([each(1, 'broken')])).toThrow('holds texts');
 });
 
-test('can leave out such readings instead, and keeps their rows and the other values', () => {
+test('can omit readings that a number column cannot store, and keeps their rows and the other values', () => {
   const table = tableOf([each(1.5, 3.4e38, 'broken', -1e300, 2), each(3.4e38, 3.4e38)], null, 'bar', true);
   expect([1, 2].map((position) => textsOf(table, position))).toEqual([['1.5', null, null, null, '2.0'], Array(5).fill('')]);
   expect(textsOf(tableOf([each(1, 3.4e38, 2, 1e19)], { ms: 4000, take: 'mean' }, 'bar', true), 1)).toEqual(['1.5']);
   expect(tableOf([each(3.4e38)], null, '', true).rows).toBe(1);
 });
 
-test('tells a rounding that the format has forced from that of a mean', async () => {
+test('distinguishes rounding that the table format forces from the rounding of a mean', async () => {
   const isForced = (...values: number[]) => isRoundedToFit(readableTable(tableOf([each(...values)], { ms: 3000, take: 'mean' })));
   expect([await isForced(0, 0, 1, 75), await isForced(0, 0, 1, 4_294_967_295), await isForced(1, 2)]).toEqual([false, true, false]);
 });

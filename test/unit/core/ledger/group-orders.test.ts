@@ -66,7 +66,7 @@ describe('an order that changes the groups', () => {
     expect(faultOf(orderFor(genesisHash, epochOf(present), next), epochOf(present))).toContain(reason);
   });
 
-  test('needs version 3, which serves nothing else', () => {
+  test('must have version 3, and version 3 is refused for any other change', () => {
     const order = { genesisHash, epoch: 0, changesGroups: true } as const;
     expect(faultOf({ genesisHash, epoch: 0, validators: five })).toContain('only an order of version 3');
     expect(faultOf({ ...order, validators: four.with(0, [0, 1, 20].map(listed)) })).toContain('must add or remove a group');

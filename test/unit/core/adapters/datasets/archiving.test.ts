@@ -136,7 +136,7 @@ test('a changed byte of an archived document prevents a backup', async () => {
   await expectWhole(['1', '2']);
 });
 
-test('an archive that vanishes is neither empty nor made again', async () => {
+test('a missing archive causes an error, and is neither treated as empty nor created again', async () => {
   await archiveDeliveries(store, deliveries);
   rmSync(archive.path);
   expect(() => hasReceived(folders, '1')).toThrow('ENOENT');

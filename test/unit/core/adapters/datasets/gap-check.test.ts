@@ -30,7 +30,7 @@ async function imported(text: string, answers: ImportOptions, isNew = false) {
   return { home, tables, check: (more: Partial<EarlierImport> = {}) => tables.removedReadings(id, { ...known, ...more }) };
 }
 
-test('counts the readings that are now kept, once, until the owner confirms the gaps', async () => {
+test('counts once the gaps that a new import would keep as readings, and reports them until the owner confirms', async () => {
   const { home, tables, check } = await imported(moulding, bad);
   const found = [{ title: 'heat', count: 2, example: '261.5' }];
   expect(await Promise.all([check(), check()])).toEqual([found, found]);
@@ -55,7 +55,7 @@ test('raises no alarm for a new import, or for gaps that are still gaps', async 
   expect(await (await imported(moulding, {})).check()).toEqual([]);
 });
 
-test("raises no alarm for the owner's known answers", async () => {
+test("does not report gaps that the owner's preset or import options explain", async () => {
   const presets = [{ header: ['time', 'heat', 'quality'], answers: bad }];
   expect(await (await imported(moulding, bad)).check({ presets })).toEqual([]);
   expect(await (await imported(moulding, { missing: ['231.5'] })).check()).toEqual([]);

@@ -41,7 +41,7 @@ test('hashes a table without a stored commitment once for concurrent callers', a
   expect(hash).toHaveBeenCalledOnce();
 });
 
-test('checks a commitment without a note in full, as earlier releases leave it', async () => {
+test('hashes the table again if its payload-hashes file is missing, as in folders of earlier releases', async () => {
   const { folder, encrypt } = await committed(2.6);
   rmSync(join(folder.path, 'payload-hashes'));
   await encrypt();

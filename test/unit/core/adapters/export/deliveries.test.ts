@@ -30,7 +30,7 @@ const changing = [
   [times(3, 4000n, 5000n), { ...numbers('heat', 'K', 2, 425n, 1n), rounded: true }],
 ];
 
-test('joins other decimals, silent series and added columns, and holds the start but not the end', async () => {
+test('joins periods with different decimals, empty series and added columns, including the start but not the end', async () => {
   expect(await exported(changing, 2000, 5000)).toMatchObject({
     rows: 3,
     values: ['heat (K),mode', '-2.50,', ',idle', '4.25,'],

@@ -165,7 +165,7 @@ test('has only the machine and the columns of the template, also one that is tit
   expect(readdirSync(target.path)).toContainEqual(expect.stringMatching(/^period-0000490896-[\da-f]{16}\.parquet$/));
 });
 
-test('takes a silent series, but no column of another kind', async () => {
+test('accepts a series without readings, but refuses a column of another type', async () => {
   const fleet = fresh();
   const time = times(0, BigInt(FIRST) * 3600n);
   const silent = tableOf([time, texts('oil (in), °C', null), texts('Time', null)]);
@@ -184,7 +184,7 @@ test('belongs to one fleet', async () => {
     await expect(deliver(target, [FIRST + 1])).rejects.toMatchObject({ code: 'FOLDER_HOLDS_OTHER_DATA' });
 });
 
-test('lets a machine go on with another listing, and names a period that both have', async () => {
+test('lets a machine continue with another listing, and reports a period that both listings deliver', async () => {
   const before = machineOf(fresh(), 'A');
   await deliver(before, [FIRST + 1]);
   await deliver({ ...before, listingId: id('44') }, [FIRST + 1, FIRST + 2]);
@@ -208,7 +208,7 @@ test("knows each machine's name and listings after a cleaned log and Trino's vac
   expect(await rowsOf(moved)).toEqual(rowsFor('A', firstHours(2)));
 });
 
-test('knows the name of a listing, and the spelling of a name', async () => {
+test('reports the stored machine name if a listing comes under another name, or a name in another letter case', async () => {
   const fleet = fresh();
   await deliver(machineOf(fleet, 'A'), [FIRST]);
   await deliver({ ...machineOf(fleet, 'A'), listingId: id('44') }, [FIRST + 1]);
@@ -226,7 +226,7 @@ test("names a delivery's own file while it exists, and then the merged one", asy
   expect(await deliveryFiles(target, FIRST)).toEqual([...(await logOf(target)).files.keys()]);
 });
 
-test('lists and reads nothing for a delivery or a check', async () => {
+test("does not list or read the table's files to add a delivery or to check which ones it has", async () => {
   const target = machineOf(await filled(4), 'SN-17');
   const refuse = () => expect.unreachable();
   vi.mocked(folderStore).mockImplementation((path) => ({ ...real.folderStore(path), list: refuse, read: refuse, readRange: refuse }));
@@ -267,7 +267,7 @@ test('appends an optional column and the check columns, and keeps them through a
   ]);
 });
 
-test('knows whether it is new, and until when it has a machine from other feeds', async () => {
+test("reports whether the table is new, and a machine's last period from other feeds", async () => {
   const target = machineOf(fresh(), 'A');
   expect(await deliveriesHeld(target, [])).toMatchObject({ isNew: true });
   await deliver(target, firstHours(2));

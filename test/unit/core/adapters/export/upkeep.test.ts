@@ -256,7 +256,7 @@ test('keeps the last checkpoint of each day in a log that is cleaned', async () 
   expect(checkpoints().map((name) => Number.parseInt(name, 10))).toEqual([22, 33, 44]);
 });
 
-test('merges no file that has decayed without a new time', async () => {
+test('does not merge a corrupt file whose modification time is unchanged', async () => {
   const target = copyOf(plain);
   flipBit(join(target.path, periodFileName(FIRST)), new Date(0));
   await chooseTable(target, true);

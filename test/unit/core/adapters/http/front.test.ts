@@ -126,7 +126,7 @@ describe('a front', () => {
     expect(await statusAs(new URL(routes.authority).host)).toBe(421);
   });
 
-  it('lets no client count as local at the chain endpoint', async () => {
+  it('treats no client as local at the chain endpoint', async () => {
     await start();
     const headers = { host: 'localhost', via: 'nothing', connection: 'via', 'content-type': 'application/json' };
     expect((await ask(urls.chain, { method: 'POST', headers }, call('isGuest'))).body).toContain('"result":true');

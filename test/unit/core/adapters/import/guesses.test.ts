@@ -81,7 +81,7 @@ describe('a mark', () => {
     });
   });
 
-  test('loses only its placeholders until the answer', async () => {
+  test('drops only placeholder values, such as 0 and -9999, until the owner says what the code means', async () => {
     const odd = { 2: '0,Bad', 3: '-9999,Bad', 5: '95,Bad' };
     const { ranges, asked, questions } = await marked('Value,Quality', 'Good', odd);
     expect([...ranges, ...asked]).toEqual(['70..95 -2', 'quality-code Bad placeholders']);
@@ -95,12 +95,12 @@ describe('a mark', () => {
     expect(await marked('Temp (°C),Temp Status', 'OK', odd)).toMatchObject({ ranges: ['0..81'], asked: [`quality-code ${code} good`] });
   });
 
-  test('keeps the 0 °C of a freezer beside an unknown word', async () => {
+  test("keeps a freezer's reading of 0 °C that has an unknown quality code", async () => {
     const { ranges } = await read('time,Temp (°C),Temp Status', 12, (row) => `${at(row)},${row === 5 ? '0,Defrost' : `-18.${row},OK`}`);
     expect(ranges).toEqual(['-18.9..0']);
   });
 
-  test('of a whole row makes gaps of the zeros beside a fault', async () => {
+  test('that reports a fault for a whole row turns the implausible zeros of that row into gaps', async () => {
     const line = (row: number) => `${at(row)},${row === 5 ? '0,0,0,Fault' : `2${row % 3},101${row % 3},${row},Running`}`;
     expect(await read('time,temp,pressure,speed,Status', 12, line)).toMatchObject({
       ranges: ['20..22 -1', '1010..1012 -1', '0..11'],
@@ -156,28 +156,28 @@ describe('a choice from the first rows', () => {
     expect(await read(early.includes(';') ? 'time;a;b' : 'time;a', 1300, late(early, later))).toMatchObject({ ranges, asked });
   });
 
-  test('about the kind leaves room for numbers with a unit', async () => {
+  test("about a column's type still allows numbers with a unit in later rows", async () => {
     expect((await read('time;a', 1300, late('I/O Timeout', '21.5 °C'))).ranges).toEqual(['21.5..21.5 -1200']);
   });
 
-  test('about the values leaves room for a column that begins later', async () => {
+  test('about the value columns still includes a column whose values begin later', async () => {
     const line = (row: number) => `${at(row >> 1)},m${row % 2},5,${row < 1200 ? '' : 7}`;
     expect((await read('time,machine,Messwert (bar),power', 1300, line, { split: ['machine'] })).series).toHaveLength(4);
   });
 
-  test('about the order of dates is a question if later rows contradict it', async () => {
+  test('about the order of day and month raises a question if later rows contradict it', async () => {
     const line = (row: number) => `${row < 1200 ? '13/03' : '03/14'}/2026 ${at(row).slice(11, 19)},1`;
     expect((await read('time,a', 1300, line)).asked).toEqual(['date-order 03/14/2026 08:20:00 day-first month-first']);
     expect((await read('time,a', 1300, line, { dateOrder: 'day-first' })).asked).toEqual([]);
   });
 
-  test("about the order of dates is a question if the file contradicts a preset's answer", async () => {
+  test('about the order of day and month raises a question if the file contradicts the preset', async () => {
     const { asked } = await read('time,a', 14, (row) => `03/${row + 1}/2026 08:00,1`, { dateOrder: 'day-first' });
     expect(asked).toEqual(['date-order 03/13/2026 08:00 day-first month-first']);
   });
 });
 
-test('a date with points is not its own time of day', async () => {
+test('a date such as 14.08.21 is not also read as a time of day', async () => {
   const { time, asked } = await read('Date,Time,a', 4, (row) => `14.08.21,11:0${row}:00 odp.,1`);
   expect([time?.first, ...asked]).toEqual(['2021-08-14T00:00:00Z', 'no-time Time']);
 });
@@ -203,7 +203,7 @@ describe('series with their own levels', () => {
     expect((await read('time,what,temp', 120, coarse)).series).toHaveLength(2);
   });
 
-  test('are found under two columns together, and in blocks under the name of a thing', async () => {
+  test('are found if two columns together identify them, or if their rows come in blocks under a device name', async () => {
     const paired = (row: number) =>
       `${at(row)},${row % 4 < 2 ? 'north' : 'south'},${row % 2 ? 'a' : 'b'},${[1, 200, 210, 9][row % 4]}.${row % 3}`;
     expect(await read('time,where,what,x', 48, paired)).toMatchObject({ series: { length: 4 }, asked: ['split where what'] });

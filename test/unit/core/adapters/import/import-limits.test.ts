@@ -60,7 +60,7 @@ describe('many files', () => {
     await expect(inspecting).rejects.toMatchObject({ name: 'AbortError' });
   });
 
-  test('refuses too many files by the directory of a ZIP archive, whose files are damaged', async () => {
+  test('refuses a ZIP archive with too many files from its directory alone, without unpacking them', async () => {
     const zip = zipOf(Object.fromEntries(range(10_001).map((file) => [`${file}.csv`, ''])));
     const path = fileOf('logs.zip', zip.fill(0, 4, zip.readUInt32LE(zip.length - 6)));
     const read = vi.spyOn(KeyedFile.prototype, 'read');
@@ -124,13 +124,13 @@ describe('many columns', () => {
       .map((row) => `${minute(row)},${range(values).map((column) => column + row)}\n`)
       .join('')}`;
 
-  test('refuses to record too many columns by the header, before a broken row', async () => {
+  test('refuses to record too many columns as soon as it reads the header, before it reaches a broken row', async () => {
     const path = fileOf('wide.csv', `${wide(1024)}"`);
     await expect(imported(path)).rejects.toThrow('The file has 1025 columns, more than 1024');
     await expect(imported(path, { columns: ['T1'] })).rejects.toMatchObject({ code: 'DATASET_CSV_MALFORMED' });
   });
 
-  test('refuses far too many values with their qualities by the header', async () => {
+  test('refuses far too many value and quality columns as soon as it reads the header', async () => {
     const row = (cells: (tag: number) => string) => range(3000).map(cells);
     const rows = range(3).map((at) => `${minute(at)},${row((tag) => `${tag + at},Good`)}\n`);
     const path = fileOf('wide.csv', `time,${row((tag) => `T${tag},T${tag}.Quality`)}\n${rows.join('')}"`);

@@ -223,7 +223,7 @@ describe('times', () => {
     expect(found.asked).toEqual([expect.stringContaining('Is 1970-01-01T00:00:00')]);
   });
 
-  test('states the loss if the time is real', async () => {
+  test('reports the lost time precision if the owner keeps an outlying time as a real reading', async () => {
     const { losses } = await imported(withTimes([reset, ...times]), { outliers: ['time=reading'] });
     expect(losses).toEqual([expect.stringMatching(/the nearest 1 s.*00:00:00\.25\d*Z becomes 2026-07-01T00:00:00Z/)]);
   });

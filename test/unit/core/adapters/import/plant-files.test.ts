@@ -86,7 +86,7 @@ describe('quality', () => {
     expect({ ...table, asked }).toMatchObject({ temp: '70 _ 72', flow: '_ 3 4', asked: [] });
   });
 
-  test('applies one column to all numbers of a row, and keeps the state', async () => {
+  test('applies one quality column to all numbers of a row, but not to a text column', async () => {
     const file = 'time,temp,flow,state,quality|@0,70,2,running,Good|@1,0,0,idle,Bad';
     expect((await read(file)).table).toMatchObject({ temp: '70 _', flow: '2 _', state: 'running idle' });
     expect((await read(file, asWritten)).table.temp).toBe('70 0');
@@ -127,7 +127,7 @@ describe('quality', () => {
     expect(() => requireSettled(later, topicsOf(open))).toThrow('"9"');
   });
 
-  test('assumes that the usual one of unknown codes is good', async () => {
+  test('assumes that the most frequent unknown code means good quality', async () => {
     const { table, asked } = await read('time,temp,quality|@0,70,3|@1,0,0|@2,72,3');
     expect([table.temp, ...asked]).toEqual(['70 _ 72', 'quality-code 3 good', 'quality-code 0 placeholders']);
   });
@@ -203,7 +203,7 @@ describe('machines', () => {
 describe('files of the same time', () => {
   const tags = { 'PI102.csv': 'Timestamp,Value|@0,2|@1,3|@2,4', 'TI101.csv': 'Timestamp,Value|@1,70|@2,71' };
 
-  test('are other sensors, unless the owner says otherwise', async () => {
+  test('are treated as different sensors, unless the owner says otherwise', async () => {
     expect(await read(tags)).toMatchObject({
       asked: ['overlap sensors'],
       table: { PI102: '2 3 4', TI101: '_ 70 71' },
@@ -266,7 +266,7 @@ describe('daily files', () => {
     expect(await readHeader(folder)).toEqual(header);
   });
 
-  test('name what else their archive gives to a buyer', async () => {
+  test('come with a list of the other files in their archive that a buyer would receive', async () => {
     const reading = await read({ 'a.zip': zipOf({ ...days, 'contract.pdf': 'x' }), 'photo.png': 'x' });
     expect(beyondTable(reading, {}, undefined).files).toEqual(['contract.pdf']);
   });
@@ -326,5 +326,5 @@ test('offers each burst alone, with its exact times', async () => {
   expect(second).toMatchObject({ losses: [], asked: [], columns: [{}, { min: '32', max: '63' }] });
   expect(new Set(second.times).size).toBe(32);
   expect(optionsForPreset(second, { burst: 2 })).toEqual({});
-  await expect(read(file, { burst: 3 })).rejects.toThrow('no burst 3');
+  await expect(read(file, { burst: 3 })).rejects.toThrow('no burst (run of fast samples) with the number 3');
 });

@@ -59,7 +59,7 @@ describe('notations', () => {
       expect(span(await read(text))).toBe('2026-03-13T08:01:00 2026-03-13T08:06:00');
   });
 
-  test('an ambiguous date with spaces is a question', async () => {
+  test('an ambiguous date with spaces raises a question', async () => {
     expect(asked(await read(table('When,kW', '01 03 2026 08:0§,§.5')))).toEqual(['date-order']);
   });
 
@@ -75,7 +75,7 @@ describe('notations', () => {
     expect(span(await read(table('Date,Time,kW', `2026-03-13,${clock},§.5`)))).toBe('2026-03-13T08:00:01 2026-03-13T08:00:06');
   });
 
-  test('a number with a decimal comma after an aligned time is no fraction', async () => {
+  test('a number with a decimal comma after an aligned time is not read as a fraction of a second', async () => {
     expect((await read(table('Datum Zeit Wert', '13.03.2026 08:00:0§ 25§,5'))).columns.at(-1)).toMatchObject({ min: '251.5' });
   });
 });
@@ -97,14 +97,14 @@ describe('a start in the titles', () => {
     expect([span(reading), asked(reading)]).toEqual(['2026-03-14T08:00:00 2026-03-14T08:00:08', []]);
   });
 
-  test('an unknown label is a question, whose answer also fits the next file', async () => {
+  test('an unknown label raises a question, and the answer also applies to the next file', async () => {
     const file = (day: number) => table(`Exported: 20.03.2026 10:00:00\nRun of ${day}.03.2026 08:00:00\nTime (s),U (V)`, '§,3.§');
     const reading = await read(file(14));
     expect([span(reading), asked(reading)]).toEqual([null, ['no-time']]);
     expect(span(await read(file(15), reading.questions[0]?.answers[1]))).toBe('2026-03-15T08:00:01 2026-03-15T08:00:06');
   });
 
-  test('cycle times do not count from a start', async () => {
+  test('a column of cycle times is not read as the time elapsed since the start', async () => {
     const reading = await read(`Start: 14.03.2026 08:00:00\nPart,Mass (kg),Cycle time (s)\n${lines(6, (row) => `${row},2.5,3${row}`)}`);
     expect([span(reading), asked(reading)]).toEqual([null, []]);
   });
@@ -175,7 +175,7 @@ describe("a recorder's header", () => {
     ]);
   });
 
-  test('small readings beside repeated times are no fractions', async () => {
+  test('small readings beside repeated times are not read as fractions of a second', async () => {
     const reading = await read(`Date,Time,Gap,A,B\n${rows((half) => `,0.${half + 1}`)}`);
     expect(reading.time?.columns).toEqual(['Date', 'Time']);
   });
@@ -196,7 +196,7 @@ describe('files with other time columns', () => {
     }
   });
 
-  test('an ambiguous date in one of them is a question', async () => {
+  test('an ambiguous date in one of them raises a question', async () => {
     const folder = folderOf(table('Timestamp,heat', '2026-03-14 08:0§,2§.5'), table('Date,Time,heat', '04/05/2026,08:0§,3§.5'));
     expect(asked(await inspectTable(folder))).toEqual(['date-order']);
     expect((await inspectTable(folder, {}, { dateOrder: 'day-first' })).time?.last).toBe('2026-05-04T08:06:00');

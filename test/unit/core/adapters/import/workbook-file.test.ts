@@ -174,7 +174,7 @@ describe('a number format', () => {
     expect(decisions.map(english)).toContain('Cell B2 stores 0.45, and its format shows this as 45 %. Such cells are read as shown.');
   });
 
-  test('that shows thousands without a unit is a question', async () => {
+  test('that shows thousands without a unit raises a question', async () => {
     const book = workbookOf(sheet(text('Energy'), number(1500, 4), number(2500, 4)), [], { formats: ['#,##0.0,'] });
     const { columns, questions } = await read(book);
     expect([columns[0]?.sum, questions.map(({ about }) => english(about))]).toEqual(['4', [expect.stringContaining('stores 1500')]]);

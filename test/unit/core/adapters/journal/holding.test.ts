@@ -80,7 +80,7 @@ test('fills intervals, weights the mean by time, and gives a period without a ch
   expect(await reader.series()).toMatchObject([{ readings: 2, firstMs: T, lastMs: msOf(7260) - 1, last: '50' }]);
 });
 
-test('holds an old first value only from the next proof, and not across a pause between proofs', async () => {
+test("holds an old first value only from the source's next sign of life, and not across a long silence", async () => {
   const { alive, change, rows } = scene();
   alive(600);
   change(5, 'running');
@@ -89,7 +89,7 @@ test('holds an old first value only from the next proof, and not across a pause 
   expect(await rows(0, 1800, 30)).toEqual({ 0: 'running', 600: 'running', 900: 'running', 930: 'running' });
 });
 
-test('withdraws what a late change, a missed message or history shows to be wrong, also in the next period', async () => {
+test('withdraws held values that a late change, a missed message or history disproves, also in the next period', async () => {
   const ends: Record<string, (made: ReturnType<typeof scene>) => void> = {
     late: ({ change }) => change(890, 2),
     missed: ({ lose }) => lose(890),
@@ -108,7 +108,7 @@ test('withdraws what a late change, a missed message or history shows to be wron
   }
 });
 
-test('lets a reading win against a held value', async () => {
+test('prefers a real reading to a held value', async () => {
   const { alive, change, addUnseen, rows } = scene();
   alive(0);
   change(0, 1);
@@ -140,7 +140,7 @@ test('holds nothing after a change that was set aside, or across a jump of the c
   expect(await rows(0, 900, 30)).toEqual({ 60: 3 });
 });
 
-test('gives the rows of a model that keeps one value for each second', async () => {
+test('produces the same rows as a reference model that stores one value per second', async () => {
   const event = fc.constantFrom(...([0, 1, 2, 7, 'alive', 'alive', 'alive', 'lose', 'disconnect', 'kill'] as const));
   const events = fc.array(fc.tuple(fc.integer({ min: 1, max: 40 }), event), { minLength: 10, maxLength: 40 });
   const takes = fc.constantFrom<Take>('mean', 'min', 'max', 'last');
@@ -204,13 +204,13 @@ test('lets later records replace earlier ones', () => {
   );
 });
 
-test('refuses more intervals than a table holds before it makes them', () => {
+test('refuses more intervals than fit into a table, before it creates them', () => {
   const day = { name: 'a', timesNs: new BigInt64Array(), values: [], held: [{ fromNs: 0n, toNs: 86_400n * 10n ** 9n, value: 1 }] };
   const rule = { fromMs: 0, zone: null, every: { ms: 1, take: 'last' } } as const;
   expect(() => tableOfReadings([{ title: 'a', unit: '', kind: 'number' }], [day], rule)).toThrow('86400000 rows');
 });
 
-test('closes a period of held values after their last proof, and waits for history after an outage', async () => {
+test('closes a period of held values after the last sign of life, and waits for history after an outage', async () => {
   const { alive, change, disconnect, store, reader, clock } = scene(2000);
   const first = T / 900_000;
   const cadence = { periodSeconds: 900, zone: null, every: null };
@@ -234,7 +234,7 @@ test('closes a period of held values after their last proof, and waits for histo
   expect(await next(3010)).toEqual({ period: first + 2, atMs: msOf(3010) });
 });
 
-test('gives a 32-bit float no false digits', () => {
+test('adds no spurious digits to a 32-bit float', () => {
   const floats = [21.3, 0.1, -1e-45, 16_777_215, 3.4028235e38, Number.NaN, -Infinity];
   expect(floats.map((value) => shortestFloat32(Math.fround(value)))).toEqual(floats);
   fc.assert(fc.property(fc.float({ noNaN: true }), (value) => Math.fround(shortestFloat32(value)) === value));

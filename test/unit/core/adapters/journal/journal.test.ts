@@ -61,7 +61,7 @@ test('sorts readings, lets the later value win, and keeps values and nanoseconds
   expect(readFileSync(files()[0] as string, 'latin1')).not.toMatch(/secret|geheim/);
 });
 
-test('tells each arrival once, also across segments', async () => {
+test('reports each new reading once, even across segments', async () => {
   const { write, reader, writer, clock } = scene();
   await write(['a', 0, 1], ['a', 59_999, 1], ['b', 0, 1], ['a', 60_000, 1]);
   const first = await reader.arrivals(['a'], 0);

@@ -99,7 +99,7 @@ test.each([true, false])('a stuck series does not hold its period open (machine:
   expect(open.next(feed, clock.ms)?.atMs).toBe(clock.ms);
 });
 
-test('a first text gives way to numbers, unless a feed sells the texts', async () => {
+test('a series that began with text becomes numeric when numbers arrive, unless a feed sells it as text', async () => {
   const free = scene();
   const sold = scene({ sold: [{ ...column, kind: 'text' }] });
   for (const { store, restart, add } of [free, sold]) {
@@ -134,7 +134,7 @@ test.each([
   expect(await values()).toEqual(isSame ? [1, 2] : [1]);
 });
 
-test('a series takes its first unit with a question, but none that contradicts its feed', async () => {
+test('a series adopts its first unit and asks the owner about it, but refuses a unit that contradicts its feed', async () => {
   const { add, values, reader, problems, restart } = scene({ sold: [{ ...column, unit: 'Cel' }] });
   await add(1, 20);
   await add(2, 70, '°F');
@@ -163,7 +163,7 @@ test('a sold series keeps its type and unit after its readings have expired, and
   expect(await values()).toEqual([5]);
 });
 
-test('a question ends with its cause, after good readings, or after a day', async () => {
+test('a question closes when its cause is gone, after good readings, or after a day', async () => {
   const { store, add, problems, restart, clock } = scene();
   const open = async () => (await problems()).filter(({ isOpen }) => isOpen).map(({ series }) => series);
   await store((batch) => {
@@ -182,7 +182,7 @@ test('a question ends with its cause, after good readings, or after a day', asyn
   expect(await open()).toEqual([]);
 });
 
-test('unreadable messages are a question only while no reading arrives', async () => {
+test('unreadable messages raise a question only while no reading arrives', async () => {
   const { store, add, problems } = scene();
   await store((batch) => batch.setAside('bad-message', { series: 'camera' }));
   expect(await problems()).toMatchObject([{ isOpen: true }]);
@@ -207,7 +207,7 @@ test('problems and gaps stay bounded, and a frequent reason hides no other', asy
   expect(gaps).toEqual([{ fromMs: T, toMs: T + 999, reason: 'overflow', count: 2000 }]);
 });
 
-test('other tags of the write API cannot take a sold name in a restored home', async () => {
+test('in a restored home, a write with different tags cannot take over the name of a sold series', async () => {
   const { add, store, values, problems } = scene({ isMachine: false, sold: [{ ...column, origin: 'a' }] });
   await store((batch) => batch.add({ name: 'a', unit: null, origin: 'other tags' }, T, 0, 13));
   await add(1, 400);

@@ -115,7 +115,7 @@ test('opens with the same number of reads at any size', () =>
     await plain.close();
   }));
 
-test('checks beside writes, reports progress, and ends on a signal or on closing', () =>
+test('verifies the store during writes, reports progress, and stops when it is aborted or closed', () =>
   withFolder(async (folder) => {
     const store = await openLevelLedgerStore(folder);
     await store.write(logEntries(0, 1_200));

@@ -25,7 +25,7 @@ test('makes Telegraf keep a batch with a wrong token, and warns until the token 
   expect(await problem('wrong-token')).toMatchObject({ isOpen: false });
 });
 
-test('takes writes of version 3, and guesses only a certain precision', async () => {
+test('accepts InfluxDB 3 writes, and infers the timestamp precision only if it is unambiguous', async () => {
   const write = async (body: string, query = '') =>
     (await press.write(body, { authorization: `Bearer ${press.token}` }, `/api/v3/write_lp?db=plant${query}`)).status;
   expect(await write(`m v=0 ${S}\nm v=1 ${S}001\nm v=2 ${S}002000\nm v=3 ${S}003000000`)).toBe(204);

@@ -5,7 +5,7 @@ import type { SourceChild } from '../../../../../core/adapters/sources/source-ch
 
 const newChild = () => ({ stop: vi.fn() }) as unknown as SourceChild;
 
-test('passes on the pins and problems that arrive between two programs', async () => {
+test("reports certificate pins and problems from the meantime to the program that adopts a source's process", async () => {
   const kept = new KeptSources();
   const child = newChild();
   await kept.keep('a', { child, pinned: 'older' });

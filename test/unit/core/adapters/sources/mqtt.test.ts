@@ -104,7 +104,7 @@ test('stores messages, skips retained and huge ones, and only reads', async () =
   expect(broker.logins).toEqual([{ clientId: 'vouchsafe0123456789abcd', isClean: false, hasWill: false }]);
 });
 
-test('acknowledges nothing that the disk has refused, and gives no late message the time of its arrival', async () => {
+test('acknowledges no message that it failed to store, and does not stamp late messages with their arrival time', async () => {
   const broker = await newBroker();
   const source = await newSource(broker);
   const full = new Error('the disk is full');
@@ -145,7 +145,7 @@ test('keeps the names of a Sparkplug birth after a lost connection, but not its 
   });
 });
 
-test('takes only the picks and their problems, and follows the rules', async () => {
+test('stores readings and problems only for the selected series, and applies the topic rules', async () => {
   const broker = await newBroker();
   const source = await newSource(broker, { picks: ['plant/b.heat', 'plant/c.heat'], rules: [{ match: '+/c', time: 'arrival' }] });
   await broker.publish('plant/level', '1');
@@ -169,7 +169,7 @@ test("picks one of a topic's sensors as the tree names it, with its problems", a
   expect((await source.contents()).problems).toMatchObject([{ code: 'unclear-time' }]);
 });
 
-test('takes a birth of 50,000 tags, and inflates payloads within a bound', async () => {
+test('accepts a Sparkplug birth with 50,000 tags, and limits the size of decompressed payloads', async () => {
   const broker = await newBroker();
   const source = await newSource(broker, { address: broker.url, picks: ['hall/press.tag49999'] });
   const send = (type: string, payload: Uint8Array) => broker.publish(`spBv1.0/hall/${type}/press`, payload);
@@ -197,7 +197,7 @@ test.each([{ forbidden: '$sparkplug/certificates/#' }, { fatal: '$sparkplug/cert
   },
 );
 
-test('asks for a rebirth only if allowed, ever more rarely, and few nodes at once', () => {
+test('requests a Sparkplug rebirth only if allowed, with backoff, and from few nodes at once', () => {
   const asked = (mayPublish: boolean, names: string[], seconds: number) => {
     const requests = new BirthRequests(mayPublish);
     const times: number[] = [];
@@ -223,7 +223,7 @@ test("previews a rule on a topic's recent messages", async () => {
   expect(mended?.messages[0]?.readings).toContainEqual(expect.objectContaining({ series: 'hall.2/oven.heat', value: '180' }));
 });
 
-test('bounds the recent messages, and drops the last one of a topic last', () => {
+test("limits the cache of recent messages, and evicts a topic's only remaining message last", () => {
   const recent = new RecentMessages();
   const add = (topic: string, bytes: number) => recent.add({ topic, payload: new Uint8Array(bytes), arrivalMs: 0, isRetained: false });
   for (let each = 0; each < 20; each++) add('rare', 1);
@@ -315,7 +315,7 @@ test('a message is late during a backlog, with the mark of an earlier subscripti
   expect([undefined, 6, 7, [6, 7], 6].map((marks) => marked.isLate(1, 1, marks))).toEqual([true, true, false, false, true]);
 });
 
-test('gives no message of a slow backlog the time of its arrival, and takes live messages after it', async () => {
+test('does not stamp the messages of a slow backlog with their arrival time, and accepts live messages afterwards', async () => {
   const queued = Array.from({ length: 40 }, (_, second) => (second % 10 === 9 ? timed(second, second) : '1'));
   const broker = await startSlowBroker('plant/press', queued, '2');
   onTestFinished(broker.close);

@@ -130,7 +130,7 @@ test('variables get their path, kind and unit, and arrays and structures get not
   ]);
 });
 
-test('the past and a gap come from the history, and nothing is written to the server', async () => {
+test("reads past values and fills a gap from the server's history, and writes nothing to the server", async () => {
   const count = server.add('Press/Count', { history: true });
   const upTo = (end: number) => Array.from({ length: end }, (_, index) => index);
   for (const index of upTo(1200)) count.set(index, dayAgoMs + index * (index < 1100 ? 1000 : 30_000));
@@ -146,7 +146,7 @@ test('the past and a gap come from the history, and nothing is written to the se
   expect(server.calls.filter((call) => !readingServices.test(call))).toEqual([]);
 });
 
-test('a past that the server does not keep is reported, and new readings still arrive', async () => {
+test('reports that the server lacks the requested history, and still receives new readings', async () => {
   const { follow, reaches, reports } = source([server.add('Press/Forgetful', { value: 1 }).id]);
   const stop = await follow({ historyFromMs: 0 });
   await reaches('Press.Forgetful', [1]);
@@ -224,7 +224,7 @@ test('a series stops if its path has gone, and goes on from the variable that th
   const stop = await follow();
   await asks('other-variable', 'Dryer.Temperature');
   await stop();
-  expect(String(reports.at(-1))).toContain('path of "Dryer.Temperature"');
+  expect(String(reports.at(-1))).toContain('The variable for "Dryer.Temperature" cannot be identified');
   const continued = [{ series: 'Dryer.Temperature', from: 'Dryer.Heat' }];
   await runUntil('Dryer.Temperature', [80.25, 80.75], { picks: [...machine.picks, id(1)], continued });
   renumber({ Heat: 81, Humidity: 41 });
@@ -240,7 +240,7 @@ test('of two variables with one path, neither takes the place of the other', asy
   expect(await pinsOf(connection.session, variables)).toEqual([{ id: ticked.id, path: ['Twins', 'Heat'], isUnique: false }]);
 });
 
-test("a pick may have its namespace's number, and its unit may change its spelling", async () => {
+test('a variable can be selected by namespace index, and the spelling of its unit may change', async () => {
   const { id, node } = server.add('Bath/Heat', { value: 1, unit: 'degC' });
   const { runUntil, machine } = source([node.nodeId.toString()]);
   await runUntil('Bath.Heat', [1]);
@@ -292,7 +292,7 @@ async function countWithSmallQueue(path: string, publishMs: number) {
   return counting;
 }
 
-test('with a queue of 2, each change counts for the mean for as long as it held', async () => {
+test('with a queue of 2, the mean weights each value by how long it lasted', async () => {
   const { reader, facts } = await countWithSmallQueue('Queue/Small', 0);
   await vi.waitFor(async () => {
     const [{ values = [], timesNs = [], weights = [] } = {}] = (await reader.read(['Queue.Small'], 0, Date.now())).map((each) =>

@@ -127,7 +127,7 @@ describe('connecting', () => {
     }
   });
 
-  it('names a wrong name, a closed port and another program', async () => {
+  it('reports a wrong host name, a closed port, and a port on which another program listens', async () => {
     expect(await failureOf({ ...anna, address: 'opc.tcp://press.invalid' })).toMatchObject({ step: 'name' });
     expect(await failureOf({ ...anna, address: `opc.tcp://127.0.0.1:${await freePort()}` })).toMatchObject({ step: 'port' });
     const address = await listening((socket) => socket.resume().end('HTTP/1.1 400 Bad Request\r\n\r\n'));

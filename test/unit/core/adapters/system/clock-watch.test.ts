@@ -57,7 +57,7 @@ test.each([
   for (const watch of [running, new ClockWatch(home, clock)]) expect(watch.trustedMs()).toBe(clock.nowMs() - days * DAY);
 });
 
-test('a running service takes a confirmation, which does not cover the next jump', async () => {
+test('a running service accepts the confirmation of a clock jump, but the next jump needs a new one', async () => {
   const { folder, home, clock, play } = computer();
   const watch = new ClockWatch(home, clock);
   await checkClock(watch);
@@ -80,7 +80,7 @@ function validator(height: number) {
   return { ...made, head, start: () => new ValidatorClock(made.home, { head: () => head }, made.clock) };
 }
 
-test('a validator without a usable reading goes by its newest block, until a quorum signs its time', async () => {
+test('a validator with a damaged clock file compares its clock with the newest block, until a block confirms the time', async () => {
   const { home, clock, head, play, start } = validator(5);
   writeFileSync(join(home, clockFile), '{"vers');
   play('off 61');

@@ -32,7 +32,7 @@ test('a disk is good only while it takes writes, and an outage is reported once'
   await expect.poll(checkLater).toBe(true);
 });
 
-test('a write that hangs is no success, and is not repeated meanwhile', async () => {
+test('a hanging write does not count as a success, and no second write starts meanwhile', async () => {
   const { probe, failures, checkLater } = scene();
   await probe.check();
   const handle = await open(import.meta.filename);

@@ -68,7 +68,7 @@ test.each([
   expect(isSameAddress(remote, known)).toBe(isSame);
 });
 
-test('limits a client under one name, in every spelling', () => {
+test("counts every spelling of a client's address towards the same limit", () => {
   expect(networkOf('::FFFF:c000:201')).toBe('192.0.2.1');
   expect(networkOf('2001:0DB8:0:0:1::7')).toBe(networkOf('2001:db8::8'));
 });

@@ -30,7 +30,7 @@ test('doubles the delay up to its limit, and polls once more after the last dela
   expect(attempt).toHaveBeenCalledTimes(5);
 });
 
-test('ends a pause with the reason of the abort, and never looks after it', async () => {
+test("an abort ends the delay with the abort's reason, and no further poll follows", async () => {
   const stop = new AbortController();
   const attempt = vi.fn(async () => void setImmediate(() => stop.abort(new Error('stopped'))));
   await expect(poll(attempt, { everyMs: 3_600_000, signal: stop.signal })).rejects.toThrow('stopped');

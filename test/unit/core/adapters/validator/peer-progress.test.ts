@@ -21,7 +21,7 @@ test('counts a peer only after it has shown a recent block on its present connec
   expect(progress.isCaughtUp(peer)).toBe(false);
 });
 
-test('probes a peer only once while the chain rests', () => {
+test('probes a peer only once while the chain is idle', () => {
   const { world, progress, shows } = scene();
   shows(100);
   expect(progress.takeProbe(peer)).toBe(true);

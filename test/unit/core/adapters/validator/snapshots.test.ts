@@ -162,7 +162,7 @@ describe('a node that is far behind', () => {
     expect((await copyFrom([(message) => (isSlots(message) && parts++ === 0 ? null : message)])).outcome).toBe('installed');
   });
 
-  test('discards the copy if more peers contradict it than can lie', async () => {
+  test('discards the copy if more peers contradict it than the number that may be dishonest', async () => {
     expect((await copyFrom([(message) => changed(message, 'past', (bytes) => bytes.fill(1, 60, 61))])).outcome).toBe('discarded');
   });
 
@@ -272,13 +272,13 @@ describe('a node whose peers keep offering', () => {
 
   const oneRound = ['pause', 'begin', 'install', 'resume'];
 
-  test('keeps its blocks while all peers lack a slot, and lets the ledger go on after twelve attempts', async () => {
+  test('keeps copied blocks while all peers omit a storage slot, and stops pausing the ledger after twelve attempts', async () => {
     let faults = 13;
     const reply: Reply = (message) => (isSlots(message) && faults-- > 0 ? { ...message, entries: message.entries.slice(1) } : message);
     expect(await eventsWith([{ reply }])).toEqual([...Array(12).fill(['pause', 'begin', 'resume']).flat(), 'begin', 'begin', 'install']);
   });
 
-  test('leaves a peer that sends one slot just before each timeout', async () => {
+  test('switches away from a peer that sends only one storage slot just before each timeout', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     let slots = 0;
     const reply: Reply = (message) => {

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { temporaryFolder } from '../../../../../core/adapters/datasets/keyed-folder.ts';
 import { Summaries } from '../../../../../core/adapters/viewer/summaries.ts';
 
-test('all series of a group share one file, and a torn end loses only the last', async () => {
+test('all series of a group share one file, and a partly written end loses only the last series', async () => {
   const folder = temporaryFolder(mkdtempSync(join(tmpdir(), 'vouchsafe-summaries-')));
   onTestFinished(() => rmSync(folder.path, { recursive: true }));
   const group = { number: 0, endNumber: 16, children: [], from: 0, to: 1, stamp: 'a' };

@@ -143,7 +143,7 @@ describe('periods', () => {
     ).toEqual(['16_32', '32_48']);
   });
 
-  test('joins two feeds, and keeps each summary where a deletion of its periods finds it', async () => {
+  test('joins two feeds, and stores each summary in the folder of the feed whose periods it covers', async () => {
     const [unused, earlier, later] = [newFolder(), newFolder(), newFolder()];
     const joined = viewerOf(
       unused,
@@ -170,7 +170,7 @@ describe('periods', () => {
     expect((await traceOf(viewerOf(summaries))).statistics.greatest).toBe(900);
   });
 
-  test('gets further with each call that runs out of time, also if no summary can be stored', async () => {
+  test('makes progress in each call that times out, even if no summary can be stored', async () => {
     const viewer = viewerOf(keyed(join(root, 'deleted', 'summaries')));
     const read = async () => (await viewer.read({ ...all, series: ['1'], buckets: 9 }, { patienceMs: -1 })).progress;
     let before = 0;
@@ -199,7 +199,7 @@ describe('a dataset', () => {
     return viewer;
   }
 
-  test('has its rows without a time only in the view of everything', async () => {
+  test('shows rows without a time only when the whole range is selected', async () => {
     const rows = counted(40_000);
     const viewer = await viewerOf([time, heat], [integers(rows.map((row) => (row < 20_000 ? T + row : null))), integers(rows)]);
     const extent = { from: T, to: T + 20_000 };
@@ -241,7 +241,7 @@ describe('a source', () => {
     return { location, clock, writer, journal, write, viewer: async () => new Viewer(await journalSubject(journal)) };
   }
 
-  test('shows a corrected reading, and loses its summaries with the retention', async () => {
+  test('shows a corrected reading, and deletes summaries when their readings expire', async () => {
     const { location, clock, writer, write, viewer } = source();
     const statistics = async () => (await traceOf(await viewer(), all, 100, 'a')).statistics;
     await write(

@@ -33,7 +33,7 @@ test.each<[string, string, ImportOptions, number[] | undefined, string[]]>([
   );
 });
 
-test('does not speak of an original file that is not kept', async () => {
+test('does not mention the original file if that file is not kept', async () => {
   const { decisions } = await read(long, { sensor: ['sensor'], value: 'value' });
   expect(decisions.map(english).join()).toContain('original file');
   expect(decisions.map(withoutOriginal).map(english).join()).not.toContain('original file');

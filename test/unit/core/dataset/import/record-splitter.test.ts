@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RecordSplitter } from '../../../../../core/dataset/import/formats/records.ts';
 
-test('gives the written rows, for pieces of any size', () => {
+test('returns the original rows for any chunk size', () => {
   const cell = fc.constantFrom('', '1', '21.5', 'on', '°C', 'a;b');
   const table = fc.array(fc.array(cell, { maxLength: 4 }).filter((row) => row.length !== 1 || row[0] !== ''));
   fc.assert(

@@ -22,7 +22,7 @@ function tablesOf(values: readonly number[], converted: SeriesConversion, unit: 
 const valuesOf = ({ columns, cells }: MadeTable) =>
   [...(cells[1] as BigInt64Array)].map((cell) => Number(`${cell}e${-(columns[1]?.decimals ?? 0)}`));
 
-test('gives the cells of an export as requested, with and without intervals', async () => {
+test('converts units to the same values as an export in the requested unit, with and without intervals', async () => {
   const units = fc.constantFrom(
     ['[degF]', 'Cel'],
     ['Cel', '[degF]'],

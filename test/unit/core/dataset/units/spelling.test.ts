@@ -76,7 +76,7 @@ Nl/min = NL/min | oC = Cel | lb-ft = [ft_i].[lbf_av] | mOhm = mOhm | Mohm = MOhm
   });
 });
 
-test('every meaning of every spelling has a spelling for people with only that meaning', () => {
+test("each meaning of a unit's spelling has a readable spelling that is unambiguous", () => {
   const spellings = [...symbols.keys(), ...names.keys(), ...doubtfulUnits.keys(), ...doubtfulFactors.keys(), '°C', '°F'];
   const lost = ['', 'Delta pump temp', 'Wind speed'].flatMap((title) =>
     [...spellings, ...spellings.map((text) => text.toUpperCase()), ...spellings.map((text) => `${text}/h`)]

@@ -25,7 +25,7 @@ function agrees(ucum: string, code: string): boolean {
   return status === 'succeeded' && Math.abs((toVal as number) / inSi(code, 7) - 1) < 1e-9;
 }
 
-test('proofs convert every code that the reader records as the library does', () => {
+test('proofs convert every unit code that the import can record in the same way as the UCUM library', () => {
   const all = spellings.flatMap((spelling) => [spelling, `${spelling}/h`, `kg/${spelling}`, `${spelling}/m²`]);
   const codes = [...new Set(all.flatMap((spelling) => readUnit(spelling).meanings))].filter(isConverted);
   expect(codes.length).toBeGreaterThan(700);

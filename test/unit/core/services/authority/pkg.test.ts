@@ -221,7 +221,7 @@ describe('the PKG', () => {
     expect(await client.enrol(applicant, applicationId, [{ keys: freshPseudonym(), roles: 3 }])).toHaveLength(1);
   });
 
-  it('keeps the joiners in a name, and an older PKG gets the name without them', async () => {
+  it('keeps zero-width joining characters in a name, but removes them for an older PKG', async () => {
     const { client, info } = await begin();
     const person = { name: 'علی\u200cرضا', contact: 'ali@example.org', roles: 1 };
     const status = await client.apply(freshKeySigner(), person);

@@ -68,7 +68,7 @@ async function authorityWith(plan: Plan, approvers = [alder, birch, cedar, elm])
 }
 
 describe('the approval of a plan', () => {
-  it('covers each payment and order only in its turn', async () => {
+  it('covers each payment and order only when it is the next step of the plan', async () => {
     const { steps, calls, rule } = await authorityWith(succession);
     expect(calls).toHaveLength(5);
     for (const { state } of steps)
@@ -127,7 +127,7 @@ describe('the approval of a plan', () => {
     expect(await rulings()).toEqual(new Set(['wait']));
   });
 
-  it('covers new shares only as the last step, for the planned list, in the file of a staying company', async () => {
+  it('covers new key shares only as the last step, for the planned authorities, in a file from a remaining company', async () => {
     const { steps, end, store, contextAt } = await authorityWith(succession);
     const signedBy = ({ keys }: PaperCompany) => signNetworkFile(sharedContentOf(end.file), keys.requestKey.privateKey);
     const other = signNetworkFile(contentWithList(end.file, [alder.card.authority, elm.card.authority]), alder.keys.requestKey.privateKey);

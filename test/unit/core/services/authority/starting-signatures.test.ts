@@ -105,7 +105,7 @@ it('counts a signature that it gave with 0.2.0, also after that proposal has exp
     await expect(authority(documents, day).approve(starting(12n))).rejects.toThrow('already signed other starting coins');
 });
 
-it('finds its paid grant on the chain, when an update or a restore has left no record of the signature', async () => {
+it('finds on the chain that starting coins were paid, if an update or a restore left no record of the signature', async () => {
   const { approve, paid } = authority();
   paid.add('11');
   await expect(approve(starting(12n, second))).rejects.toThrow('already received starting coins');
@@ -117,7 +117,7 @@ it('warns that an unknown account can belong to a member who has been paid', asy
   expect(english((await approvals.list())[0]!.words)).toContain('cannot tell whether the member has already received some');
 });
 
-it('takes the early payment of a company with 0.1.0 for the starting coins', async () => {
+it('treats an early payment from a company that runs 0.1.0 as the starting coins', async () => {
   const { approve, approving, ordinary, signed } = authority();
   await approve(ordinary(12n), elder);
   expect([...signed]).toEqual([]);

@@ -208,7 +208,7 @@ test('shows the figures of each company, and no figure that is unknown', () => {
   ]);
 });
 
-test('no copy is known to be missing only if the storage node has read every working peer', () => {
+test('reports zero missing copies only if the storage node has read every working peer', () => {
   const { survey, companies } = scene('abcd', 'd');
   survey.storage.set('0xa50', { ...complete, unread: ['0xd50'] });
   survey.storage.set('0xb50', { ...complete, unread: ['0xc50'] });
@@ -299,7 +299,7 @@ test('one successful attempt shows that a node is reached, also if it cannot dia
   expect(companies()[0]?.problems.map(english)).toEqual([expect.stringMatching(/^Other companies reach your node/)]);
 });
 
-test('the copying of older releases counts as their attempt, and without any attempt the reach is unknown', () => {
+test('infers from the copy status of older releases whether a node is reachable, and reports unknown if none tried', () => {
   const { survey, codes, companies } = ownScene({});
   const setRounds = (status: CopyStatus) => {
     for (const key of survey.storage.keys()) if (!key.startsWith('0xa')) survey.storage.set(key, status);

@@ -136,7 +136,7 @@ it("lists a member's trades without the names of other members", async () => {
   expect(statementPage(sheet)).not.toContain('Ada');
 });
 
-it('prints who pays without signs, and leaves only money open after a rate is corrected', async () => {
+it('says in words who pays, without minus signs, and shows only money as due after a rate is corrected', async () => {
   const documents = new MemoryDocuments();
   const at = (value: string) => booksOf([price('c', 'a', COIN)], true, euros({ '2026-03-01': value }), documents);
   await at('2').mark('2026-03', carl.applicationId, { paid: `${-COIN}`, note: '', money: { amount: '-2.00', currency: 'EUR' } });
@@ -193,7 +193,7 @@ it("prints the operator's texts as text, and an address only for its member", as
   expect((await books.letterhead()).recipients).toEqual({ [ada.applicationId]: 'Pump Lane' });
 });
 
-it('gives the same trades the same number, and another member or rate another one', async () => {
+it('gives a statement the same number for the same trades, and a different number for another member or rate', async () => {
   const payments = [price('c', 'a', COIN), price('a', 'c', 2n * COIN)];
   const numberOf = async (trades = payments, rates = twoRates, member = carl) =>
     (await sheetOf(booksOf(trades, true, rates), member)).letter?.number;

@@ -68,7 +68,7 @@ it('resends an interrupted transfer, and signs a new transfer only if another tr
   expect(nonces()).toEqual([0, 0, 1]);
 });
 
-it('leaves a promise from before the hand-over to the authority', async () => {
+it('leaves it to the authority to pay starting coins that were promised before the hand-over', async () => {
   const { coins, member, majority, grantStartingCoins, nonces } = await memberOwed(40n);
   expect(await coins.isUnsent(member.applicationId)).toBe(true);
   majority.mockResolvedValue({ approve: async () => false });

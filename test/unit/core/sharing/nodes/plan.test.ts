@@ -202,7 +202,7 @@ describe('a plan', () => {
     expect(words).toContain('The storage node at https://elm.example/ moves to https://birch.example/storage-3.');
   });
 
-  it('is overtaken at every step of another plan from the same state', () => {
+  it('becomes outdated as soon as another plan from the same starting state completes any step', () => {
     const plans = [change(five, [], [elm]), change(five, [], [dogwood]), change(five, [paperCompany('Fir')])];
     for (const { effects } of plans)
       for (const { steps, end } of plans.filter((other) => other.effects !== effects))

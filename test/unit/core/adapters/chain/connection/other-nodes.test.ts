@@ -131,7 +131,7 @@ test('asks another node at once if the first one asks for a long pause', async (
   expect([await first.getBlockNumber(), calls]).toEqual([7, 1]);
 });
 
-test('does not repeat a call that a contract reverts with the words of a rate limit', async () => {
+test('does not retry a reverted call whose reason looks like a rate-limit error', async () => {
   let calls = 0;
   const provider = await nodeThat(() => ({ refusal: `execution reverted: rate limit ${++calls}` }));
   await expect(provider.call({ to: ZeroAddress })).rejects.toMatchObject({ code: 'CALL_EXCEPTION' });

@@ -47,7 +47,7 @@ it('gets the same totals from the daily payments as from each payment, also with
   expect(totals(tables.dailyPayments({}))).toEqual(totals(tables.payments({}).items));
 });
 
-it('does not keep what a single node said once several must agree', () => {
+it('does not reuse an index built from one node once several nodes must agree', () => {
   expect([1, 2].map((agreement) => store.isOf({ ...feedNetwork, agreement }))).toEqual([true, false]);
 });
 

@@ -75,7 +75,7 @@ describe('machines in one file', () => {
     ]);
   });
 
-  test('a column that the owner calls data splits nothing', async () => {
+  test('a column does not split the series by machine if the owner says that it is ordinary data', async () => {
     const folder = folderJournal();
     const { open } = await folder.add({ 'a.csv': table('location,heat', 0, 'yard,5', 'yard,6', 'hall,20') });
     expect(open).toMatchObject([{ code: 'unclear-column', series: 'location', example: 'yard → hall' }]);
@@ -166,7 +166,7 @@ describe('daily files', () => {
 });
 
 describe('a source of an earlier version', () => {
-  test('warns of mixed machines, names the feed, and stores until the answer', async () => {
+  test('warns of series that mix machines, names the affected feed, and keeps storing until the owner answers', async () => {
     const folder = folderJournal();
     const files = { 'a.csv': table('machine,heat', 0, 'A,70 B,20'), 'saw.csv': table('machine,rpm', 0, 'C,900') };
     await folder.inherit(files, [

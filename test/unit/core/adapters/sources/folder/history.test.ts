@@ -31,14 +31,14 @@ describe('the decimal mark', () => {
     expect(read).toMatchObject({ ...quiet, values: { flow: [expect.any(Number), 3.125] } });
   });
 
-  test('stored rows get their right values when later rows show the mark', async () => {
+  test('stored rows are corrected once later rows reveal the decimal mark and the owner updates the preset', async () => {
     const folder = folderJournal([preset('flow', {}, ['["decimal-mark","3,125"]'])]);
     expect((await folder.add({ 'a.csv': table('flow', 0, 900, '3,125') })).values.flow).toEqual([900, 3125]);
     expect(await folder.add({ 'a.csv': rows(2, '3,5') })).toMatchObject({ count: 2, error: waits('another decimal mark') });
     expect(await folder.savePreset(preset('flow', { decimalMark: ',' }))).toMatchObject({ ...quiet, values: { flow: [900, 3.125, 3.5] } });
   });
 
-  test('another mark needs no question if no number has two values', async () => {
+  test('a different decimal mark raises no question if no number is ambiguous', async () => {
     const read = await folderJournal().add({ 'a.csv': table('flow', 0, '3.5'), 'b.csv': table('flow', 9, '4,5') });
     expect(read).toMatchObject({ ...quiet, values: { flow: [3.5, 4.5] } });
   });
@@ -48,7 +48,7 @@ describe('the order of dates', () => {
   const days = (...dates: string[]) => dates.map((date) => `${date}/2025 08:00;70\n`).join('');
   const day = (month: number, date: number) => Date.UTC(2025, month - 1, date, 8);
 
-  test('a file that suggests the other order waits for the preset', async () => {
+  test('a file that suggests the other order of day and month waits until the preset decides', async () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('27/02')}` });
     expect(await folder.add({ 'b.csv': `time;heat\n${days('04/03', '04/04')}` })).toMatchObject({
@@ -59,7 +59,7 @@ describe('the order of dates', () => {
     expect(read).toMatchObject({ ...quiet, times: { heat: [day(2, 27), day(3, 4), day(4, 4)] } });
   });
 
-  test('stored rows arrive again when later rows show the order', async () => {
+  test('stored rows are read again when later rows reveal the order of day and month', async () => {
     const folder = folderJournal([preset('heat', {})]);
     await folder.add({ 'a.csv': `time;heat\n${days('04/03', '04/04')}` });
     expect(await folder.add({ 'a.csv': days('14/04') })).toMatchObject({ count: 2, error: waits('reset') });
@@ -135,14 +135,14 @@ describe('a second machine under any name', () => {
     expect(read).toMatchObject({ ...quiet, values: { heat: [180.5, 181.5, 180.5, 181.5, 182.5], [other]: [6.5, 7.5, 8.5] } });
   });
 
-  test('waits if it comes in a file of its own', async () => {
+  test("waits for the owner's answer if it appears in a separate file", async () => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': table('heat;Gruppe', 0, '180.5;oven', '181.5;oven') });
     expect((await folder.add({ 'b.csv': table('heat;Gruppe', 9, '6.5;chiller') })).open).toMatchObject([{ example: 'oven → chiller' }]);
     expect(await folder.answer('split')).toMatchObject({ ...quiet, values: { heat: [180.5, 181.5], 'chiller heat': [6.5] } });
   });
 
-  test('is no question for a phase that lasts, or for the next batch', async () => {
+  test('is not suspected if the label only marks a long phase or the next batch', async () => {
     const folder = folderJournal();
     await folder.add({ 'a.csv': table('heat;Schritt', 0, '180.5;bake', '181.5;bake', '60.5;rinse') });
     await folder.add({ 'a.csv': rows(3, '61.5;rinse', '60.5;rinse', '61.5;rinse', '60.5;rinse') });

@@ -28,7 +28,7 @@ describe('bare values', () => {
     expect([send('a', '1'), send('b', '1'), send('a', '2')].flat()).toEqual(['a = 1', 'b = 1', 'a = 2 @0+1000ns']);
   });
 
-  test('takes retained and late messages only with a time of their own', () => {
+  test('accepts retained and late messages only if they carry a timestamp', () => {
     expect(read('1', 'm', { isRetained: true })).toEqual([]);
     expect(read({ a: 1 }, 'm', { isLate: true })).toEqual(['aside late']);
     expect(read([{ n: 'a', t: -5, v: 1 }], 'm', { isLate: true })).toEqual(['aside late']);
@@ -45,7 +45,7 @@ describe('bare values', () => {
 });
 
 describe('JSON', () => {
-  test('takes a field with an ambiguous name for the time only if it holds one', () => {
+  test('uses a field with an ambiguous name as the timestamp only if its value is a time', () => {
     for (const key of ['ts_ms', 'unixTime', 'recorded_at', 'T']) expect(read({ a: 1, [key]: NOW - 9000 })).toEqual(['m.a = 1 @-9000']);
     expect(read({ a: 1, recorded_at: '2025-06-15 15:06:39' })).toEqual(['aside unclear-time']);
     expect(read({ t: '21.5', time_ns: 1.5e9 })).toEqual(['m.t = 21.5', 'm.time_ns = 1500000000']);
@@ -79,7 +79,7 @@ describe('JSON', () => {
     ['null', 'aside no-time'],
   ])('reads the time %s', (time, line) => expect(read(`{"timestamp":${time},"a":1}`)).toEqual([line]));
 
-  test('finds a time in a header, and takes no temperature or duration for one', () => {
+  test('finds a timestamp in a header, and does not mistake a temperature or a duration for a timestamp', () => {
     expect(read({ meta: { ts: S - 1 }, t: 21, cycle: { time: 12 } })).toEqual(['m.t = 21 @-1000', 'm.cycle.time = 12 @-1000']);
   });
 
@@ -139,7 +139,7 @@ describe('SenML', () => {
 
   test('gives no unit for %, which may be a ratio or percent', () => expect(read([{ n: 'a', u: '%', v: 0.5 }])).toEqual(['m.a = 0.5']));
 
-  test('counts small times back from the arrival', () => {
+  test('reads small time values as relative to the arrival time', () => {
     expect(read([-1.5, 0, 12].map((t) => ({ n: 'a', t, v: 1 })))).toEqual(['m.a = 1 @-1500', 'm.a = 1', 'aside no-time']);
   });
 
@@ -168,7 +168,7 @@ describe('SenML', () => {
 });
 
 describe('devices', () => {
-  test('reads Tasmota at its arrival, with the units that it states', () => {
+  test('stamps a Tasmota message with its arrival time, and uses the units in the message', () => {
     const message = {
       Time: '2025-06-15T17:06:40',
       BMP280: { Id: '1234', Temperature: 70.2, Pressure: 990 },

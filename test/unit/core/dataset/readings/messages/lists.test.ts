@@ -7,7 +7,7 @@ const timestamp = minuteMs(0);
 const burst = { timestamp, sampleRate: 4096, x: count(4096), y: count(4096), z: count(4096) };
 const hundred = count(100);
 
-test('a burst is one question, other devices are stored, and the answer gives three series', async () => {
+test('a message with three long lists raises one question, blocks no other device, and then becomes three series', async () => {
   const journal = messageJournal();
   await journal.send('shaft', burst);
   await journal.send('oven', { heat: 180 });
@@ -60,7 +60,7 @@ test.each(['shaft.x.7', 'shaft.sampleRate'])('asks nothing if only %s is picked'
   expect(await journal.read()).toMatchObject({ values: { [pick]: [expect.any(Number)] }, questions: [] });
 });
 
-test("an older source's positions go on with a warning, crowd out no device, and outlast the answer if they are sold", async () => {
+test('an older source keeps a series per list position, warns, blocks no device, and keeps sold ones after the answer', async () => {
   const journal = messageJournal({ rules: [{ match: '#', lists: 'positions' }] });
   await journal.send('shaft', burst);
   journal.restart({ isOlder: true });

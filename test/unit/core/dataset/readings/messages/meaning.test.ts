@@ -121,7 +121,7 @@ describe('sensors', () => {
     expect((await journal.read()).values).toMatchObject({ 'm.value': [1, 4, 6], 'm.value Band': [3] });
   });
 
-  test('asks about an id that returns with other values', async () => {
+  test('asks whether an id names a sensor if the same id appears again with different values', async () => {
     expect((await stored(...[1, 2, 1].map((id, power) => ({ id, power })))).questions).toEqual(['unclear-sensor']);
     expect((await stored(...[1, 2, 1].map((id) => ({ id, power: id })))).questions).toEqual([]);
   });
@@ -143,7 +143,7 @@ describe('sensors', () => {
       expect(await stored(...messages)).toMatchObject({ values: { 'm.heat': { length: 12 } }, problems });
   });
 
-  test('notices a second level that comes late, and follows the rule', async () => {
+  test('detects a second sensor whose values begin to alternate with the first later on, and splits them by a rule', async () => {
     const journal = messageJournal({ timeField: 'arrival' });
     await journal.send('m', ...turns('who', ['a'], 100), ...turns('who', ['a', 'b']));
     expect((await journal.read()).questions).toEqual(['interleaved']);
@@ -174,7 +174,7 @@ describe('sensors', () => {
     expect(await journal.read()).toMatchObject({ values: { 'm.density': { length: 8 } }, problems: [] });
   });
 
-  test('phases with one time are sensors, and keep their series after a restart', async () => {
+  test('phases with the same timestamp count as separate sensors, and keep their series after a restart', async () => {
     const phase = (phaseId: number, at: number) => ({ ts: S(at), phaseId, volts: 230 + phaseId });
     const journal = messageJournal();
     await journal.send('m', phase(1, 0), phase(2, 0));
@@ -183,7 +183,7 @@ describe('sensors', () => {
     expect(await journal.read()).toMatchObject({ values: { 'm.volts': [231, 231], 'm.volts 2': [232, 232] }, problems: [] });
   });
 
-  test('probes that take turns are split, with a warning about the first round', async () => {
+  test('probes that report alternately get separate series, with a warning about their first readings', async () => {
     const result = await stored(...[1, 2, 1, 2].map((probeNr, at) => ({ ts: S(at), probeNr, heat: probeNr + 0.5 })));
     expect(result).toMatchObject({ values: { 'm.heat': [1.5, 2.5, 1.5], 'm.heat 2': [2.5] }, questions: ['unclear-sensor'] });
   });
@@ -203,7 +203,7 @@ describe('sensors', () => {
 });
 
 describe('quality', () => {
-  test('reads the codes of qc', async () => {
+  test('reads quality codes from a field named qc', async () => {
     const messages = [3, 2, 0, 1].map((qc, seq) => ({ seq, vals: [{ id: '101', val: [71.1, 71.2][seq] ?? 0, qc, ts: T(seq) }] }));
     expect(await stored(...messages)).toMatchObject({ values: { 'm.vals.101.val': [71.1, 71.2] }, questions: [] });
   });
@@ -216,7 +216,7 @@ describe('quality', () => {
     expect(await stored(good, bad)).toMatchObject({ values: { [`m.${NodeId}.Value.Value`]: [72.1] }, questions: [] });
   });
 
-  test('leaves a gap where q is false', async () => {
+  test('leaves a gap if the quality field q is false', async () => {
     const messages = [true, false].map((q, at) => ({ values: [{ id: 'Line.Oven.Temp', v: q ? 180 : 0, q, t: minuteMs(at) }] }));
     expect(await stored(...messages)).toMatchObject({ values: { 'm.values.Line.Oven.Temp.v': [180] }, questions: [] });
   });
@@ -291,7 +291,7 @@ describe('quality', () => {
     expect(await stored({ value: 4 }, { value: 0, [key]: code })).toMatchObject({ values: { 'm.value': [4, 0] }, problems: [] });
   });
 
-  test('judges a zero by the recent readings, and after a restart by its mark', async () => {
+  test('keeps a zero marked as an error only if recent readings have zeros; after a restart, the mark alone decides', async () => {
     const journal = messageJournal();
     const zero = { value: 0, status: 'error' };
     await journal.send('m', { value: 0 }, { value: 5 }, zero, ...Array(200).fill({ value: 5 }), zero);

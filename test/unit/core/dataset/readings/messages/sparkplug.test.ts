@@ -71,7 +71,7 @@ test.each([
   expect(plant().say('NBIRTH', 0, [{ name: 'x', datatype, ...value }])).toEqual([shown === null ? 'aside no-value' : `g/n.x := ${shown}`]);
 });
 
-test('ends a value that is null, bad or of another type', () => {
+test('stops holding a value when an update is null, has bad quality or has another type', () => {
   expect(born().say('NDATA', 1, [{ alias: 2, isNull: true, int: 0 }])).toEqual(['lost g/n.count', 'aside no-value']);
   expect(born().say('NDATA', 1, [{ alias: 2, int: 0, ...quality(500) }])).toEqual(['lost g/n.count', 'aside bad-quality']);
   expect(born().say('NDATA', 1, [{ name: 'count', datatype: types.uint32, int: 0 }])).toEqual(['lost g/n.count', 'aside no-value']);
@@ -111,7 +111,7 @@ test('trusts no alias when a birth may have been missed', () => {
   expect(say('NDATA', 1, [{ alias: 1, int: 7 }])).toEqual(['g/n.count := 7']);
 });
 
-test('reads a swapped pair in order, and a duplicate once', () => {
+test('reorders two swapped messages, and reads a duplicate only once', () => {
   const { say } = born();
   expect(say('NDATA', 2, [{ alias: 2, int: 7 }])).toEqual([]);
   expect(say('NDATA', 1, six)).toEqual(['g/n.count := 6', 'g/n.count := 7']);
@@ -132,7 +132,7 @@ test('stops waiting after the reorder window or with the connection, and then tr
   expect(given((sink) => waiting().reset(sink))).toEqual(['no-birth', 7]);
 });
 
-test('gives data that is swapped with a birth no alias of the wrong birth', () => {
+test('does not resolve aliases with the wrong birth message if data and a birth arrive out of order', () => {
   const { at } = born(40);
   expect(at(11, 'NDATA', 1, six)).toEqual(['aside no-birth']);
   expect(at(10, 'NBIRTH', 0, [other])).toEqual(['g/n.other := 5 @10', 'g/n.other := 6 @11']);
@@ -181,7 +181,7 @@ test('takes a metric that describes itself without a birth, but no integer of un
   expect(say('NDATA', 1, [{ name: 'count', int: 251 }])).toEqual(['aside no-birth']);
 });
 
-test("takes the broker's certificates, unless a later birth has replaced them", () => {
+test('uses the birth messages that the broker has stored, unless a later birth has replaced them', () => {
   const { at, certificate } = plant();
   certificate(1, 'DBIRTH', [count]);
   expect(certificate(5, 'NBIRTH', [count])).toEqual(['g/n.count = 5 @5']);

@@ -123,7 +123,7 @@ describe("the agenda's loop", () => {
     expect(agenda.view(dataset)).toMatchObject({ state: 'failed', error: fault });
   });
 
-  it('lets a window wait while the network is offline, and resumes as soon as the chain answers', async () => {
+  it('shows a job as waiting while the network is offline, and resumes it as soon as the chain answers', async () => {
     const agenda = await open();
     run = () => Promise.reject(unreachable.error);
     agenda.begin();
@@ -197,7 +197,7 @@ describe("the agenda's loop", () => {
     expect((await open(stored)).view(purchase)?.entry).toEqual(entries[1]);
   });
 
-  it('does not buy after a restart what was refused', async () => {
+  it('does not retry a refused purchase after a restart', async () => {
     const stored = documents();
     run = () => Promise.reject(new AppError('OFFER_CHANGED', text));
     await expect((await open(stored)).attend(purchase, silent, { accept: true })).rejects.toMatchObject({ code: 'OFFER_CHANGED' });
