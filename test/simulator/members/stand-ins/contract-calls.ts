@@ -3,7 +3,7 @@ import { contractReader as createReal, decodeEvent as decodeReal } from '../../.
 import { memoized } from './recent.ts';
 import { sharedRead } from './shared-reads.ts';
 
-export { encodeCall } from '../../../../core/adapters/chain/contracts/contract-calls.ts';
+export * from '../../../../core/adapters/chain/contracts/contract-calls.ts';
 
 export const decodeEvent = memoized(decodeReal);
 
