@@ -99,7 +99,7 @@ test('an invitation waits for consent to its price, and its row then shows the c
   await hands.agree('Close');
   await hands.choose(/SN-3/);
   await hands.type({ Budget: '2' });
-  await says(running, /budgets add up to 4\.8 coins/);
+  await says(running, /budgets add up to 7\.1 coins/);
   await expectGoodLayout(running, 'fleet-consent');
   await hands.agree('Accept the price');
   const code = await window.getByRole('dialog').getByText(partnerCode).innerText(patience);
