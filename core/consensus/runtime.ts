@@ -46,7 +46,7 @@ export interface ConsensusLedger {
   /** Reads consecutive final blocks of one epoch. `catchUpBlocksMax` limits their number, and `catchUpBytesMax` their total size. */
   read(fromHeight: number, done: (blocks: readonly CertifiedBlock[], epoch: number) => void): void;
   /** Adds a transaction to the mempool. Returns false if the transaction is already known, already final, or refused. */
-  accept(transaction: Uint8Array): boolean;
+  accept(transaction: Uint8Array, from?: 'observer'): boolean;
   /** Returns whether a transaction is neither final nor refused. */
   isPending(transaction: Uint8Array): boolean;
   /** Whether the mempool has an executable transaction. */
@@ -202,8 +202,9 @@ export class Runtime {
 
   /** Handles an envelope. `from` is the sender's public key. */
   receive(from: Hex, { epoch, messages }: Envelope): void {
-    for (const message of messages) if (message.kind === 'transactions') this.#accept(message.transactions);
     const member = this.committee.memberWith(from);
+    for (const message of messages)
+      if (message.kind === 'transactions') this.#accept(message.transactions, member === undefined ? 'observer' : undefined);
     const self = this.committee.memberWith(this.#options.key);
     const isOwnEpoch = epoch === this.committee.epoch;
     if (!isOwnEpoch || member === undefined) this.#handleOutsider(from, epoch, messages);
@@ -321,9 +322,9 @@ export class Runtime {
     }
   }
 
-  #accept(transactions: readonly Uint8Array[]): boolean {
+  #accept(transactions: readonly Uint8Array[], from?: 'observer'): boolean {
     let isNew = false;
-    for (const transaction of transactions) if (this.#options.ledger.accept(transaction)) isNew = true;
+    for (const transaction of transactions) if (this.#options.ledger.accept(transaction, from)) isNew = true;
     if (isNew) this.notifyExecutable();
     return isNew;
   }

@@ -70,8 +70,8 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
           ...(zeroRewards === undefined ? {} : { reward: new Array<string[]>(length).fill(zeroRewards) }),
         };
       }),
-      eth_sendRawTransaction: method([bytes], async (raw) => {
-        const verdict = await ledger.submit(raw, options.ordering);
+      eth_sendRawTransaction: methodWithClient([bytes], async ({ guest }, raw) => {
+        const verdict = await ledger.submit(raw, options.ordering, guest);
         if (verdict.ok) return verdict.hash;
         const { quota, reason, membershipFault } = verdict;
         throw new RpcError(quota ? rpcErrorCodes.limit : rpcErrorCodes.server, reason, membershipFault && { membershipFault });
@@ -91,7 +91,6 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
     const final = blockAt(position?.height);
     return position === undefined || final === undefined ? null : { final, index: position.index };
   };
-  const receiptAt = (final: FinalBlock, index: number): unknown => receiptJson(final, index, positionedLogs(final), keccak256);
   return {
     eth_getBlockByNumber: method([blockTag, z.boolean().default(false)], (tag, withFullTransactions) => {
       const final = blockAt(heightOfTag(ledger, tag));
@@ -103,7 +102,9 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
     }),
     eth_getBlockReceipts: method([blockTag], (tag) => {
       const final = blockAt(heightOfTag(ledger, tag));
-      return final === undefined ? null : final.receipts.map((_, index) => receiptAt(final, index));
+      if (final === undefined) return null;
+      const logs = positionedLogs(final);
+      return final.receipts.map((_, index) => receiptJson(final, index, logs, keccak256));
     }),
     eth_getTransactionByHash: method([hash], (transactionHash) => {
       const position = finalTransaction(transactionHash);
@@ -114,7 +115,7 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
     }),
     eth_getTransactionReceipt: method([hash], (transactionHash) => {
       const position = finalTransaction(transactionHash);
-      return position === null ? null : receiptAt(position.final, position.index);
+      return position === null ? null : receiptJson(position.final, position.index, positionedLogs(position.final), keccak256);
     }),
   };
 }

@@ -17,6 +17,7 @@ import { Epochs } from './epochs.ts';
 import type { AccountState, BlockContext, CallOutcome, CallRequest, Evm } from './evm.ts';
 import { type FinalBlock, FinalBlocks } from './final-blocks.ts';
 import { encodeHeadRecord } from './head-record.ts';
+import type { RpcGuest } from './json-rpc.ts';
 import { type ChainOptions, openChain } from './ledger-opening.ts';
 import { headKey } from './ledger-store.ts';
 import { blockBytesMax, blockGasMax, blockHashesMax, blockTransactionsMax, callsWaitingMax, proposalMsMax } from './limits.ts';
@@ -132,13 +133,21 @@ export class Ledger implements OrderedLedger {
     return this.#waiting.onSubmitted(listener);
   }
 
-  /** Submits a signed transaction. An accepted transaction is durable when the promise resolves. Submitting it again is harmless. */
-  submit(raw: Uint8Array, via?: Ordering): Promise<SubmitVerdict> {
-    return this.#waiting.submit(raw, via);
+  /**
+   * Submits a signed transaction. An accepted transaction is durable when the promise resolves. Submitting it again is harmless.
+   * `guest` is set for a remote client, whose transaction must fit its sender's budget (budgets.ts).
+   */
+  submit(raw: Uint8Array, via?: Ordering, guest: Pick<RpcGuest, 'spend'> | null = null): Promise<SubmitVerdict> {
+    if (guest === null) return this.#waiting.submit(raw, via);
+    const dryRun = async (transaction: SignedTransaction): Promise<boolean> => {
+      const outcome = await this.call({ ...transaction, from: transaction.sender }, (ms) => guest.spend(ms));
+      return outcome.kind === 'returned';
+    };
+    return this.#waiting.submit(raw, via, { dryRun });
   }
 
-  take(raw: Uint8Array): boolean {
-    return this.#waiting.take(raw);
+  take(raw: Uint8Array, from?: 'observer'): boolean {
+    return this.#waiting.take(raw, from);
   }
 
   isWaiting(raw: Uint8Array): boolean {
@@ -255,7 +264,7 @@ export class Ledger implements OrderedLedger {
       if (next !== null) this.#epochs.begin(next);
       this.#head = { header, hash };
       this.#blockHashes.set(header.height, hash).delete(header.height - blockHashesMax);
-      const isLeftOut = await this.#waiting.settle(transactions);
+      const isLeftOut = await this.#waiting.settle(executed);
       this.blocks.remember(final);
       return { isLeftOut };
     });

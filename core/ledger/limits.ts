@@ -47,10 +47,10 @@ export const fundedWeiMin = 10n ** 16n;
  * A transaction that reaches the limit takes under a second to execute.
  */
 export const unfundedTransactionGasMax = 2_000_000n;
-/** Maximum gas per block for all unfunded accounts together. Only proposers apply this limit. */
+/** Maximum gas per block for all accounts that the pool does not prefer (mempool.ts). Only proposers apply this limit. */
 export const unfundedBlockGasMax = unfundedTransactionGasMax;
 /**
- * While a proposer fills a block, each funded account first gets at most this much gas.
+ * While a proposer fills a block, each preferred account first gets at most this much gas.
  * An account may use more gas in the block only after all other accounts have had a turn.
  * Only proposers apply this limit.
  */

@@ -1,8 +1,8 @@
 /**
  * A validator's pool of pending transactions. A transaction is *executable* if no earlier nonce of its account is missing, and otherwise
  * waits behind a *nonce gap*. The chain has no fees, so it uses quotas to prevent spam (docs/spec/consensus.md, "Quotas instead of fees").
- * Accounts with less than 0.01 coin are *unfunded*, and get small quotas and a low priority. A full pool evicts only the transactions of
- * unfunded accounts, and those behind a nonce gap.
+ * Accounts with less than 0.01 coin are *unfunded*, and get small quotas. Funded accounts, members, enrolments and system transactions are
+ * *preferred*: they come first in a block, and a full pool makes room for them.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { AccountState } from './evm.ts';
@@ -28,7 +28,7 @@ interface Eviction {
  * The result of adding a transaction. In a refusal, `quota` is true if the account's quota or the pool's capacity was exceeded.
  * The pool may accept such a transaction later, when there is room or when the account is funded.
  */
-type MempoolVerdict =
+export type MempoolVerdict =
   | { readonly kind: 'added'; readonly evicted: readonly Eviction[] }
   | { readonly kind: 'known' }
   | { readonly kind: 'refused'; readonly reason: string; readonly quota: boolean };
@@ -52,10 +52,16 @@ export class Mempool {
   /** The accounts that have an executable transaction, in round-robin order. The value is the time at which the account began to wait. */
   readonly #ready = new Map<Hex, number>();
   readonly #steadyMs: () => number;
+  readonly #isPreferredWithoutCoins: (transaction: SignedTransaction) => boolean;
   #bytes = 0;
 
   /** `accountOf` reads an account's state after the last final block. `steadyMs` is the clock that measures waiting times. */
-  constructor(accountOf: (address: Hex) => AccountState, steadyMs: () => number) {
+  constructor(
+    accountOf: (address: Hex) => AccountState,
+    steadyMs: () => number,
+    isPreferredWithoutCoins: (transaction: SignedTransaction) => boolean = () => false,
+  ) {
+    this.#isPreferredWithoutCoins = isPreferredWithoutCoins;
     this.#steadyMs = steadyMs;
     this.#accountOf = accountOf;
   }
@@ -91,9 +97,9 @@ export class Mempool {
     return nonce;
   }
 
-  /** Adds a transaction if it is valid and within its account's quotas. */
-  add(transaction: SignedTransaction): MempoolVerdict {
-    return this.#add(transaction, (account) => this.#quotaRefusal(transaction, account));
+  /** Adds a transaction if it is valid and within its account's quotas. `budgetRefusal` is set if its sender's budget is used up. */
+  add(transaction: SignedTransaction, budgetRefusal: string | null = null): MempoolVerdict {
+    return this.#add(transaction, (account) => this.#quotaRefusal(transaction, account) ?? budgetRefusal);
   }
 
   /**
@@ -128,7 +134,7 @@ export class Mempool {
     let bytes = this.#bytes + transaction.raw.length - (sameNonce?.raw.length ?? 0);
     const lacksRoom = (): boolean => this.#byHash.size - evicted.length >= mempoolTransactionsMax || bytes > mempoolBytesMax;
     if (lacksRoom() && nonce === next) {
-      for (const { victim, reason } of this.#evictable(isFunded(account))) {
+      for (const { victim, reason } of this.#evictable(transaction)) {
         evicted.push({ hash: victim.hash, reason });
         bytes -= victim.raw.length;
         if (!lacksRoom()) break;
@@ -136,7 +142,7 @@ export class Mempool {
     }
     if (lacksRoom())
       return refusedOverQuota(
-        'transaction pool is full. The transaction was refused. Try again later; accounts with coins are served first.',
+        'transaction pool is full. The transaction was refused. Try again later; members and accounts with coins are served first.',
       );
     for (const { hash } of evicted) this.remove(hash);
     this.#byHash.set(transaction.hash, transaction);
@@ -202,28 +208,30 @@ export class Mempool {
   /**
    * Yields executable transactions in the order in which a block should include them.
    * The caller may update `shares` between two transactions. The method makes four passes, and each pass visits its accounts round-robin:
-   * 1. Transactions of funded accounts. Each account may use up to `accountBlockGasMax` gas.
-   * 2. Transactions of unfunded accounts. All these accounts together may use up to `unfundedBlockGasMax` gas.
-   * 3. The remaining transactions of funded accounts.
+   * 1. Transactions of preferred accounts. Each account may use up to `accountBlockGasMax` gas.
+   * 2. Transactions of the other accounts. All these accounts together may use up to `unfundedBlockGasMax` gas.
+   * 3. The remaining transactions of preferred accounts.
    * 4. Large transactions from accounts that became unfunded after submitting them.
    */
   *executable(shares: BlockShares): Generator<SignedTransaction> {
     const nonces = new Map<Hex, number>();
-    const funded: Hex[] = [];
-    const unfunded: Hex[] = [];
+    const preferred: Hex[] = [];
+    const others = new Set<Hex>();
     for (const sender of this.#ready.keys()) {
-      const account = this.#accountOf(sender);
-      nonces.set(sender, account.nonce);
-      (isFunded(account) ? funded : unfunded).push(sender);
+      const { nonce } = this.#accountOf(sender);
+      nonces.set(sender, nonce);
+      const first = this.#bySender.get(sender)?.get(nonce);
+      if (first !== undefined && this.#isPreferred(first)) preferred.push(sender);
+      else others.add(sender);
     }
     const gasOf = (sender: Hex): bigint => shares.gasUsed.get(sender) ?? 0n;
-    const gasOfUnfunded = (): bigint => unfunded.reduce((total, sender) => total + gasOf(sender), 0n);
+    const gasOfOthers = (): bigint => [...shares.gasUsed].reduce((total, [sender, gas]) => (others.has(sender) ? total + gas : total), 0n);
     const passes: readonly [readonly Hex[], (transaction: SignedTransaction) => boolean][] = [
-      [funded, ({ sender, gasLimit }) => gasOf(sender) + gasLimit <= accountBlockGasMax],
-      [unfunded, ({ gasLimit }) => gasOfUnfunded() + gasLimit <= unfundedBlockGasMax],
-      [funded, () => true],
+      [preferred, ({ sender, gasLimit }) => gasOf(sender) + gasLimit <= accountBlockGasMax],
+      [[...others], ({ gasLimit }) => gasOfOthers() + gasLimit <= unfundedBlockGasMax],
+      [preferred, () => true],
       // These transactions were sent while the account was funded. Their gas limit is too high for the second pass.
-      [unfunded, ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
+      [[...others], ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
     ];
     for (const [senders, fits] of passes) {
       for (let round: readonly Hex[] = senders; round.length > 0; ) {
@@ -240,6 +248,10 @@ export class Mempool {
         round = served;
       }
     }
+  }
+
+  #isPreferred(transaction: SignedTransaction): boolean {
+    return isFunded(this.#accountOf(transaction.sender)) || this.#isPreferredWithoutCoins(transaction);
   }
 
   #refresh(sender: Hex): void {
@@ -270,37 +282,57 @@ export class Mempool {
 
   /**
    * Yields the transactions that may be evicted to make room for a new transaction, in the order below.
-   * If the new transaction's account is unfunded, yields only the first kind.
-   * 1. Transactions of unfunded accounts that wait behind a nonce gap.
-   * 2. Executable transactions of unfunded accounts, newest first. Within an account, the highest nonce goes first, to avoid a gap.
-   * 3. Transactions of funded accounts that wait behind a nonce gap, oldest first.
+   * If the new transaction is not preferred, yields only the first kind.
+   * 1. Transactions that are not preferred, and wait behind a nonce gap.
+   * 2. Executable transactions that are not preferred, newest first. Within an account, the highest nonce goes first, to avoid a gap.
+   * 3. Preferred transactions that wait behind a nonce gap, oldest first.
+   * 4. The last transactions of the account that holds the largest share of the pool.
    */
-  *#evictable(forFunded: boolean): Generator<{ victim: SignedTransaction; reason: string }> {
-    const senders = new Map<Hex, { funded: boolean; next: number }>();
-    const unfunded: SignedTransaction[] = [];
-    const fundedBehindGap: SignedTransaction[] = [];
+  *#evictable(incoming: SignedTransaction): Generator<{ victim: SignedTransaction; reason: string }> {
+    const senders = new Map<Hex, { isPreferred: boolean; next: number; held: SignedTransaction[] }>();
+    const others: SignedTransaction[] = [];
+    const preferredBehindGap: SignedTransaction[] = [];
     const nextOf = (sender: Hex): number => senders.get(sender)?.next as number;
     for (const transaction of this.#byHash.values()) {
       const { sender, nonce } = transaction;
-      const known = senders.get(sender) ?? { funded: isFunded(this.#accountOf(sender)), next: this.nextNonce(sender) };
+      const known = senders.get(sender) ?? { isPreferred: this.#isPreferred(transaction), next: this.nextNonce(sender), held: [] };
       senders.set(sender, known);
-      if (!known.funded) unfunded.push(transaction);
-      else if (nonce > known.next) fundedBehindGap.push(transaction);
+      if (!known.isPreferred) others.push(transaction);
+      else if (nonce > known.next) preferredBehindGap.push(transaction);
+      else known.held.push(transaction);
     }
     const gap = 'evicted from the full pool: an earlier nonce of its account is missing';
-    for (const victim of unfunded) if (victim.nonce > nextOf(victim.sender)) yield { victim, reason: gap };
-    if (!forFunded) return;
+    for (const victim of others) if (victim.nonce > nextOf(victim.sender)) yield { victim, reason: gap };
+    if (!this.#isPreferred(incoming)) return;
     const last = new Map<Hex, number>();
-    for (const { sender } of unfunded) last.set(sender, nextOf(sender) - 1);
-    for (const { sender, nonce } of unfunded.reverse()) {
+    for (const { sender } of others) last.set(sender, nextOf(sender) - 1);
+    for (const { sender, nonce } of others.reverse()) {
       if (nonce > nextOf(sender)) continue;
       const highest = last.get(sender) as number;
       last.set(sender, highest - 1);
       const victim = this.#bySender.get(sender)?.get(highest);
       if (victim !== undefined) yield { victim, reason: 'evicted from the full pool: its account holds less than 0.01 coin' };
     }
-    for (const victim of fundedBehindGap) yield { victim, reason: gap };
+    for (const victim of preferredBehindGap) yield { victim, reason: gap };
+    const ownShare = shareOf([incoming, ...(senders.get(incoming.sender)?.held ?? [])]);
+    const holdings = [...senders.values()].map(({ held }) => held);
+    for (const victim of excessOfLargest(holdings, ownShare))
+      yield { victim, reason: 'evicted from the full pool: its account holds the largest share' };
   }
+}
+
+/** Yields the transactions of the largest holding, highest nonce first, for as long as the rest is at least `shareMin` of the pool. */
+function* excessOfLargest(holdings: readonly SignedTransaction[][], shareMin: number): Generator<SignedTransaction> {
+  const shares = holdings.map(shareOf);
+  const largest = holdings[shares.indexOf(Math.max(...shares))] ?? [];
+  const rest = largest.toSorted((left, right) => left.nonce - right.nonce);
+  for (let last = rest.pop(); last !== undefined && shareOf(rest) >= shareMin; last = rest.pop()) yield last;
+}
+
+/** Returns the fraction of the pool that the transactions take, by count or by size, whichever is larger. */
+function shareOf(transactions: readonly SignedTransaction[]): number {
+  const bytes = transactions.reduce((total, { raw }) => total + raw.length, 0);
+  return Math.max(transactions.length / mempoolTransactionsMax, bytes / mempoolBytesMax);
 }
 
 function isFunded(account: AccountState): boolean {

@@ -96,8 +96,9 @@ export interface OrderedLedger {
   /**
    * Adds a peer's transaction to the mempool. The transaction is not written to disk, because the peer has already stored it.
    * Returns false if the transaction is already known, already final, or refused.
+   * Anybody can be an observer, so an observer's transaction must fit its sender's budget.
    */
-  take(raw: Uint8Array): boolean;
+  take(raw: Uint8Array, from?: 'observer'): boolean;
   /** Returns whether the transaction is in this node's mempool. */
   isWaiting(raw: Uint8Array): boolean;
 }

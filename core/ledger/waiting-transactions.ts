@@ -3,31 +3,35 @@
  * An acknowledged transaction stays in that journal until it is final or dropped, so the transaction survives a restart.
  */
 
-import { type Hex, toHex } from '../base/bytes.ts';
-import { type Clock, steadyMs } from '../base/ports.ts';
+import { equalBytes, type Hex, toHex } from '../base/bytes.ts';
+import { steadyMs } from '../base/ports.ts';
 import { blocksLeftOutMax } from '../consensus/limits.ts';
+import { Budgets } from './budgets.ts';
 import type { Evm } from './evm.ts';
 import { type LedgerStore, pendingKey, pendingRange, type StoreWrite, transactionKey } from './ledger-store.ts';
 import { mempoolTransactionsMax } from './limits.ts';
-import { type BlockShares, Mempool } from './mempool.ts';
-import type { Keccak256 } from './merkle-patricia-trie.ts';
-import type { Ordering, SubmitListener, SubmitVerdict } from './ordering.ts';
+import { type BlockShares, Mempool, type MempoolVerdict } from './mempool.ts';
+import type { ExecutedBlock, Ordering, SubmitListener, SubmitVerdict } from './ordering.ts';
+import { type SenderKind, type SenderOptions, Senders } from './senders.ts';
 import { checkSystem, isSystemTransaction, type SystemState, type SystemVerdict } from './system-transactions.ts';
 import type { SignedTransaction, TransactionDecoder, TransactionVerdict } from './transaction.ts';
 
-export interface WaitingOptions {
+export interface WaitingOptions extends SenderOptions {
   readonly store: LedgerStore;
-  readonly clock: Clock;
-  readonly keccak256: Keccak256;
   readonly decodeTransaction: TransactionDecoder;
   /** Called when a pending transaction is dropped. */
   onDropped(hash: Hex, reason: string): void;
 }
 
+/** Runs a transaction on the latest state without recording it, and returns whether it succeeds. */
+type DryRun = (transaction: SignedTransaction) => Promise<boolean>;
+
 export class WaitingTransactions {
   readonly #options: WaitingOptions;
   readonly #system: SystemState;
   readonly #mempool: Mempool;
+  readonly #senders: Senders;
+  readonly #budgets: Budgets;
   readonly #executableListeners = new Set<() => void>();
   readonly #submittedListeners = new Set<SubmitListener>();
   /**
@@ -43,9 +47,12 @@ export class WaitingTransactions {
   constructor(options: WaitingOptions, evm: Evm, system: SystemState) {
     this.#options = options;
     this.#system = system;
+    this.#senders = new Senders(options, evm);
+    this.#budgets = new Budgets(() => steadyMs(options.clock));
     this.#mempool = new Mempool(
       (address) => evm.account(address),
       () => steadyMs(options.clock),
+      (transaction) => this.#senders.isPreferred(transaction),
     );
   }
 
@@ -71,8 +78,10 @@ export class WaitingTransactions {
     return this.#mempool.get(hash);
   }
 
+  /** Returns the pending transaction with exactly these bytes. A padded copy has the same hash, but would give another block. */
   ofEncoding(raw: Uint8Array): SignedTransaction | undefined {
-    return this.#mempool.get(this.#hashOf(raw));
+    const transaction = this.#mempool.get(this.#hashOf(raw));
+    return transaction !== undefined && equalBytes(transaction.raw, raw) ? transaction : undefined;
   }
 
   nextNonce(address: Hex): number {
@@ -87,14 +96,21 @@ export class WaitingTransactions {
     return this.#mempool.executable(shares);
   }
 
-  /** Adds a client's transaction. An accepted transaction is durable when the promise resolves. */
-  async submit(raw: Uint8Array, via?: Ordering): Promise<SubmitVerdict> {
-    const hash = this.#hashOf(raw);
-    if (this.#isFinal(hash)) return { ok: true, hash };
+  /**
+   * Adds a client's transaction. An accepted transaction is durable when the promise resolves.
+   * `guest` is set for a remote client, whose transaction must fit its sender's budget.
+   */
+  async submit(raw: Uint8Array, via?: Ordering, guest?: { readonly dryRun: DryRun }): Promise<SubmitVerdict> {
+    const rawHash = this.#hashOf(raw);
+    if (this.#isFinal(rawHash)) return { ok: true, hash: rawHash };
     const decoded = this.#admissible(raw);
     if (!decoded.ok) return { ...decoded, quota: false };
     const { transaction } = decoded;
-    const verdict = this.#mempool.add(transaction);
+    const { hash } = transaction;
+    // Anybody can pad another account's transaction, and would so use up that account's budget.
+    if (guest !== undefined && hash !== rawHash)
+      return { ok: false, reason: 'malformed transaction: a number has leading zeros', quota: false };
+    const verdict = this.#add(transaction, guest && (await this.#kindOfGuest(transaction, guest.dryRun)));
     if (verdict.kind === 'refused') return { ok: false, reason: verdict.reason, quota: verdict.quota };
     this.#watchSystem(transaction);
     const writes: StoreWrite[] = [{ key: pendingKey(hash), value: transaction.raw }];
@@ -114,12 +130,13 @@ export class WaitingTransactions {
    * Adds a peer's transaction to the mempool. The transaction is not written to disk, because the peer has already stored it.
    * Returns false if the transaction is already known, already final, or refused.
    */
-  take(raw: Uint8Array): boolean {
+  take(raw: Uint8Array, from?: 'observer'): boolean {
     const hash = this.#hashOf(raw);
     if (this.#mempool.get(hash) !== undefined || this.#isFinal(hash)) return false;
     const decoded = this.#admissible(raw);
     if (!decoded.ok) return false;
-    const verdict = this.#mempool.add(decoded.transaction);
+    if (from === 'observer' && decoded.transaction.hash !== hash) return false;
+    const verdict = this.#add(decoded.transaction, from && this.#senders.kindOf(decoded.transaction));
     if (verdict.kind !== 'added') return false;
     this.#watchSystem(decoded.transaction);
     for (const evicted of verdict.evicted) this.#options.onDropped(evicted.hash, evicted.reason);
@@ -127,6 +144,20 @@ export class WaitingTransactions {
     if (writes.length > 0) this.#write(writes).catch(() => undefined); // a disk failure is reported when the next block is committed
     for (const listener of this.#executableListeners) listener();
     return true;
+  }
+
+  /** A newcomer counts as a member if the registry would accept its enrolment, so strangers cannot use up its budget. */
+  async #kindOfGuest(transaction: SignedTransaction, dryRun: DryRun): Promise<SenderKind | undefined> {
+    if (this.#senders.isOwnEnrolment(transaction) && (await dryRun(transaction))) return 'member';
+    return this.#senders.kindOf(transaction);
+  }
+
+  /** Adds a transaction to the mempool, and charges the budget of `kind`, if there is one. */
+  #add(transaction: SignedTransaction, kind: SenderKind | undefined): MempoolVerdict {
+    if (kind === undefined || kind === 'service') return this.#mempool.add(transaction);
+    const verdict = this.#mempool.add(transaction, this.#budgets.refusal(transaction, kind));
+    if (verdict.kind === 'added') this.#budgets.charge(transaction, kind);
+    return verdict;
   }
 
   /** Drops a transaction from memory. {@link forget} removes it from the journal. */
@@ -148,9 +179,13 @@ export class WaitingTransactions {
   }
 
   /** Updates the pool after a final block. Returns true if `blocksLeftOutMax` blocks have now skipped the same pending transaction. */
-  async settle(included: readonly SignedTransaction[]): Promise<boolean> {
+  async settle({ transactions: included, receipts }: ExecutedBlock): Promise<boolean> {
     const isLeftOut = this.#countPassedOver(included);
-    for (const { hash } of included) this.#mempool.remove(hash);
+    for (const [index, { hash }] of included.entries()) {
+      const pending = this.#mempool.get(hash);
+      if (pending !== undefined) this.#budgets.chargeLogs(pending, receipts[index]?.logs ?? []);
+      this.#mempool.remove(hash);
+    }
     const stale = this.#mempool.advance(new Set(included.map(({ sender }) => sender)));
     for (const hash of stale) this.#options.onDropped(hash, 'another transaction with the same nonce is final');
     const gone = [...stale, ...this.#dropInvalidSystemTransactions()];
@@ -161,15 +196,18 @@ export class WaitingTransactions {
   /** Restores the pending transactions from the journal. */
   async restore(): Promise<void> {
     const entries = await this.#options.store.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
-    const dropped: StoreWrite[] = [];
+    const writes: StoreWrite[] = [];
     const waiting: SignedTransaction[] = [];
     for (const [key, raw] of entries) {
       const decoded = this.#admissible(raw);
       if (decoded.ok) {
         waiting.push(decoded.transaction);
+        // Versions up to 0.4.0 store a padded transaction under a key that no block removes.
+        const rightKey = pendingKey(decoded.transaction.hash);
+        if (!equalBytes(key, rightKey)) writes.push({ key, value: null }, { key: rightKey, value: raw });
         continue;
       }
-      dropped.push({ key, value: null });
+      writes.push({ key, value: null });
       this.#options.onDropped(toHex(key.slice(1)), decoded.reason);
     }
     waiting.sort((left, right) => left.nonce - right.nonce);
@@ -177,10 +215,10 @@ export class WaitingTransactions {
       const verdict = this.#mempool.restore(transaction);
       this.#watchSystem(transaction);
       if (verdict.kind !== 'refused') continue;
-      dropped.push(removalOf(transaction.hash));
+      writes.push(removalOf(transaction.hash));
       this.#options.onDropped(transaction.hash, verdict.reason);
     }
-    if (dropped.length > 0) await this.#options.store.write(dropped);
+    if (writes.length > 0) await this.#options.store.write(writes);
   }
 
   #countPassedOver(included: readonly SignedTransaction[]): boolean {

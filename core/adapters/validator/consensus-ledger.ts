@@ -90,8 +90,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     return this.#options.ledger.executableTransactions();
   }
 
-  accept(transaction: Uint8Array): boolean {
-    return this.#options.ledger.take(transaction);
+  accept(transaction: Uint8Array, from?: 'observer'): boolean {
+    return this.#options.ledger.take(transaction, from);
   }
 
   isPending(transaction: Uint8Array): boolean {

@@ -184,6 +184,7 @@ async function startOrderingValidator(
     log: (line) => log({ event: 'validator', data: { line } }),
     onFailure,
     gate,
+    knownAccounts: () => gate?.knownAccounts,
     order: (ledger, surroundings) => {
       blocks ??= new ProposedBlocks(surroundings.keccak256);
       return startRbftOrdering({

@@ -8,6 +8,7 @@ import type { Observer, PeerGate } from '../../adapters/validator/peer-transport
 import type { Hex } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import type { Clock } from '../../base/ports.ts';
+import type { KnownAccounts } from '../../ledger/senders.ts';
 import { isTokenCurrent, isTokenOf, tokenChallenge } from '../../sharing/chain/chain-access.ts';
 import { type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
 import { nodeCardSchema } from '../../sharing/nodes/card.ts';
@@ -37,6 +38,12 @@ export class ChainGate implements RpcGate, PeerGate {
 
   get card(): string | undefined {
     return this.#duties.card;
+  }
+
+  get knownAccounts(): KnownAccounts | undefined {
+    if (this.#network === undefined) return undefined;
+    const { contracts, authorities } = this.#network;
+    return { registry: contracts.entityRegistry, services: authorities?.members.map(({ account }) => account) ?? [] };
   }
 
   /** Applies the latest duties. Once a chain is closed, neither a missing network file nor an older one opens it again. */

@@ -20,6 +20,7 @@ import type { GenesisDocument } from '../../ledger/genesis.ts';
 import { Ledger } from '../../ledger/ledger.ts';
 import type { LedgerStore } from '../../ledger/ledger-store.ts';
 import type { Keccak256 } from '../../ledger/merkle-patricia-trie.ts';
+import type { KnownAccounts } from '../../ledger/senders.ts';
 import { cachingDecoder, ledgerCommon, type TransactionDecoder, transactionDecoder } from '../../ledger/transaction.ts';
 import type { ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { startLedgerCheck } from './ledger-check.ts';
@@ -34,6 +35,8 @@ export interface LedgerSettings {
    */
   readonly replacesDamaged: boolean;
   readonly genesis: GenesisDocument;
+  /** Returns the addresses from the node's current network file, if there is one. */
+  readonly knownAccounts: () => KnownAccounts | undefined;
   /** Checks validators' signatures. */
   readonly verify: Verify;
   /** The clock for block times. */
@@ -82,6 +85,7 @@ export async function openLedger(settings: LedgerSettings, choice: LedgerChoice,
       ...common,
       store,
       clock,
+      knownAccounts: settings.knownAccounts,
       createEvm: (stateRoot) => createEthereumjsEvm({ common: rules, store, stateRoot, bn254 }),
       onDropped: (hash, reason) => log(`Transaction ${hash} was dropped: ${reason}`),
     });

@@ -143,6 +143,7 @@ function ledgerSettings(config: ValidatorConfig): LedgerSettings {
     sharedFolders: config.sharedFolders ?? [],
     replacesDamaged: config.replacesDamaged ?? false,
     genesis: parseGenesisDocument(config.genesis),
+    knownAccounts: config.knownAccounts ?? (() => undefined),
     verify: config.verify ?? rememberingVerifier(),
     clock: config.clock ?? systemClock,
     world: config.world ?? systemWorld,

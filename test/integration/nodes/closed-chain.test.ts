@@ -5,6 +5,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Wallet, ZeroAddress } from 'ethers';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { keySigner, pseudonymSigner, type RequestSigner } from '../../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
@@ -143,6 +144,17 @@ test('the chain endpoint gives a stranger only public information about the vali
     expect((await readHead(wrong)).status).toBe(401);
   expect(await fetchToken(keySigner(strangersKey))).toMatchObject({ status: 401 });
   expect(await fetchToken({ keyId: pseudonym.keyId, key: strangersKey })).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
+});
+
+test("a member's token buys fresh keys only a small share of the chain", async () => {
+  const token = await tokenOf((await signersOf(acme)).pseudonym);
+  const { chainId } = (await networkIn(maker.home)).network.chain;
+  const sendJunk = async () => {
+    const raw = await Wallet.createRandom().signTransaction({ chainId, to: ZeroAddress, data: `0x${'00'.repeat(130_000)}`, gasLimit: 2e6 });
+    return (await callChain(card, 'eth_sendRawTransaction', [raw], token)).text;
+  };
+  expect(await sendJunk()).toContain('"result"');
+  expect(await sendJunk()).toContain('used up their share of the chain');
 });
 
 test("the validators' port shows a stranger only the height, also if it copies the node's card", async () => {

@@ -9,6 +9,7 @@ import { LedgerCopy, type LedgerCopyOptions } from '../../../core/ledger/ledger-
 import type { LedgerStore } from '../../../core/ledger/ledger-store.ts';
 import { encodeMembershipOrder, membershipAddress } from '../../../core/ledger/system-transactions.ts';
 import { ledgerCommon, transactionDecoder } from '../../../core/ledger/transaction.ts';
+import type { WaitingOptions } from '../../../core/ledger/waiting-transactions.ts';
 import { verify } from '../consensus/consensus-scene.ts';
 import { listed, validators } from '../consensus/listed-validators.ts';
 import { certificateFor } from './certified-proposer.ts';
@@ -39,7 +40,7 @@ export async function begunIn(store: LedgerStore): Promise<LedgerCopy> {
   return (await LedgerCopy.begin(await copyOptions(store), own, () => true)) as LedgerCopy;
 }
 
-export async function openLedger(store: LedgerStore): Promise<Ledger> {
+export async function openLedger(store: LedgerStore, options: Partial<WaitingOptions> = {}): Promise<Ledger> {
   const crypto = await loadLedgerCrypto();
   const bn254 = await loadMclBn254();
   const common = ledgerCommon(chainId, crypto);
@@ -51,6 +52,7 @@ export async function openLedger(store: LedgerStore): Promise<Ledger> {
     onDropped: (hash, reason) => {
       throw new Error(`${hash} was dropped: ${reason}`);
     },
+    ...options,
   });
 }
 

@@ -40,7 +40,7 @@ const expensive = [
   'test/unit/core/adapters/sources/**/*.test.ts',
   'test/unit/core/adapters/validator/{refill,shared-commits,vote-log}.test.ts',
   'test/unit/core/cli/{command-line,released-commands,input/shared-options}.test.ts',
-  'test/unit/core/ledger/{chain-verifier,cost,ledger-copy,ordering,system-transactions}.test.ts',
+  'test/unit/core/ledger/{budgets,chain-verifier,cost,ledger-copy,ordering,system-transactions}.test.ts',
   'test/unit/core/services/{backup/backup,node/creation,validator/shared-ledger}.test.ts',
   'test/unit/core/services/member/work/{agenda,health/monitor,health/working-hours}.test.ts',
   'test/unit/core/services/member/{data/sources/*,data/watched-folder,home/member-authorities,membership/names}.test.ts',

@@ -7,6 +7,7 @@ import {
   accountTransactionsMax,
   accountWaitingGasMax,
   fundedWeiMin,
+  mempoolBytesMax,
   mempoolTransactionsMax,
   nonceGapMax,
   transactionGasMax,
@@ -53,7 +54,7 @@ const reasonOf = (mempool: Mempool, of: SignedTransaction): string => {
 };
 
 describe('the mempool', () => {
-  it('serves the offers of 300 accounts with only an allowance, three in a block, and lets funded accounts go first', () => {
+  it('serves the offers of 300 unfunded accounts that are not preferred, three in a block, and lets funded accounts go first', () => {
     const senders = Array.from({ length: 300 }, (_, index) => 1000 + index);
     const nonces: Record<string, number> = {};
     const mempool = pool(nonces, Object.fromEntries(senders.map((sender) => [address(sender), ALLOWANCE_WEI])));
@@ -270,6 +271,29 @@ describe('the mempool', () => {
     for (const { hash } of [last, late, early, second, first, fundedBehindGap])
       expect(evictedBy(transaction(newcomer++, 0))).toEqual([hash]);
     expect(mempool.add(transaction(newcomer++, 0))).toMatchObject({ kind: 'refused', quota: true });
+  });
+
+  it.each([100, 131_072])('takes room from the largest holder when a few accounts fill it with transactions of %i bytes', (bytes) => {
+    const mempool = pool();
+    const raw = new Uint8Array(bytes);
+    const nextOf = (sender: number) => ({ ...transaction(sender, mempool.nextNonce(address(sender))), raw });
+    const share = Math.min(mempoolTransactionsMax, mempoolBytesMax / bytes) / 32;
+    for (let sender = 1; sender <= 31; sender++) for (let count = 0; count < share; count++) mempool.add(nextOf(sender));
+    for (let count = 0; count < share; count++) mempool.add(nextOf(7));
+    expect(reasonOf(mempool, nextOf(100))).toBe('added');
+    expect(mempool.nextNonce(address(7))).toBe(2 * share - 1);
+    expect(reasonOf(mempool, nextOf(7))).toContain('full');
+  });
+
+  it('makes room for a member without coins when fresh keys have filled it', () => {
+    const mempool = new Mempool(
+      () => ({ nonce: 0, balance: 0n }),
+      () => 0,
+      ({ sender }) => sender === address(1),
+    );
+    for (let sender = 2; mempool.size < mempoolTransactionsMax; sender++) mempool.add(transaction(sender, 0));
+    expect(reasonOf(mempool, transaction(1, 0))).toBe('added');
+    expect(order(mempool)[0]).toEqual([address(1), 0]);
   });
 
   it('keeps executable transactions when it is full, and evicts those that wait for a missing earlier nonce', () => {
