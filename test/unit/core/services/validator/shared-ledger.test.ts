@@ -55,6 +55,7 @@ async function start(home: string) {
       folder: folderOf(home),
       sharedFolders: ['a', 'b', 'c'].map(folderOf),
       replacesDamaged: true,
+      knownAccounts: () => undefined,
       genesis,
       verify,
       clock,
