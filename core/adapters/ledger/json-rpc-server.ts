@@ -6,7 +6,6 @@
  * The server accepts only POST requests from guests, limits their rate, and gives each a budget of processor time.
  * In a closed network, whose chain is not public, guests also need an access token.
  */
-import { once } from 'node:events';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import websocket from '@fastify/websocket';
@@ -17,7 +16,7 @@ import { urlHost } from '../../base/hosts.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { say } from '../../base/sentence.ts';
 import { handleRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, rpcErrorCodes } from '../../ledger/json-rpc.ts';
-import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
+import { requestBytesMax, responseLengthMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
 import { tokenNeeded } from '../../sharing/chain/chain-access.ts';
 import { keepCertificateFresh, readCertificate } from '../http/certificates/service-certificate.ts';
 import { frontAddress, isForwarded, trustInFront } from '../http/server/forwarding.ts';
@@ -27,6 +26,7 @@ import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
 import { hostToBind } from '../system/ip-addresses.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
+import { UnreadResponses } from './unread-responses.ts';
 
 export interface JsonRpcServer {
   /** For example `http://127.0.0.1:8545`. WebSocket clients use the same URL with the scheme `ws:`. */
@@ -50,8 +50,9 @@ const gzipLengthMin = 1_024;
  */
 const gzipLengthPerMs = 50_000;
 
-/** All servers in this process share these limits, because they all compete for the same processor time. */
+/** All servers in this process share these limits, because they all compete for the same processor time and memory. */
 const guests = new Guests();
+const unread = new UnreadResponses(4 * responseLengthMax);
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
 /**
@@ -149,7 +150,7 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
           .header('content-encoding', 'gzip')
           .send(await gzipResponse(response, guest));
       // Wait until the response is sent, so that we keep at most one long response in memory for a slow client.
-      if (guest !== null && (response?.length ?? 0) > responseAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
+      if (guest !== null && response !== null && response.length > responseAheadMax) await unread.untilClosed(reply.raw, response.length);
     };
     if (!isGuest(request)) await responseFor(null);
     else if (!(await guests.serve(networkOf(request.ip), responseFor))) refuseBusy(reply, 1);
