@@ -15,6 +15,11 @@ export function hostAndPort({ host, port }: { readonly host: string; readonly po
   return `${urlHost(host)}:${port}`;
 }
 
+/** Whether `text` has the form `host:port`. A URL allows more characters in a host, and a shell would execute some of them. */
+export function isHostAndPort(text: string): boolean {
+  return /^(?:\w[\w.-]{0,253}|\[[0-9a-f:.]{2,45}\]):\d{1,5}$/i.test(text) && URL.canParse(`https://${text}`);
+}
+
 /** Whether a client can dial `host`: a name, or an IP address without a zone. */
 export function isDialable(host: string): boolean {
   if (!/^(?:[0-9a-z.-]{1,253}|\[[0-9a-f:.]+\])$/i.test(urlHost(host))) return false;

@@ -7,6 +7,7 @@
  */
 
 import { z } from 'zod';
+import { isHostAndPort } from '../base/hosts.ts';
 import { connectionView } from './connection.ts';
 import { noWindow, vault } from './operation.ts';
 import { address, done, fileToken, id32, line, localizedText, nothing, path, progressView, seconds, secondsMax } from './shapes.ts';
@@ -66,6 +67,7 @@ export type VerificationView = z.infer<typeof verificationView>;
 /** Selects one of a profile's two homes in the app. The background home (the delegate) verifies the chain separately from the main one. */
 export const whichHome = z.strictObject({ ofDelegate: z.boolean().optional() });
 export const inChosenHome = { inDelegate: ({ ofDelegate }: Record<string, unknown>) => ofDelegate === true };
+const addressList = z.array(z.string().max(300).refine(isHostAndPort, 'must have the form HOST:PORT')).max(64);
 export const networkStatusView = z.strictObject({
   name: line(80),
   development: z.boolean(),
@@ -84,6 +86,8 @@ export const networkStatusView = z.strictObject({
    * Otherwise this member makes no proofs for that market.
    */
   hasKnownCircuits: z.boolean(),
+  /** The result of `network.addressesToAllow`. It is absent if `vouchsafe run` has version 0.4.0 or older. */
+  addressesToAllow: addressList.exactOptional(),
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
   threshold: z.int(),
@@ -137,6 +141,10 @@ export const networkOperations = {
     ...inChosenHome,
     windowRequest: () => whichHome.extend({ file: fileToken }),
   }),
+  /** Returns the network's private addresses that wait for the member's consent, without contacting any service. */
+  'network.addressesToAllow': vault.query(whichHome, addressList, inChosenHome),
+  /** Stores that consent, and looks again for a network file that has waited for it. Safe to repeat. */
+  'network.allowAddresses': vault.action(whichHome.extend({ addresses: addressList }), done, inChosenHome),
   'network.dismissWarning': vault.action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': vault.action(nothing, done),

@@ -3,11 +3,11 @@
  * It uses the same web proxy and certificates as a profile's process would, but gets no secret.
  */
 import { z } from 'zod';
-import { testConnection } from '../../core/services/network/connection-test.ts';
+import { testAsMember } from '../../core/services/network/connection-test.ts';
 import { readNetworkFile } from '../../core/sharing/network/network-file.ts';
 import { runService } from './service-process.ts';
 
 runService(async () => ({
-  handlers: { test: (networkFile: unknown) => testConnection(readNetworkFile(z.string().parse(networkFile)).network) },
+  handlers: { test: (networkFile: unknown) => testAsMember(readNetworkFile(z.string().parse(networkFile)).network) },
   stop: async () => undefined,
 }));

@@ -13,6 +13,7 @@ import { OperatorLink } from '../features/network/operator-link.tsx';
 import { MissingRole } from '../features/roles/add-role.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, NetworkRates, OfflineIsNormal, Page, PageHeader, Skeleton } from '../ui/index.ts';
+import { AddressConsent } from './address-consent.tsx';
 import { ClockJump } from './clock-jump.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
@@ -109,6 +110,7 @@ function Frame() {
         {trader !== null && <OldData />}
         {trader !== null && <UnfinishedRestore />}
         {trader !== null && <MembershipProblem key={trader.id} />}
+        {trader !== null && <AddressConsent key={`addresses ${trader.id}`} />}
         <PendingLinks />
         <Guide>
           <div className={styles.screen}>

@@ -189,6 +189,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network checkpoint': ['ownNetwork.checkpoint', 'ownNetwork.publishCheckpoint'],
   'network reconcile': ['reconciliation.get', 'reconciliation.accept', 'reconciliation.useFile', 'reconciliation.dismiss'],
   'network certificates renew': ['ownNetwork.renewCertificates'],
+  'network allow': ['network.addressesToAllow', 'network.allowAddresses'],
   'network use': ['network.useFile'],
   'network anchor': ['network.verification', 'network.resetAnchor'],
   'network validators replace': ['ownNetwork.changeValidators'],

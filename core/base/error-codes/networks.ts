@@ -1,5 +1,6 @@
 /** Error codes and their meanings: networks and nodes. */
 export const networkCodes = {
+  ADDRESS_NEEDS_CONSENT: "A new address of the network leads to this computer or into your company's network, so you must allow it first.",
   CERTIFICATES_NOT_RENEWED: "The network's certificates cannot be renewed, for example because the members must update first.",
   CHECKPOINT_NOT_CONFIRMED: "Some authorities have not confirmed the chain's new checkpoint.",
   CHECKPOINT_TOO_EARLY: 'The network is not ready for its first checkpoint.',
@@ -8,6 +9,7 @@ export const networkCodes = {
   HAND_OVER_NEEDS_CONFIRMATION: 'The proposal permanently hands your control of the network to the authorities, so you must confirm it.',
   HOST_NOT_REACHED: 'Other computers cannot reach this one under the given host name or address.',
   METRICS_NOT_SERVED: 'The metrics cannot be served at the chosen address and port.',
+  NETWORK_ADDRESS_REFUSED: 'A new address in the network file has a query, a fragment or an invalid host name.',
   NETWORK_CHAIN_MISMATCH: 'The chain is not the one that the network file describes.',
   NETWORK_CIRCUIT_UNKNOWN: 'The network has no proving keys for this kind of proof.',
   NETWORK_CODE_DIFFERS: 'The code that you entered is not the code of the network in this file.',

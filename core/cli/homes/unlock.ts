@@ -102,12 +102,12 @@ export function withDocuments<Result>(
 }
 
 /** Runs `work` with a function that calls the member's operations, such as `offer.list`, on the home in `options`. */
-export function withMember<Result>(options: HomeOptions, work: (call: Call) => Promise<Result>): Promise<Result> {
+export function withMember<Result>(options: HomeOptions, work: (call: Call, running?: RunningHome) => Promise<Result>): Promise<Result> {
   return servedOrAlone(
     options,
     async (running) => {
       await running.prepare();
-      return work(withStaleWarning(running.call));
+      return work(withStaleWarning(running.call), running);
     },
     (lock) => withOwnProgram(options.home, lock, work),
   );

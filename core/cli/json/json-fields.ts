@@ -346,6 +346,7 @@ const declarations = {
     '`anchor` is the newest verified block. `conflict` has the blocks of a fork with their votes; save it before `--reset`.',
   ),
   'network use': object(usedFileView.shape, '`addresses` are the hosts and ports of the chain.'),
+  'network allow': object({ addresses: z.array(z.string()) }),
   'network reconcile': object(
     {
       ...pick(reconciliationView, 'state', 'olderFile', 'lost', 'lostOffers', 'foundAtMs'),
@@ -511,6 +512,7 @@ const declarations = {
     {
       ...pick(networkStatusView, 'name', 'chainId', 'makesBlocks', 'clockAheadSeconds', 'pkg', 'proxies', 'threshold', 'connection'),
       hasKnownCircuits: flag,
+      addressesToAllow: z.array(z.string()),
       connectionTest,
       chain: freshnessView.shape.state.exclude(['unknown']),
       checkedAtMs: int.nullable(),

@@ -8,8 +8,11 @@ import { AppError } from '../../base/app-error.ts';
 import { english, say } from '../../base/sentence.ts';
 import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
 import { networkFileName } from '../../services/network/folders.ts';
+import type { Documents } from '../../sharing/documents/documents.ts';
 import { readNetworkFile } from '../../sharing/network/network-file.ts';
 import { addResult, warn } from '../output/output.ts';
+
+const tests = () => import('../../services/network/connection-test.ts');
 
 /**
  * Tests the connection before a home is made. With `mustPass`, a problem ends the command.
@@ -17,7 +20,7 @@ import { addResult, warn } from '../output/output.ts';
  * @throws AppError `CONNECTION_TEST_FAILED`, `NETWORK_FILE_*`
  */
 export async function testBeforeJoining(networkFile: string, { mustPass }: { readonly mustPass: boolean }): Promise<void> {
-  const { problem } = await testFile(networkFile);
+  const { problem } = await (await tests()).testAsMember(readNetworkFile(networkFile).network);
   addResult('join', { connectionTest: connectionTestFields({ problem }) });
   if (problem === null) return;
   if (!mustPass) return warn(...problemLines(problem), '');
@@ -32,14 +35,14 @@ export async function testBeforeJoining(networkFile: string, { mustPass }: { rea
 /**
  * Tests the connection to a home's network.
  * The test runs in this process, because a running `vouchsafe run`, which normally does a command's work, may be an older version.
+ * In that case, pass the home's `documents`. Otherwise the home must be open in this process, so that its rules for addresses apply.
  */
-export async function testHome(home: string): Promise<ConnectionTestView> {
-  return testFile(await textFile(join(home, networkFileName), say`the network file in this home`));
-}
-
-async function testFile(networkFile: string): Promise<ConnectionTestView> {
-  const { testConnection } = await import('../../services/network/connection-test.ts');
-  return testConnection(readNetworkFile(networkFile).network);
+export async function testHome(home: string, documents: Documents | undefined): Promise<ConnectionTestView> {
+  const { network } = readNetworkFile(await textFile(join(home, networkFileName), say`the network file in this home`));
+  const { testAsMember, testConnection } = await tests();
+  if (documents === undefined) return testConnection(network);
+  const { loadAddressRecord } = await import('../../services/network/address-rules.ts');
+  return testAsMember(network, await loadAddressRecord(documents, network));
 }
 
 export function problemLines({ why, remedy, forIt }: ConnectionProblemView): string[] {

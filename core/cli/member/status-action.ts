@@ -8,7 +8,7 @@ import { connectionParts, explainParts } from '../../operations/connection.ts';
 import { needsAttention } from '../../operations/reconciliation.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
-import { command } from '../output/command-hints.ts';
+import { command, shellWord } from '../output/command-hints.ts';
 import { describeHealth } from '../output/health-text.ts';
 import { addResult, formatMs, formatSeconds, print, printFields } from '../output/output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
@@ -28,12 +28,18 @@ const unknownCircuitsLines = [
   'Update Vouchsafe, but not with an installer from the operator. If the warning stays, tell the operator.',
 ];
 
+const consentLines = (addresses: readonly string[], home: string) => [
+  `The network lists addresses that lead to this computer or into your company's network: ${addresses.join(', ')}.`,
+  'Vouchsafe connects there only with your consent. Ask your IT department whether servers of this network run there.',
+  `If so, run: ${command(`network allow ${addresses.map(shellWord).join(' ')}`, home)}`,
+];
+
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const answers = await withMember(options, async (call) => {
+  const answers = await withMember(options, async (call, running) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
     const [status, test, updatesNeeded] = await Promise.all([
       call('network.status', { readsClock: true }),
-      testHome(options.home),
+      testHome(options.home, running?.documents),
       call('offer.updatesNeeded', {}),
     ]);
     return {
@@ -49,8 +55,10 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
 
   const { status, test, updatesNeeded, verification, entries, reconciliation } = answers;
   const { state, checkedAtMs } = answers.freshness;
+  const { addressesToAllow = [] } = status;
   addResult('status', {
     ...status,
+    addressesToAllow,
     connectionTest: connectionTestFields(test),
     chain: state === 'unknown' ? 'offline' : state,
     checkedAtMs,
@@ -81,6 +89,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   const explanation = explainParts(connectionParts.map((part) => connection[part])).map(english);
   if (explanation.length > 0) print('', ...explanation);
   if (test.problem !== null) print('', ...problemLines(test.problem).filter((line) => !explanation.includes(line)));
+  if (addressesToAllow.length > 0) print('', ...consentLines(addressesToAllow, options.home));
   if (!status.hasKnownCircuits) print('', ...unknownCircuitsLines);
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))

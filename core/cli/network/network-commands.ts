@@ -96,6 +96,13 @@ export function networkCommand(): Command {
     .argument('<file>', 'the new network file, or a new invitation')
     .action(async (file, options) => (await import('./use-action.ts')).use(file, options));
   command(
+    'allow',
+    "let this home connect to addresses of the network that lead to this computer or into your company's network",
+    'your home: the folder with your keys and data',
+  )
+    .argument('<addresses...>', 'each as HOST:PORT, as `vouchsafe status` shows it')
+    .action(async (addresses, options) => (await import('./allow-action.ts')).allow(addresses, options));
+  command(
     'reconcile',
     'after the network was restored from a backup: resend the records that it has lost, and list unpaid data',
     'your home: the folder with your keys and data',

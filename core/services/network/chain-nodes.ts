@@ -34,6 +34,7 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
   for (const url of add) {
     if (has(remove, url)) refuseChange(say`The chain node at ${url} cannot be both added and removed.`);
     if (isLocal(url) && !isLocal(pkg.url)) refuseChange(say`Other machines cannot reach the chain node at ${url}.`);
+    if (chain.genesisHash !== null && /[?#]/.test(url)) refuseChange(say`Members refuse an address with a query (?) or a fragment (#).`);
     if (!has(next, url)) next.push(url);
   }
   if (next.length === 0 || next.length > CHAIN_NODES_MAX) refuseChange(say`A network must list 1 to ${CHAIN_NODES_MAX} chain nodes.`);

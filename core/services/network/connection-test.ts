@@ -4,6 +4,7 @@
  * before creating any keys. It sends no name, token or key.
  */
 import { setMaxListeners } from 'node:events';
+import { addressGuards } from '../../adapters/http/connection/address-guard.ts';
 import { type ProbedHost, probeConnection } from '../../adapters/http/connection/connection-probe.ts';
 import type { ConnectionFault } from '../../adapters/http/connection/connection-reason.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
@@ -13,8 +14,10 @@ import type { Clock } from '../../base/ports.ts';
 import { majorityOf } from '../../base/quorums.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { ConnectionProblemView, ConnectionTestView } from '../../operations/connection.ts';
+import { firstRecord } from '../../sharing/network/network-addresses.ts';
 import { issuerAt } from '../../sharing/network/network-certificates.ts';
 import type { Network } from '../../sharing/network/network-file.ts';
+import { AddressRules } from './address-rules.ts';
 
 /** Longer than the timeout for a web proxy's tunnel, so that an unresponsive proxy is reported as the cause. */
 const TIMEOUT_MS = 10_000;
@@ -57,6 +60,16 @@ export async function testConnection(network: Network, options: TestOptions = {}
   if (!fault) return { problem: null };
   const urls = failed.filter((host) => host.fault?.cause === fault.cause).map(({ url }) => url);
   return { problem: describeProblem(fault, urls) };
+}
+
+/** Runs the test under a home's rules for addresses. Without `record`, these are the rules of a new home. */
+export async function testAsMember(
+  network: Network,
+  record = firstRecord(network, { needsCertificate: true }),
+): Promise<ConnectionTestView> {
+  const key = Symbol('connection test');
+  addressGuards.set(key, new AddressRules(network, record));
+  return testConnection(network).finally(() => addressGuards.delete(key));
 }
 
 function originOf({ url }: Destination): string {

@@ -6,7 +6,8 @@
 import { askFirst } from '../../adapters/http/connection/several-hosts.ts';
 import { say } from '../../base/sentence.ts';
 import { isServedBy, servedNetworkPath, servedNetworkSchema } from '../../sharing/chain/chain-access.ts';
-import { NETWORK_FILE_BYTES_MAX, type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
+import { type AuthorityCard, NETWORK_FILE_BYTES_MAX, type Network, readNetworkFile } from '../../sharing/network/network-file.ts';
+import type { AddressRules } from './address-rules.ts';
 import { connectTo } from './service-connection.ts';
 
 /**
@@ -14,10 +15,14 @@ import { connectTo } from './service-connection.ts';
  * `claimed` is untrusted, and only says where to ask.
  * One authority's signature is enough for us to request a token there, because that company can read the chain anyway.
  */
-export async function withEndorsedNodes(known: Network, claimed: Network, signal?: AbortSignal): Promise<Network | undefined> {
-  const ask = async ({ url }: { readonly url: string }, ended: AbortSignal) => {
+export async function withEndorsedNodes(
+  known: Network,
+  claimed: Network,
+  { signal, addresses }: { readonly signal?: AbortSignal | undefined; readonly addresses?: Pick<AddressRules, 'admit'> },
+): Promise<Network | undefined> {
+  const ask = async ({ url, authority = claimed.authority }: AuthorityCard, ended: AbortSignal) => {
     const request = { method: 'GET', path: servedNetworkPath, responseBytesMax: 2 * NETWORK_FILE_BYTES_MAX, signal: ended };
-    const served = await connectTo({ url, acceptsAnyCertificate: true }, say`network`).requestJson(request, servedNetworkSchema);
+    const served = await connectTo({ url, authority, acceptsAnyCertificate: true }, say`network`).requestJson(request, servedNetworkSchema);
     if (!isServedBy(known, served)) return null;
     const { network } = readNetworkFile(served.file);
     // An older file may pin a certificate that was stolen since.
@@ -26,6 +31,7 @@ export async function withEndorsedNodes(known: Network, claimed: Network, signal
   const { found } = await askFirst(claimed.authorities?.members ?? [], ask, { signal });
   const { chain, checkpoint } = known;
   if (found === null || chain.genesisHash === null) return undefined;
+  await addresses?.admit(found);
   return {
     ...known,
     authority: found.authority,

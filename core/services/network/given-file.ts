@@ -27,6 +27,7 @@ export async function adoptGivenFile(
 ): Promise<HeldNetwork | undefined> {
   if (given.text === known.text) return undefined;
   requireSuccessor(known, given);
+  await options.addresses?.admit(given.network);
   const trust = trustIn(home);
   const approved = await approvedFile(known, given, { ...options, trust: trust && readOnly(trust) });
   return adoptNetworkFile(home, known, approved, { ...options, trust });
@@ -71,19 +72,19 @@ async function hashAtNewAddress(
   given: HeldNetwork,
   lookupOptions: NetworkLookupOptions,
 ): ReturnType<typeof readApprovedHash> {
-  const { authorities, chain } = given.network;
+  const { authorities, chain, authority, nodes } = given.network;
   const network = { ...known.network, authorities };
   // The responses of a chain that Vouchsafe does not run cannot be verified.
   // So trust its new nodes only under the same conditions as when the program fetches a new file itself.
   if (network.chain.genesisHash === null) return currentHash(known, network, { ...lookupOptions, stored: given });
   if (given.network.closed || network.closed) {
-    const endorsed = await withEndorsedNodes(known.network, given.network, lookupOptions.signal);
+    const endorsed = await withEndorsedNodes(known.network, given.network, lookupOptions);
     return endorsed && readApprovedHash({ ...endorsed, authorities }, lookupOptions);
   }
-  // Ignore the file's pinned certificates, which are as unverified as its addresses.
+  // The file's pinned certificates are as unverified as its addresses, so the connection counts as unchecked.
   // On such a connection, responses must be proved even if the network has no checkpoint.
   return readApprovedHash(
-    { ...network, chain: { ...network.chain, rpcUrls: chain.rpcUrls } },
+    { ...network, authority, nodes, chain: { ...network.chain, rpcUrls: chain.rpcUrls } },
     { ...lookupOptions, acceptsAnyCertificate: true },
   );
 }

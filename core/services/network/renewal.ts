@@ -27,6 +27,7 @@ import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } fr
 import { keepsContracts, mayReplace } from '../../sharing/network/network-succession.ts';
 import { networkResponseSchema } from '../../sharing/trade/messages.ts';
 import { readServiceDescription } from '../hosting/service-description.ts';
+import type { AddressRules } from './address-rules.ts';
 import { withEndorsedNodes } from './endorsed-nodes.ts';
 import { networkFileName } from './folders.ts';
 import { trustIn } from './home-trust.ts';
@@ -81,6 +82,8 @@ export interface NetworkLookupOptions extends Pick<ConnectOptions, 'rpcUrl' | 't
   readonly signal?: AbortSignal | undefined;
   /** A file that the operator has put into the home of a running service. It is checked like a file fetched from a service. */
   readonly stored?: HeldNetwork;
+  /** A member's rules, which must admit a later file before any of its addresses is called. */
+  readonly addresses?: Pick<AddressRules, 'admit'>;
   /** Runs before the new file is written. */
   readonly onAccepted?: (next: HeldNetwork) => Promise<void>;
 }
@@ -117,6 +120,7 @@ export async function adoptNetworkFile(
   approved: HeldNetwork,
   lookupOptions: NetworkLookupOptions,
 ): Promise<HeldNetwork> {
+  await lookupOptions.addresses?.admit(approved.network);
   const next = withOwnNode(approved, known.network.ownNode);
   // `network.authority` is the network's CA. When the CA changes, the validators switch after the other services, so they may present the
   // old or the new certificate. This does not apply to a closed network (one whose chain needs an access token), because its nodes switch
@@ -172,7 +176,7 @@ async function fileAfterCertificateError(
   if (stored === undefined) return undefined;
   // No service can be used without the new file, so ignore the caller's timeout, which may be too short for this lookup.
   if (!stored.network.closed) return latestFile(home, known, { ...unchecked, stored, signal: undefined });
-  const endorsed = await withEndorsedNodes(network, network);
+  const endorsed = await withEndorsedNodes(network, network, { ...lookupOptions, signal: undefined });
   const approvedHash = endorsed && (await readApprovedHash(endorsed, { ...lookupOptions, signal: undefined }));
   return approvedHash === networkFileHash(stored.text) && keepsContracts(known, stored.network) ? stored : undefined;
 }
@@ -240,6 +244,7 @@ export async function currentHash(
   const askKnownNodes = (limited: NetworkLookupOptions) => readApprovedHash(network, limited);
   const askNewerNodes = async (limited: NetworkLookupOptions) => {
     const newer = (await vouchedFile(known, limited))?.network;
+    if (newer !== undefined) await limited.addresses?.admit(newer);
     return (
       newer && readApprovedHash({ ...network, nodes: newer.nodes, chain: { ...network.chain, rpcUrls: newer.chain.rpcUrls } }, limited)
     );

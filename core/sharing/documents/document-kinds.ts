@@ -76,6 +76,8 @@ export const memberKinds = {
   // The network
   /** The hashes of network files that the home accepts from another signer. */
   'network-pins': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
+  /** The addresses of the first network file, and the private addresses that the member has allowed. */
+  'network-addresses': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** What the home has verified of the chain. Operators and services have it too. */
   'chain-trust': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'rewritten' },
   /** The blocks and nonces on which the documents rely, and whether the chain has lost blocks. */

@@ -12,6 +12,16 @@ const privateIpv4 = /^(?:10\.\d+|172\.(?:1[6-9]|2\d|3[01])|192\.168|169\.254|100
 const privateIpv6 = /^\[(?:f[cd][0-9a-f]{2}|fe[89ab][0-9a-f]):/;
 /** A name without a dot, or with an ending that only local name servers know. */
 const privateName = /^[^.[]+$|\.(?:local|internal|lan|home|corp|home\.arpa|localdomain)$/;
+/** Further ranges that never lead to a server on the internet: "this network", protocol assignments, multicast and reserved. */
+const reservedIpv4 = /^(?:(?:0|22[4-9]|2[3-5]\d)\.\d+\.\d+|192\.0\.0)\.\d+$/;
+/** All of IPv6 outside the global range 2000::/3, and the Teredo and 6to4 tunnels, which can end at any IPv4 address. */
+const reservedIpv6 = /^\[(?:(?![23][0-9a-f]{3}:)|2001:0?:|2002:)/;
+
+/** Whether the text of a URL's host shows that the host is not on the internet. */
+export function isPrivateHost(host: string): boolean {
+  const name = canonicalHost(host);
+  return [loopbackHost, privateIpv4, privateName, reservedIpv4, reservedIpv6].some((pattern) => pattern.test(name));
+}
 
 /** Returns a warning for a loopback or private host. Returns null for a public host, and for text that is not a valid host. */
 export function hostWarning(host: string): Sentence | null {
@@ -31,8 +41,9 @@ export function addressWarning(urls: readonly string[]): Sentence | null {
 
 function canonicalHost(host: string): string {
   const name = new URL(`https://${urlHost(host)}`).hostname.replace(/\.$/, '');
-  const [, high, low] = /^\[::ffff:([0-9a-f]+):([0-9a-f]+)\]$/.exec(name) ?? [];
+  const [, high, low] = /^\[(?:::ffff|64:ff9b:):([0-9a-f]+):([0-9a-f]+)\]$/.exec(name) ?? [];
   if (high === undefined || low === undefined) return name;
-  // Convert an IPv4-mapped IPv6 address to dotted form. The URL parser does that for a host that is written as one hexadecimal number.
+  // Convert an IPv4-mapped or NAT64 address to dotted form.
+  // The URL parser does that for a host that is written as one hexadecimal number.
   return new URL(`https://0x${high}${low.padStart(4, '0')}`).hostname;
 }

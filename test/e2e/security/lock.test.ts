@@ -531,6 +531,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'identity.withdraw': { pseudonymIndex: 0, to: `0x${'11'.repeat(20)}` },
   'network.status': {},
   'network.verification': {},
+  'network.addressesToAllow': {},
+  'network.allowAddresses': { addresses: [] },
   'network.useFile': { file },
   'reconciliation.get': {},
   'reconciliation.accept': { code: '0000' },

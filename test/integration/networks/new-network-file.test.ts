@@ -1,12 +1,14 @@
 /** The operator publishes a new network file while `vouchsafe run` or the app's delegate collects readings. */
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
-import { grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
+import { createDelegateHome, grantDelegate } from '../../../core/services/member/membership/delegates/creation.ts';
 import { runMember } from '../../../core/services/member/program/run/server.ts';
 import type { Call } from '../../../core/services/member/work/member-context.ts';
 import { renewedNetwork } from '../../../core/services/network/renewal.ts';
 import { publishNetworkFile } from '../../../core/services/operator/changes/publishing.ts';
+import { addressesDocument } from '../../../core/sharing/network/network-addresses.ts';
 import { startDelegate } from '../../../electron/processes/delegate/service.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -46,6 +48,16 @@ async function writeAcrossRenewal({ call, stop }: { call: Call; stop(): Promise<
   }
   await expect(slowWrite({ port, token: '' })).rejects.toMatchObject({ code: 'ECONNREFUSED' });
 }
+
+test("a delegate inherits its member's rules for addresses", async () => {
+  await net.owner.addresses.allow(['storage.test:443']);
+  const member = { openHome: net.owner, closing: new AbortController().signal, changed: vi.fn() };
+  const home = join(net.folder, 'gateway');
+  await createDelegateHome({ home, lock: net.lock }, await grantDelegate(member as never, { name: 'Gateway', coins: 10n ** 17n }));
+  const store = await HomeStore.open(home, net.lock);
+  onTestFinished(() => store.close());
+  expect(await homeDocuments(store).load(addressesDocument)).toMatchObject({ needsCertificate: true, allowed: ['storage.test:443'] });
+});
 
 test("the source of the app's delegate stays connected", async () => {
   const context = { signal: new AbortController().signal, onProgress: vi.fn() };

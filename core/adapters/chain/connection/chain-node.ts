@@ -37,13 +37,15 @@ const resetsMax = 2;
 export const closed = (): Error => makeError('the connection to the chain is closed', 'CANCELLED');
 
 /** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
-function sameOriginTransport(agent: Agent, token: string | undefined): FetchGetUrlFunc {
+function sameOriginTransport(agent: Agent, token: string | undefined, { acceptsAnyCertificate }: Destination): FetchGetUrlFunc {
+  // Without a certificate check, the same name may lead to another server at the next request.
+  const limit = acceptsAnyCertificate ? 0 : redirectsMax;
   return async (request) => {
     for (let redirects = 0; ; redirects++) {
       const response = await boundedRequest(request, agent, token);
       const { location, ...headers } = response.headers;
       const target = location !== undefined && response.statusCode >= 300 ? URL.parse(location, request.url) : null;
-      if (target?.origin !== new URL(request.url).origin || redirects === redirectsMax) return { ...response, headers };
+      if (target?.origin !== new URL(request.url).origin || redirects === limit) return { ...response, headers };
       request.url = target.href;
     }
   };
@@ -142,7 +144,7 @@ export class ChainNode {
   #send(payload: Payload, timeoutMs: number, token: string | undefined): Promise<FetchResponse> {
     this.#agent ??= newAgent(this.#destination);
     const request = new FetchRequest(this.url);
-    request.getUrlFunc = sameOriginTransport(this.#agent, token);
+    request.getUrlFunc = sameOriginTransport(this.#agent, token, this.#destination);
     // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
     request.retryFunc = async () => false;
     request.timeout = timeoutMs;

@@ -1,6 +1,9 @@
 /** Explains connection failures that are caused by a web proxy, a certificate or an unknown host name. */
+
+import { isHostAndPort } from '../../../base/hosts.ts';
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import type { ConnectionCause } from '../../../operations/connection.ts';
+import { PrivateAddressError } from './address-guard.ts';
 import { WebProxyError } from './web-proxy-agent.ts';
 import { skippedProxyScript } from './web-proxy-settings.ts';
 
@@ -15,6 +18,11 @@ const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)|CERT_
 
 /** The advice for hosts that do not respond at all. It must follow a sentence that names their addresses. */
 export const firewallRemedy = say`Check this computer's connection, and ask your IT department to allow outgoing TCP connections to these addresses. If other members get no answer either, tell the operator.`;
+
+export function consentRemedy(addresses: readonly string[]): Sentence {
+  const words = addresses.filter(isHostAndPort).join(' ');
+  return say`Ask your IT department whether a server of this network runs there. If so, allow the address in the app or with "vouchsafe network allow ${words}", and try again. Otherwise tell the operator.`;
+}
 
 export function isUnknownIssuer(error: unknown): boolean {
   return error instanceof Error && 'code' in error && unknownAuthority.test(String(error.code));
@@ -35,6 +43,12 @@ export const nameLookupFault: ConnectionFault = {
 
 /** Returns null if the host is silent, or if no specific cause is known. */
 export function connectionFault(error: unknown): ConnectionFault | null {
+  if (error instanceof PrivateAddressError)
+    return {
+      cause: 'server',
+      reason: say`the address leads to this computer or into your company's network, and you have not allowed that`,
+      remedy: consentRemedy([error.address]),
+    };
   if (error instanceof WebProxyError)
     return {
       cause: 'web-proxy',

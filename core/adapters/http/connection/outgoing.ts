@@ -7,13 +7,17 @@ import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from
 import { request as httpsRequest } from 'node:https';
 import { createSecureContext, getCACertificates, type SecureContext, setDefaultCACertificates } from 'node:tls';
 import type { NetworkAuthority } from '../../../sharing/network/network-file.ts';
+import { guardsOf, refusal } from './address-guard.ts';
 import { WebProxyAgent } from './web-proxy-agent.ts';
 
 /** A URL, and the certificate authority of the network that the URL belongs to. */
 export interface Destination {
   readonly url: string;
   readonly authority?: NetworkAuthority | undefined;
-  /** Skips the certificate check. Use it only to fetch public data whose hash is already known. */
+  /**
+   * Skips the certificate check. Use it only to fetch public data whose hash is already known.
+   * Behind a web proxy, a network's new address is checked anyway, so pass `authority` too.
+   */
   readonly acceptsAnyCertificate?: boolean | undefined;
 }
 
@@ -34,17 +38,28 @@ const sharedAgents = new Map<string, HttpAgent>();
 const contexts = new Map<string, SecureContext>();
 let trustsSystem = false;
 
+/** A network file allows plain HTTP only on this computer, so a guarded address needs no name lookup here. */
+class LoopbackAgent extends HttpAgent {
+  override createConnection(...[options, done]: Parameters<HttpAgent['createConnection']>) {
+    const endpoint = { host: options.host ?? '', port: Number(options.port) };
+    const guards = guardsOf(endpoint, { checksCertificate: false });
+    if (guards.length === 0) return super.createConnection(options, done);
+    done?.(refusal(endpoint, guards), undefined as never);
+    return undefined;
+  }
+}
+
 /** Creates a pool of connections to one destination. The caller must destroy the pool. */
 export function newAgent({ url, authority, acceptsAnyCertificate }: Destination): HttpAgent {
   const address = URL.parse(url);
-  if (address?.protocol !== 'https:') return new HttpAgent(pooling);
+  if (address?.protocol !== 'https:') return new LoopbackAgent(pooling);
   trustSystem();
-  if (acceptsAnyCertificate) return new WebProxyAgent({ rejectUnauthorized: false });
-  if (authority?.host !== address.hostname) return new WebProxyAgent(pooling);
+  const options = acceptsAnyCertificate ? { rejectUnauthorized: false } : pooling;
+  if (authority?.host !== address.hostname) return new WebProxyAgent(options);
   const { certificate } = authority;
   const secureContext = contexts.get(certificate) ?? createSecureContext({ ca: [certificate, ...getCACertificates('default')] });
   contexts.set(certificate, secureContext);
-  return new WebProxyAgent({ ...pooling, secureContext });
+  return new WebProxyAgent({ ...options, secureContext });
 }
 
 function sharedAgent(destination: Destination): HttpAgent {

@@ -9,10 +9,12 @@ import { Agent, request as httpsRequest, type RequestOptions } from 'node:https'
 import { connect, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
 import { urlHost } from '../../../base/hosts.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
 import { checkIdentity } from '../certificates/server-identity.ts';
+import { addressGuards, guardsOf, isPrivateOrOwn, publicLookup, refusal } from './address-guard.ts';
 import { localPortFor } from './local-routes.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
@@ -42,9 +44,25 @@ export class WebProxyAgent extends Agent {
     const host = options.host ?? '';
     const localPort = await localPortFor(host, Number(options.port));
     if (localPort !== undefined) return connect({ host: '127.0.0.1', port: localPort, noDelay: true });
-    const proxy = await webProxyFor(host, Number(options.port));
-    const through = proxy === null ? {} : { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
-    return super.createConnection({ ...options, ...through, checkServerIdentity: checkIdentity }) as Duplex;
+
+    const endpoint = { host, port: Number(options.port) };
+    const guards = guardsOf(endpoint, { checksCertificate: options.rejectUnauthorized !== false });
+    if (guards.length > 0 && isPrivateOrOwn(host)) throw refusal(endpoint, guards);
+    const secure = { ...options, checkServerIdentity: checkIdentity };
+    const proxy = await webProxyFor(host, endpoint.port);
+    if (proxy !== null) {
+      // The web proxy looks up the name, so only the certificate can show that a new address belongs to the network.
+      if (guards.some((guard) => guard.limitOf(endpoint) === 'public')) secure.rejectUnauthorized = true;
+      const through = { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
+      return super.createConnection({ ...secure, ...through }) as Duplex;
+    }
+
+    if (guards.length > 0) secure.lookup = publicLookup(() => refusal(endpoint, guards));
+    const socket = super.createConnection(secure) as TLSSocket;
+    return socket.once('secureConnect', () => {
+      const address = socket.authorized ? socket.remoteAddress : undefined;
+      for (const guard of addressGuards.values()) if (address !== undefined && isPrivateOrOwn(address)) guard.onInternal(host);
+    });
   }
 }
 

@@ -3,6 +3,8 @@
  * The home holds a signed *network file*, which lists the network's services and its public parameters for encryption.
  * The file's signer and those parameters are checked on opening, before anything is encrypted or paid.
  */
+
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -14,7 +16,9 @@ import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { encodedParametersHash } from '../../../crypto/scheme-hashes.ts';
+import { addressesDocument, firstRecord } from '../../../sharing/network/network-addresses.ts';
 import { readNetworkFile } from '../../../sharing/network/network-file.ts';
+import { loadAddressRecord } from '../../network/address-rules.ts';
 import { recallFailover } from '../../network/stored-failover.ts';
 import { OpenHome, type OpenHomeConfig } from './open-home.ts';
 import { type Identity, initializeHome, readHome } from './person-home.ts';
@@ -58,12 +62,13 @@ function isUnfinishedAttempt(openHome: OpenHome, { networkFile, phrase }: Joinin
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
  */
 export async function createMemberHome(config: JoiningConfig): Promise<{ openHome: OpenHome; phrase: string }> {
-  const { signer } = readNetworkFile(config.networkFile);
+  const { signer, network } = readNetworkFile(config.networkFile);
   const phrase = config.phrase === undefined ? createPhrase(systemRandom) : parsePhrase(config.phrase);
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await initializeHome(store, config.networkFile, identity);
+    await homeDocuments(store).save(addressesDocument, firstRecord(network, { needsCertificate: true }));
     return { openHome: await buildOpenHome(config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
@@ -119,6 +124,7 @@ async function buildOpenHome(config: OpenHomeConfig, store: HomeStore, { isJoini
     documents,
     identity,
     network,
+    addressRecord: await loadAddressRecord(documents, network, config.onUnreadable),
     engine,
     parameters: isJoining ? decodePublicParameters(engine, encoded) : decodedOnUse(engine, encoded),
     seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),

@@ -24,6 +24,7 @@ import type { TableWorker } from '../../../adapters/datasets/table-datasets.ts';
 import { archiveOf } from '../../../adapters/home/archive.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
+import { addressGuards } from '../../../adapters/http/connection/address-guard.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
 import type { ProvingFiles } from '../../../adapters/proving/artifact-files.ts';
 import { ArtifactStore, defaultArtifactFolder } from '../../../adapters/proving/artifact-store.ts';
@@ -52,6 +53,7 @@ import type { ChainReader } from '../../../sharing/chain/chain-reader.ts';
 import { type Documents, type RecordReader, recordReader, type StoredDocument } from '../../../sharing/documents/documents.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/messages/service-ports.ts';
 import type { CeremonyWatch } from '../../../sharing/network/ceremony.ts';
+import type { AddressRecord } from '../../../sharing/network/network-addresses.ts';
 import { type Network, type NetworkProxy, readNetworkFile } from '../../../sharing/network/network-file.ts';
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
@@ -59,10 +61,11 @@ import { Outbox } from '../../../sharing/workflows/outbox.ts';
 import { openVersion1, type Version1 } from '../../../version-1/index.ts';
 import type { KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
+import { AddressRules } from '../../network/address-rules.ts';
 import { networkFileName } from '../../network/folders.ts';
 import { adoptGivenFile } from '../../network/given-file.ts';
 import { trustIn } from '../../network/home-trust.ts';
-import { renewNetworkFile } from '../../network/renewal.ts';
+import { type HeldNetwork, renewNetworkFile } from '../../network/renewal.ts';
 import { storeFailover } from '../../network/stored-failover.ts';
 import { awaitedSteps } from './awaited-steps.ts';
 import { ChainMemory } from './chain-memory.ts';
@@ -102,6 +105,7 @@ interface OpenedHome {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly seed: PersonSeed;
+  readonly addressRecord: AddressRecord;
 }
 
 /** How long the search for a newer network file may delay work that does not need it. */
@@ -131,6 +135,7 @@ export class OpenHome {
   readonly pkg: MemberAuthorities;
   readonly membership: Membership;
   readonly connection: Connection;
+  readonly addresses: AddressRules;
   readonly transfer: TransferOptions;
   /** The folders of the home's data, with their keys. Wait for {@link tables} before reading them. */
   readonly folders: HomeFolders;
@@ -208,6 +213,8 @@ export class OpenHome {
     });
     this.membership = new Membership(this, opened.identity);
     this.connection = new Connection(this, world.storageNodes(network, network.proxies));
+    this.addresses = new AddressRules(network, opened.addressRecord, documents);
+    addressGuards.set(store.folder, this.addresses);
   }
 
   /**
@@ -236,14 +243,15 @@ export class OpenHome {
   /** Returns the stored network file, and the options with which a newer one is accepted. */
   async #renewal() {
     const { documents, identity, network, text } = await readHome(this.#store);
-    const onAccepted = async (next: { text: string }) => {
+    const onAccepted = async (next: HeldNetwork) => {
+      await this.addresses.beforeStoring(next.network);
       const anchor = this.#provider.follower?.anchor;
       if (anchor !== undefined) await this.memory.relyOn(markOfAnchor(anchor));
       await pinNetworkFiles(documents, [text, next.text]);
     };
     return {
       known: { network, text, signer: identity.networkSigner },
-      options: { rpcUrl: this.#config.rpcUrl, access: this.access, onAccepted },
+      options: { rpcUrl: this.#config.rpcUrl, access: this.access, addresses: this.addresses, onAccepted },
     };
   }
 
@@ -259,6 +267,7 @@ export class OpenHome {
 
   /** Stores a network file that the caller has verified. The home must be reopened afterwards. */
   async replaceNetworkFile(text: string): Promise<void> {
+    await this.addresses.beforeStoring(readNetworkFile(text).network);
     await pinNetworkFiles(this.documents, [(await readHome(this.#store)).text, text]);
     await writeFileAtomically(join(this.home, networkFileName), utf8(text));
   }
@@ -442,6 +451,12 @@ export class OpenHome {
     await this.prover.close();
     this.index.close();
     this.#provider.destroy();
-    await storeFailover(this.documents, this.network).finally(() => this.#store.close());
+    try {
+      await this.addresses.flush();
+      await storeFailover(this.documents, this.network);
+    } finally {
+      this.addresses.close();
+      await this.#store.close();
+    }
   }
 }

@@ -12,6 +12,7 @@ import { delegateSeed, seedOfPhrase } from '../../../../crypto/key-derivation.ts
 import type { DocumentLock } from '../../../../crypto/sealed-document.ts';
 import type { Documents } from '../../../../sharing/documents/documents.ts';
 import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
+import { addressesDocument, addressRecordSchema } from '../../../../sharing/network/network-addresses.ts';
 import { readNetworkFile } from '../../../../sharing/network/network-file.ts';
 import { delegateCannot, delegationSchema } from '../../home/delegation.ts';
 import { type Identity, identityDocument, initializeHome, networkTextOf } from '../../home/person-home.ts';
@@ -22,6 +23,8 @@ export const delegateGrantSchema = delegationSchema.extend({
   address: hexOfLength(20),
   roles: z.int(),
   networkFile: z.string(),
+  /** Without the member's record, the delegate would trust every address of a later network file. */
+  addressRecord: addressRecordSchema.optional(),
   predecessors: predecessorsSchema.shape.addresses,
 });
 export type DelegateGrant = z.infer<typeof delegateGrantSchema>;
@@ -42,7 +45,8 @@ export async function grantOf({ home, documents }: { home: string; documents: Do
   const predecessors = [...funder, ...earlier].map((account) => account.address);
   const seed = toHex(delegateSeed(await seedOfPhrase(identity.phrase), number));
   const networkFile = await networkTextOf({ home });
-  return { seed, number, name, payout, workingBalance, address, roles: identity.roles, networkFile, predecessors };
+  const addressRecord = await documents.load(addressesDocument);
+  return { seed, number, name, payout, workingBalance, address, roles: identity.roles, networkFile, addressRecord, predecessors };
 }
 
 /**
@@ -50,7 +54,7 @@ export async function grantOf({ home, documents }: { home: string; documents: Do
  * @throws AppError `HOME_EXISTS`, `HOME_FOLDER_OCCUPIED`
  */
 export async function createDelegateHome(config: { readonly home: string; readonly lock: DocumentLock }, grant: DelegateGrant) {
-  const { address, roles, networkFile, predecessors, ...delegate } = delegateGrantSchema.parse(grant);
+  const { address, roles, networkFile, addressRecord, predecessors, ...delegate } = delegateGrantSchema.parse(grant);
   const networkSigner = readNetworkFile(networkFile).signer;
   const pseudonyms = [{ index: 0, address }];
   const identity: Identity = { version: 1, phrase: null, delegate, networkSigner, applicationId: null, roles, pseudonyms };
@@ -59,6 +63,7 @@ export async function createDelegateHome(config: { readonly home: string; readon
   try {
     const documents = homeDocuments(store);
     if ((await documents.load(identityDocument))?.delegate?.seed !== delegate.seed) await initializeHome(store, networkFile, identity);
+    if (addressRecord && (await documents.load(addressesDocument)) === undefined) await documents.save(addressesDocument, addressRecord);
     await documents.save(predecessorsDocument, { version: 1, addresses: predecessors });
   } finally {
     await store.close();

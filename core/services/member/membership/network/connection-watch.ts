@@ -9,10 +9,11 @@ import type { MemberContext } from '../../work/member-context.ts';
 /** The pause between two probes. It is shorter while a service has a problem, so the recovery is noticed soon. */
 const PROBE_MS = { working: 60_000, troubled: 10_000 };
 
-export function watchConnection({ openHome: { connection }, scheduler, host, changed }: MemberContext): void {
+export function watchConnection({ openHome: { connection, addresses }, scheduler, host, changed }: MemberContext): void {
   let reported = '';
   const run = async () => {
     await connection.probe();
+    await addresses.flush();
     const view = await connection.recentView();
     const trouble = explainParts(troubledParts(view)).map(english).join(' ');
     if (trouble !== reported && (trouble !== '' || view.state === 'working')) {

@@ -13,6 +13,7 @@ import { readJoiningFile } from '../../../../sharing/membership/joining-file.ts'
 import { ceremonyWatch } from '../../../ceremony/call-watch.ts';
 import { verificationOf } from '../../../network/verification-view.ts';
 import { loadBacklog } from '../../data/datasets/restore-backlog.ts';
+import { fetchNewerNetwork } from '../../home/home-opening.ts';
 import type { Handlers, MemberContext, MemberHost } from '../../work/member-context.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from './ceremony-contribution.ts';
 import { freshnessOf, hasChainAnswered, networkStatusHandler } from './status.ts';
@@ -55,6 +56,13 @@ export function networkHandlers(member: MemberContext): Handlers<'network.' | 'c
       const { name, serial, chain } = await openHome.adoptNetwork(readJoiningFile(text).network, signal);
       if (serial > openHome.network.serial) host.notify('renewed', {});
       return { name, serial, addresses: hostsAndPorts(chain.rpcUrls) };
+    },
+    'network.addressesToAllow': () => openHome.addresses.toAllow,
+    'network.allowAddresses': async ({ addresses }) => {
+      await openHome.addresses.allow(addresses);
+      if (await fetchNewerNetwork(openHome, ({ text }) => host.log(text.what))) host.notify('renewed', {});
+      changed('network');
+      return {};
     },
     'network.dismissWarning': ({ company }) => {
       warnings.delete(company);

@@ -91,6 +91,7 @@ export function networkStatusHandler({ openHome, warnings }: MemberContext): Han
       connection: view,
       ...chain,
       hasKnownCircuits: network.markets.length === 0 || hasReleasedPrograms(network.circuits),
+      addressesToAllow: openHome.addresses.toAllow,
       pkg: responding.pkg ? 'reachable' : 'unreachable',
       proxies: network.proxies.map(({ index, url }, position) => ({ index, url, reachable: responding.proxies[position] === true })),
       threshold: network.threshold,

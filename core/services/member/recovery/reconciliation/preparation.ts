@@ -40,6 +40,7 @@ export async function prepare(openHome: OpenHome, signal: AbortSignal): Promise<
   const current = await fileInForce({ ...held, signer: openHome.membership.identity.networkSigner }, { trust, access, signal });
   if (networkFileHash(current.text) !== networkFileHash(held.text) && !(await dropsPurchases(openHome, provider, current.network))) {
     requireSameNetwork(held, current);
+    await openHome.addresses.admit(current.network);
     await requireOnChain(current.network, { trust, access });
     if (current.network.serial <= network.serial || !keepsContracts(held, current.network)) return current;
     await openHome.replaceNetworkFile(current.text);
@@ -60,6 +61,7 @@ export async function revertToFile(openHome: OpenHome, file: HeldNetwork, signal
   const { index, memory, membership, clock, access } = openHome;
   const held = await networkIn(openHome.home);
   requireSameNetwork(held, file);
+  await openHome.addresses.admit(file.network);
   // A network file names a checkpoint, a block from which programs verify the chain.
   // This file is not trusted yet, so we verify from the genesis block instead.
   const network = { ...file.network, checkpoint: { height: 0, hash: held.network.chain.genesisHash as Hex } };
