@@ -19,10 +19,12 @@ import { handleRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, 
 import { requestBytesMax, responseLengthMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
 import { tokenNeeded } from '../../sharing/chain/chain-access.ts';
 import { keepCertificateFresh, readCertificate } from '../http/certificates/service-certificate.ts';
+import { ClientSlots } from '../http/server/client-slots.ts';
 import { frontAddress, isForwarded, trustInFront } from '../http/server/forwarding.ts';
 import { defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';
 import { boundConnections } from '../http/server/listening.ts';
 import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
+import { holdBodyBytes, onResponseEnd } from '../http/server/request-slots.ts';
 import { hostToBind } from '../system/ip-addresses.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
@@ -36,7 +38,7 @@ export interface JsonRpcServer {
 
 const loopbackNames = new Set(['127.0.0.1', 'localhost', '[::1]']);
 /** Connection and request limits per remote IP network. They are generous, because several users may share one IP address. */
-const connectionsPerNetwork = 128;
+const connections = { total: 2_048, perAddress: 128 };
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
 /** The maximum size of a request from another machine. The largest transaction, encoded in hexadecimal, is within this limit. */
 const guestRequestBytesMax = 524_288;
@@ -54,6 +56,7 @@ const gzipLengthPerMs = 50_000;
 const guests = new Guests();
 const unread = new UnreadResponses(4 * responseLengthMax);
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
+const guestBodyBytes = new ClientSlots({ total: 32 * 2 ** 20, perAddress: 8 * 2 ** 20 });
 
 /**
  * The methods that need no token even in a closed network, because they reveal nothing about members, listings or trades
@@ -102,7 +105,7 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
   const hosts = [...publicHosts, ...(front?.urls ?? []).map((url) => new URL(url).host)];
   const isGuest = (request: FastifyRequest) => tls !== undefined || isForwarded(request);
   if (tls !== undefined) {
-    boundConnections(server.server, connectionsPerNetwork, frontAddress(front));
+    boundConnections(server.server, connections, frontAddress(front));
     keepCertificateFresh(server.server, tls, (error) => handler.onFailure('certificate', error));
   }
   server.removeAllContentTypeParsers();
@@ -115,6 +118,7 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
     if (refusal !== undefined) return reply.code(503).type('application/json').send(refuseRpc(rpcErrorCodes.limit, refusal));
     const waitSeconds = isGuest(request) ? limiter.take(networkOf(request.ip)) : 0;
     if (waitSeconds > 0) return refuseBusy(reply, waitSeconds);
+    if (isGuest(request) && !holdBodyBytes(guestBodyBytes, reply)) return refuseBusy(reply, 1);
   });
   server.setErrorHandler<Error & { statusCode?: number }>(async (error, _request, reply) => {
     const status = error.statusCode ?? 500;
@@ -152,6 +156,10 @@ export async function startJsonRpcServer({ listen, handler, refusal, gate }: Ser
       // Wait until the response is sent, so that we keep at most one long response in memory for a slow client.
       if (guest !== null && response !== null && response.length > responseAheadMax) await unread.untilClosed(reply.raw, response.length);
     };
+    // A refused or abandoned request stays in its guest's queue, and must not keep its body in memory there.
+    onResponseEnd(reply.raw, () => {
+      request.body = undefined;
+    });
     if (!isGuest(request)) await responseFor(null);
     else if (!(await guests.serve(networkOf(request.ip), responseFor))) refuseBusy(reply, 1);
     return reply;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { Registry } from '@prometheus-io/client';
+import { boundConnections } from '../../adapters/http/server/listening.ts';
 import { hostToBind } from '../../adapters/system/ip-addresses.ts';
 import { AppError } from '../../base/app-error.ts';
 import { hostAndPort, urlHost } from '../../base/hosts.ts';
@@ -22,7 +23,7 @@ export class MetricsPage {
 
   /** Returns the URL of the page. @throws AppError `METRICS_NOT_SERVED` */
   async listen(host: string, port: number): Promise<string> {
-    this.#server.maxConnections = 32;
+    boundConnections(this.#server, { total: 32, perAddress: 32 });
     await once(this.#server.listen(port, await hostToBind(host, port)), 'listening').catch((cause: NodeJS.ErrnoException) => {
       throw new AppError(
         'METRICS_NOT_SERVED',

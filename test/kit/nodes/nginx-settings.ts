@@ -11,21 +11,29 @@ export function writeNginxSettings(folder: string, listen: string, files: Certif
     master_process off;
     pid nginx.pid;
     error_log stderr crit;
-    events {}
+    worker_rlimit_nofile 16384;
+    events {
+      worker_connections 8192;
+    }
     http {
       access_log off;
+      limit_conn_zone $binary_remote_addr zone=vouchsafe:1m;
       ${temporaryPaths.join('\n')}
       server {
         listen ${listen} ssl;
         ssl_certificate ${files.certificate};
         ssl_certificate_key ${files.privateKey};
         client_max_body_size 16m;
+        client_header_timeout 10s;
+        limit_conn vouchsafe 256;
         location / {
           proxy_pass http://127.0.0.1:${nodePort};
           proxy_set_header Host $http_host;
           proxy_set_header X-Forwarded-For $remote_addr;
           proxy_set_header Connection "";
           proxy_http_version 1.1;
+          proxy_buffering off;
+          proxy_request_buffering off;
         }
       }
     }`;

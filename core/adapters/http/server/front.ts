@@ -14,8 +14,10 @@ import { say } from '../../../base/sentence.ts';
 import { nodePaths } from '../../../sharing/nodes/urls.ts';
 import { canonicalAddress, hostToBind } from '../../system/ip-addresses.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
+import { ClientSlots } from './client-slots.ts';
 import type { RunningService, ServiceLog } from './http-service.ts';
 import { boundConnections, isSameAddress, listenFailure, tlsRequired } from './listening.ts';
+import { holdSlots } from './request-slots.ts';
 import { Upstream } from './upstream.ts';
 
 export interface FrontOptions {
@@ -38,8 +40,11 @@ export interface FrontOptions {
   readonly log: ServiceLog;
 }
 
-const CONNECTIONS_MAX = 2048;
-const CLIENT_CONNECTIONS_MAX = 256;
+const connections = { total: 4096, perAddress: 256 };
+/** The open requests at all roles together. Behind a reverse proxy, only a request tells us who the client is. */
+const openRequests = { total: 2048, perAddress: 256 };
+/** A long response fills the front's buffers if its client reads slowly, even after the role has finished or dropped it. */
+const longResponses = { total: 256, perAddress: 96 };
 /** The maximum number of open requests that one client may have at one role. It equals the role's connection limit on a port of its own. */
 const requestsMax = { service: 64, chain: 128 };
 /**
@@ -56,16 +61,17 @@ const timeouts = { headersTimeout: 10_000, requestTimeout: 120_000, keepAliveTim
 /** @throws AppError `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING`, `SERVICE_TLS_REQUIRED`, `SERVICE_CERTIFICATE_UNUSABLE` */
 export async function startFront(options: FrontOptions): Promise<RunningService> {
   const { host, port, routes, reverseProxy, log } = options;
+  const requests = new ClientSlots(openRequests);
+  const shared = { longResponses: new ClientSlots(longResponses), log };
   const upstreams = [
-    new Upstream(nodePaths.authority, routes.authority, requestsMax.service, log),
-    new Upstream(nodePaths.chain, routes.chain, requestsMax.chain, log),
+    new Upstream(nodePaths.authority, routes.authority, requestsMax.service, shared),
+    new Upstream(nodePaths.chain, routes.chain, requestsMax.chain, shared),
     // The first storage server has no path prefix, and so matches every request. We reverse the list to try that server last.
-    ...routes.storage.map((url, position) => new Upstream(nodePaths.storage(position), url, requestsMax.service, log)).reverse(),
+    ...routes.storage.map((url, position) => new Upstream(nodePaths.storage(position), url, requestsMax.service, shared)).reverse(),
   ];
   const server = serverFor(options);
-  server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(IDLE_MS);
-  boundConnections(server, CLIENT_CONNECTIONS_MAX, reverseProxy);
+  boundConnections(server, connections, reverseProxy);
   const sockets = openSockets(server);
   const isOutside = createOutsideClientCheck(reverseProxy);
   server.on('request', (request, response) => {
@@ -73,7 +79,8 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
     const client = clientAddress(request, reverseProxy);
     const dialled = URL.parse(`https://${request.headers.host}`);
     if (dialled !== null && isOutside(client, dialled)) options.onOutsideRequest?.(dialled.host);
-    if (request.rawHeaders.length > 2 * HEADERS_MAX) response.writeHead(431, { connection: 'close' }).end();
+    if (!holdSlots(requests, client, response)) request.socket.destroy();
+    else if (request.rawHeaders.length > 2 * HEADERS_MAX) response.writeHead(431, { connection: 'close' }).end();
     else if (request.url === nodePaths.card && request.method === 'GET') void sendCard(response, options);
     else if (upstream === undefined) response.writeHead(404).end();
     else upstream.forward(request, response, client);

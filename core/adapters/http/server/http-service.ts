@@ -1,7 +1,7 @@
 /**
  * The Fastify server that all services use. It refuses requests from browsers, and sends errors in the format of docs/spec/formats-http.md.
  * Routes receive the request body unparsed, because the client signs the exact bytes of the body.
- * Invariant: every queue has a limit. We limit connections, requests in flight, request sizes, waiting times and each client's rate.
+ * Invariant: every queue has a limit. We limit connections, running handlers, buffered bytes, waiting times and each client's rate.
  */
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import type { z } from 'zod';
@@ -12,10 +12,10 @@ import type { Clock } from '../../../base/ports.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
 import { hostToBind } from '../../system/ip-addresses.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
-import { ClientSlots } from './client-slots.ts';
 import { type FrontUrls, frontAddress, frontUrlOf, isForwarded, trustInFront } from './forwarding.ts';
 import { boundConnections, listenFailure, tlsRequired } from './listening.ts';
 import { networkOf, type RateLimit, RateLimiter } from './rate-limiter.ts';
+import { limitRequests } from './request-limits.ts';
 
 /** The address that a service listens on. The service needs a certificate if other machines can reach this address. */
 export interface ListenAddress {
@@ -32,17 +32,14 @@ export interface ListenAddress {
 
 export interface HttpLimits {
   readonly connectionsMax: number;
-  /** The maximum number of connections per client address (see `networkOf`). It prevents one client from using up all connections. */
+  /** The maximum number of connections per client address (see `networkOf`). */
   readonly addressConnectionsMax: number;
-  /**
-   * The maximum number of requests in flight. We count a request only after reading its body, so slow senders cannot use up the limit.
-   * Routes that allow a body larger than {@link smallBodyBytesMax} are an exception. There we count a request once its headers arrive.
-   */
+  /** The number of running handlers above which each client gets only a few more (request-limits.ts). */
   readonly requestsInFlightMax: number;
-  /** The maximum number of requests in flight per client address. */
+  /** How many of those handlers may run for one client address. */
   readonly addressInFlightMax: number;
   readonly headerBytesMax: number;
-  /** The maximum size of a request body. A route may set a higher limit for itself. */
+  /** The maximum size of a request body. A route may set a higher limit, and should then authenticate the client in `onRequest`. */
   readonly bodyBytesMax: number;
   /** A client must finish sending its request headers within this time. */
   readonly headersTimeoutMs: number;
@@ -56,7 +53,7 @@ export interface HttpLimits {
 }
 
 export const defaultHttpLimits: HttpLimits = {
-  connectionsMax: 256,
+  connectionsMax: 2048,
   addressConnectionsMax: 64,
   requestsInFlightMax: 64,
   addressInFlightMax: 32,
@@ -102,12 +99,6 @@ export interface RunningService {
   /** Waits for the requests in flight, then stops the service. Safe to call twice. */
   stop(): Promise<void>;
 }
-
-/**
- * The server may buffer a body of up to this size for any connection.
- * A route that accepts larger bodies must authenticate the client before it reads the body.
- */
-const smallBodyBytesMax = 256 * 1024;
 
 /** The server reads and discards the body of a refused request, up to this size. The client can then finish sending and read the error. */
 const droppedBodyBytesMax = 16 * 2 ** 20;
@@ -175,14 +166,14 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
       : {
           https: {
             ...readCertificate(listen.tls),
+            handshakeTimeout: limits.headersTimeoutMs,
             maxHeaderSize: limits.headerBytesMax,
             headersTimeout: limits.headersTimeoutMs,
             connectionsCheckingInterval: 1000,
           },
         }),
   }) as unknown as FastifyInstance;
-  app.server.maxConnections = limits.connectionsMax;
-  boundConnections(app.server, limits.addressConnectionsMax, frontAddress(listen.front));
+  boundConnections(app.server, { total: limits.connectionsMax, perAddress: limits.addressConnectionsMax }, frontAddress(listen.front));
   if (listen.tls !== undefined)
     keepCertificateFresh(app.server, listen.tls, (error) =>
       options.log({ event: 'certificate-unusable', data: { reason: error instanceof Error ? error.message : String(error) } }),
@@ -194,18 +185,13 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
     app.addContentTypeParser(type, { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
 
   const addressLimiter = new RateLimiter(limits.addressRate, options.clock);
-  const countInFlight = createInFlightLimiter(name, limits);
-  const hasLargeBody = (request: FastifyRequest): boolean => (request.routeOptions.bodyLimit ?? 0) > smallBodyBytesMax;
   app.addHook('onRequest', async (request, reply) => {
     reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff');
     refuseForeign(request, baseUrlOf(request) !== undefined);
     const waitSeconds = addressLimiter.take(networkOf(request.ip));
     if (waitSeconds > 0) throw rateLimited(name, waitSeconds);
-    if (hasLargeBody(request)) countInFlight(request, reply);
   });
-  app.addHook('preHandler', async (request, reply) => {
-    if (!hasLargeBody(request)) countInFlight(request, reply);
-  });
+  limitRequests(app, name, { total: limits.requestsInFlightMax, perAddress: limits.addressInFlightMax });
   app.setNotFoundHandler(() => {
     throw new AppError('NOT_FOUND', {
       what: say`The ${name} does not know this URL.`,
@@ -215,33 +201,6 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   });
   app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options));
   return app;
-}
-
-/**
- * Returns a hook that counts a request as in flight until the request is answered or its client disconnects.
- * The hook throws `SERVICE_BUSY` if too many requests are in flight.
- */
-function createInFlightLimiter(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
-  let inFlight = 0;
-  const slots = new ClientSlots(limits.addressInFlightMax);
-  return (request, reply) => {
-    const client = networkOf(request.ip);
-    if (inFlight >= limits.requestsInFlightMax || !slots.take(client))
-      throw new AppError(
-        'SERVICE_BUSY',
-        {
-          what: say`The ${name} is busy with too many requests.`,
-          consequence: 'The request was not processed.',
-          remedy: 'Send it again in a moment.',
-        },
-        { data: { retryAfterSeconds: 1 } },
-      );
-    inFlight++;
-    reply.raw.once('close', () => {
-      inFlight--;
-      slots.release(client);
-    });
-  };
 }
 
 function rateLimited(name: Sentence, waitSeconds: number): AppError {

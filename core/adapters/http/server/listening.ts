@@ -9,7 +9,7 @@ import { urlHost } from '../../../base/hosts.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { canonicalAddress } from '../../system/ip-addresses.ts';
 import { systemClock } from '../../system/system-clock.ts';
-import { ClientSlots } from './client-slots.ts';
+import { ClientSlots, type SlotLimits } from './client-slots.ts';
 import { networkOf, RateLimiter } from './rate-limiter.ts';
 
 /**
@@ -18,19 +18,42 @@ import { networkOf, RateLimiter } from './rate-limiter.ts';
  */
 const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
 
+/** A gateway needs one connection for each open request. The front shares far fewer open requests than this among its clients. */
+const GATEWAY_CONNECTIONS_MAX = 4096;
+/** Our clients send one request at a time, but the next may arrive before the server has noticed the end of its own response. */
+const PIPELINED_REQUESTS_MAX = 4;
+
 /**
- * Drops new connections from an address that already has `max` open connections, or that starts TLS handshakes too often.
- * @param gateway An address that connects for many clients, and has no limit of its own.
+ * Shares a server's connections among its clients, and drops those of an address that starts TLS handshakes too often.
+ * @param gateway An address that connects for many clients. Its connections do not count towards `limits`.
  */
-export function boundConnections(server: Server, max: number, gateway?: string): void {
-  const slots = new ClientSlots(max);
+export function boundConnections(server: Server, limits: SlotLimits, gateway?: string): void {
+  const slots = new ClientSlots(limits);
   const isSecure = server instanceof SecureServer;
+  server.maxConnections = limits.total + GATEWAY_CONNECTIONS_MAX;
   server.on('connection', (socket: Socket) => {
-    if (isSameAddress(socket.remoteAddress, gateway)) return;
-    const client = networkOf(socket.remoteAddress ?? '');
-    if ((isSecure && handshakes.take(client) > 0) || !slots.take(client)) socket.destroy();
-    else socket.once('close', () => slots.release(client));
+    const { remoteAddress = '' } = socket;
+    if (isSameAddress(remoteAddress, gateway)) return;
+    const isTooFrequent = isSecure && handshakes.take(networkOf(remoteAddress)) > 0;
+    const release = isTooFrequent ? null : slots.take(remoteAddress, { evict: () => socket.destroy() });
+    if (release === null) socket.destroy();
+    else socket.once('close', release);
   });
+  boundPipelining(server);
+}
+
+/** Closes a connection that sends many requests without reading the responses. Node.js would keep thousands of them in memory. */
+function boundPipelining(server: Server): void {
+  const unanswered = new WeakMap<Socket, { count: number }>();
+  server.prependListener('request', ({ socket }, response) => {
+    const requests = unanswered.get(socket) ?? { count: 0 };
+    unanswered.set(socket, requests);
+    requests.count++;
+    response.once('close', () => requests.count--);
+    if (requests.count > PIPELINED_REQUESTS_MAX) socket.destroy();
+  });
+  // Node.js would answer an unknown `Expect` header by itself, without the event above.
+  server.on('checkExpectation', ({ socket }) => socket.destroy());
 }
 
 /**

@@ -45,3 +45,9 @@ export function networkOf(client: string): string {
   if (after !== undefined) groups.push(...after.split(':'));
   return groups.slice(0, 4).join(':');
 }
+
+/** Returns an IPv4 address as it is, and the first address of an IPv6 client's /48. Providers give one customer up to a whole /48. */
+export function siteOf(client: string): string {
+  const network = networkOf(client);
+  return network.includes(':') ? `${network.split(':').slice(0, 3).join(':')}::` : network;
+}

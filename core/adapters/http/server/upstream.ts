@@ -15,30 +15,38 @@ import { Agent as SecureAgent } from 'node:https';
 import { ClientSlots } from './client-slots.ts';
 import { forwardingHeaders } from './forwarding.ts';
 import type { ServiceLog } from './http-service.ts';
-import { networkOf } from './rate-limiter.ts';
+import { holdSlots, onResponseEnd, UNCOUNTED_BYTES_MAX } from './request-slots.ts';
 
 /** This timeout is shorter than the role's, so we close an idle connection before the role does. */
 const pooling = { keepAlive: true, timeout: 2_000, maxFreeSockets: 16 };
 /** Headers that concern one connection, or that only the front may set. */
 const unforwardedHeader = /^(connection|keep-alive|transfer-encoding|te|trailer|upgrade|expect|forwarded|proxy-.*|x-forwarded-.*)$/;
 
+/** What all roles of one front share. */
+interface SharedByRoles {
+  readonly longResponses: ClientSlots;
+  readonly log: ServiceLog;
+}
+
 export class Upstream {
   readonly #path: string;
   readonly #url: URL;
   readonly #agent: Agent;
   readonly #slots: ClientSlots;
+  readonly #longResponses: ClientSlots;
   readonly #log: ServiceLog;
   #isDown = false;
 
   /** @param requestsMax The maximum number of open requests for each client. */
-  constructor(path: string, url: string, requestsMax: number, log: ServiceLog) {
+  constructor(path: string, url: string, requestsMax: number, { longResponses, log }: SharedByRoles) {
     this.#path = path;
     this.#url = new URL(url);
     // A role that also has a public port speaks TLS.
     // We skip the certificate check, because the certificate is not issued for 127.0.0.1, where even plain HTTP would be safe.
     this.#agent =
       this.#url.protocol === 'https:' ? new SecureAgent({ ...pooling, rejectUnauthorized: false, servername: '' }) : new Agent(pooling);
-    this.#slots = new ClientSlots(requestsMax);
+    this.#slots = new ClientSlots({ total: Number.POSITIVE_INFINITY, perAddress: requestsMax });
+    this.#longResponses = longResponses;
     this.#log = log;
   }
 
@@ -48,8 +56,7 @@ export class Upstream {
 
   forward(request: IncomingMessage, response: ServerResponse, clientAddress: string): void {
     const { socket, method, url = '' } = request;
-    const client = networkOf(clientAddress);
-    if (socket.destroyed || !this.#slots.take(client)) {
+    if (!holdSlots(this.#slots, clientAddress, response)) {
       socket.destroy();
       return;
     }
@@ -58,20 +65,18 @@ export class Upstream {
     if (request.headers['transfer-encoding'] !== undefined) headers['transfer-encoding'] = 'chunked';
     const outgoing = httpRequest(this.#url, { method, path: url.slice(this.#path.length) || '/', headers, agent: this.#agent });
     let isOpen = true;
-    const end = () => {
-      if (!isOpen) return;
+    onResponseEnd(response, () => {
       isOpen = false;
-      socket.off('close', end);
-      this.#slots.release(client);
       if (!outgoing.writableFinished || !response.writableEnded) outgoing.destroy();
       // A role may refuse a request before its body has arrived.
       // We discard the rest of the body, because the client must finish sending before it can read the refusal.
       request.unpipe(outgoing).resume();
-    };
-    // Watch the socket too, because a pipelined response gets no event when its connection closes.
-    socket.setMaxListeners(0).once('close', end);
-    response.once('close', end);
-    outgoing.once('response', (reply) => this.#respond(reply, response));
+    });
+    outgoing.once('response', (reply) => {
+      const isLong = reply.headers['transfer-encoding'] !== undefined || Number(reply.headers['content-length']) > UNCOUNTED_BYTES_MAX;
+      if (isLong && !holdSlots(this.#longResponses, clientAddress, response)) socket.destroy();
+      else this.#respond(reply, response);
+    });
     outgoing.on('error', (error) => {
       if (isOpen && !response.headersSent) this.#fail(outgoing, response, error);
     });
@@ -91,9 +96,9 @@ export class Upstream {
     reply.on('error', (error) => response.destroy(error)).pipe(response);
   }
 
-  #fail(outgoing: ClientRequest, response: ServerResponse, error: Error): void {
-    // The role has closed a pooled connection. Close the client's connection too, which makes the client retry.
-    if (outgoing.reusedSocket) {
+  #fail(outgoing: ClientRequest, response: ServerResponse, error: NodeJS.ErrnoException): void {
+    // The role has closed a pooled connection, or evicted the request. Close the client's connection too, which makes the client retry.
+    if (outgoing.reusedSocket || error.code === 'ECONNRESET' || error.code === 'EPIPE') {
       response.destroy();
       return;
     }

@@ -150,10 +150,10 @@ describe('a front', () => {
     for (const message of [hidesVia, hidesLength]) expect(await askRaw(message)).toMatch(/^HTTP\/1.1 431 /);
   });
 
-  it("limits a client's open requests, and frees them with their connection", async () => {
+  it('closes a connection that sends many requests without waiting for the responses', async () => {
     await start();
     const socket = connect({ host, port }).on('error', () => socket.destroy());
-    socket.resume().write(rawCall('wait', '/chain').repeat(129));
+    socket.resume().write(rawCall('wait', '/chain').repeat(5));
     await new Promise((resolve) => socket.once('close', resolve));
     release.resolve(null);
     expect((await ask(urls.chain)).status).toBe(405);
