@@ -14,6 +14,7 @@ import { type Manifest, manifestHashOf, readManifest, UnknownPayloadVersion } fr
 import { MalformedTable } from '../../dataset/table/table.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { hasCollidingText } from '../../proofs/conditions/texts.ts';
+import { isWithinBound, type SizeBound, TOO_LARGE } from '../../sharing/listings/size-bound.ts';
 import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
 import { checkOrigin } from '../../sharing/seal/origin.ts';
 import { type CheckedSeal, isSealedFor, NOT_SEALED, type SealedFor } from '../../sharing/seal/purpose.ts';
@@ -36,6 +37,8 @@ export interface ExpectedTable {
    * `owner` is the account that must have signed it. With `sealedFor`, the payload must be sealed for that listing and period.
    */
   readonly origin?: { readonly owner: Hex; readonly sealedFor: SealedFor | null } | undefined;
+  /** The size to which the buyer of an automatic purchase has agreed. A judge does not know it. */
+  readonly bound?: SizeBound | undefined;
 }
 
 /** The step of the judge's check at which a payload failed. Step 1 decrypts the header, and is implemented outside this source file. */
@@ -67,6 +70,8 @@ export async function openTable(
     const { document, original } = manifest;
     const table = await openCells(folder, document);
     try {
+      if (expected.bound !== undefined && !(await isWithinBound(table, document.original?.size ?? 0, expected.bound)))
+        return { ok: false, step: 3, reason: TOO_LARGE };
       const commitmentInputs = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
       const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
       const commitment = await commitTable(table, commitmentInputs, hash, watch);

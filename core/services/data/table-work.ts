@@ -21,6 +21,7 @@ import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
 import { cadenceSchema } from '../../sharing/listings/periods.ts';
+import { sizeBoundSchema } from '../../sharing/listings/size-bound.ts';
 import { templateSchema } from '../../sharing/listings/template.ts';
 import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
@@ -46,6 +47,7 @@ const expected = z.object({
   datasetRoot: z.bigint(),
   asked: z.object({ requirement, positions: z.array(position).max(8) }).nullable(),
   origin: z.object({ owner: hexOfLength(20), sealedFor: sealedForSchema.nullable() }).optional(),
+  bound: sizeBoundSchema.optional(),
 });
 const key = bytes(32, 32);
 const tableKey = z.object({ key, label, innerKey: key.optional() });

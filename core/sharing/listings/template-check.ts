@@ -11,6 +11,7 @@ import { EMPTY, type Table } from '../../dataset/table/table.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { neededValues, rowTimes } from './coverage.ts';
 import { type PeriodRange, periodRange } from './periods.ts';
+import { deliveryBound, tooManyRows } from './size-bound.ts';
 import type { Template, TemplateColumn } from './template.ts';
 
 /** The first expectation that a period violates. We store the figures and not a message, so that the wording can change later. */
@@ -24,6 +25,7 @@ export const missSchema = z.discriminatedUnion('kind', [
     high: z.string(),
     atMs: z.int(),
   }),
+  z.strictObject({ kind: z.literal('excess'), found: z.int(), allowed: z.int() }),
   z.strictObject({ kind: z.literal('rows'), found: z.int(), needed: z.int() }),
   z.strictObject({ kind: z.literal('values'), title: z.string(), found: z.int(), needed: z.int() }),
   z.strictObject({ kind: z.literal('gap'), fromMs: z.int(), toMs: z.int(), allowedSeconds: z.int() }),
@@ -49,10 +51,13 @@ interface Measured {
 
 /**
  * Returns the period's first violation of the template, or null if there is none.
- * A value outside its range is reported first, because it matters more than missing readings.
+ * Too many rows are reported first, and then a value outside its range, because it matters more than missing readings.
  * Optional columns need no values if the machine has no sensor for them (`absent`), or if they were added after this period.
  */
 export async function checkTemplate(table: Table, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {
+  const { rowsMax } = deliveryBound(template, period);
+  if (table.rows > rowsMax) return { kind: 'excess', found: table.rows, allowed: rowsMax };
+
   const { between, minRows, coverage, maxGapSeconds } = template.promise;
   const range = periodRange(template.cadence, period);
   const times = await rowTimes(table, range.fromMs);
@@ -127,10 +132,11 @@ function gapIn(times: Float64Array, { fromMs, toMs }: PeriodRange, allowedSecond
 
 export function resultOf(miss: Miss | null): CheckResult {
   if (miss === null) return 'met';
-  return miss.kind === 'range' ? 'outside' : 'incomplete';
+  return miss.kind === 'range' || miss.kind === 'excess' ? 'outside' : 'incomplete';
 }
 
 export function describeMiss(miss: Miss): Sentence {
+  if (miss.kind === 'excess') return tooManyRows(miss.found, miss.allowed);
   if (miss.kind === 'rows') return say`The number of rows is ${miss.found}, and the template asks for ${miss.needed}.`;
   if (miss.kind === 'values')
     return say`The number of values of "${miss.title}" is ${miss.found}, and the template asks for ${miss.needed}.`;

@@ -83,6 +83,8 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;
   /** Returns whether the encrypted file is on disk. The result can become false again, because a damaged file is deleted. */
   hasCiphertext(): boolean;
+  /** Runs before each download. Throws if the recorded file is larger than the buyer has agreed to. */
+  requireAgreedSize(record: ChainDataRecord): void;
   /**
    * Decrypts the data and compares it with the record on the chain and the preview. Returns the problem, or null if the data matches.
    * Data that fails only its preview is kept.
@@ -199,14 +201,15 @@ async function endIfUnpaid(tools: TradeTools, work: BoughtWork): Promise<BoughtW
 
 /**
  * Downloads the ciphertext from the first proxy that has it, and returns the dataset's header.
- * @throws AppError `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
+ * @throws AppError `OFFER_TOO_LARGE`, `HEADER_MISLEADING`, `HEADER_NOT_RECORDED` or a proxy's error
  */
 async function fetchFile(
   { engine, deployment, holders, keysOf, transfer }: TradeTools,
-  { ciphertextPath: destination, onFaultyProxy }: BoughtPorts,
+  { ciphertextPath: destination, onFaultyProxy, requireAgreedSize }: BoughtPorts,
   work: BoughtWork,
   record: ChainDataRecord,
 ): Promise<{ readonly header: Hex; readonly context: Hex }> {
+  requireAgreedSize(record);
   const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
   const candidateProxies = holders(keysOf(work.pseudonymIndex));
   const reportFaulty = (position: number) => {

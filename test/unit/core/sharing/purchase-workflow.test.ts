@@ -108,6 +108,7 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
     onFaultyProxy: (index: number) => faulty.push(index),
     decided: { buy: true, confirm: true },
     requireAgreed: async () => describedHash(1n, ''),
+    requireAgreedSize: () => undefined,
     hasCiphertext: () => true,
     unpack: async (_: unknown, opened: Uint8Array) => {
       unpacked.push(opened);

@@ -96,7 +96,7 @@ async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberCont
   await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
 }
 
-export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged. It is not used.`;
+export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged or larger than agreed. It is not used.`;
 
 /**
  * Returns why the home lacks the checked data of a purchase, or null if it has the data. The purchase is either paid or kept (received, but

@@ -43,6 +43,7 @@ import { guarded, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { loadOrigin, provedPositions, saveOrigin } from '../received/origin.ts';
+import { agreedSize, requireSize } from './agreed-size.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';
@@ -139,6 +140,8 @@ export async function advanceBuying(
   const requestedColumns = mapping === null ? null : { requirement, positions: mapping.columns.map(({ position }) => position) };
   const described = describedHash(proved, words);
   const sealedListing = await sealedListingOf(openHome, work.requestId, request.words);
+  // An offer that the user has chosen to buy needs no bound.
+  const bound = decided.buy ? undefined : await agreedSize(openHome, work.requestId, request.words, words);
   const machine = boughtMachine(guarded(tradeTools(openHome, watch, request.market), 'buy', rule && (() => rule(described))), {
     decided: { ...decided, buy: decided.buy || rule !== undefined },
     onFaultyProxy: watch.onFaultyProxy,
@@ -154,6 +157,7 @@ export async function advanceBuying(
       await requireOfferAsRead(openHome, work.offerId, described);
       return described;
     },
+    requireAgreedSize: ({ ciphertextSize }) => requireSize(bound, ciphertextSize, words),
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner: recorder, datasetRoot, ciphertextHash }) => {
@@ -184,6 +188,7 @@ export async function advanceBuying(
         datasetRoot,
         ciphertextHash,
         asked: requestedColumns,
+        bound,
         origin: seal && { owner, sealedFor: seal.sealedFor },
       };
       const verdict = await tables.receive(id, datasetId, { key, label, innerKey: seal?.innerKey }, expected, transferOf(openHome, watch));

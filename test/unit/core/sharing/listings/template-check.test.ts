@@ -30,9 +30,12 @@ const template: Template = {
 const heat = (...tenths: (bigint | null)[]) => numbers('heat', 'Cel', 1, ...tenths);
 const normal = heat(200n, 200n, 200n, 200n);
 
-async function check(series: FilledColumn[], { minutes = [0, 15, 30, 45], absent = [] as string[] } = {}): Promise<string | null> {
+async function check(
+  series: FilledColumn[],
+  { minutes = [0, 15, 30, 45], absent = [] as string[], against = template } = {},
+): Promise<string | null> {
   const table = tableOf([times(0, ...minutes.map((minute) => BigInt(FIRST * 3600 + 60 * minute))), ...series]);
-  const miss = await checkTemplate(table, template, FIRST, absent);
+  const miss = await checkTemplate(table, against, FIRST, absent);
   return miss && english(describeMiss(miss));
 }
 
@@ -68,4 +71,12 @@ test('a sensor without readings fails its range check, even if the template requ
   const table = tableOf([times(0, BigInt(FIRST * 3600)), texts('heat', null), numbers('oil', 'bar', 0, 1n)]);
   const promise = { ...template.promise, minRows: 1, coverage: null, maxGapSeconds: null };
   expect(await checkTemplate(table, { ...template, promise }, FIRST, [])).toEqual({ kind: 'values', title: 'heat', found: 0, needed: 1 });
+});
+
+test('a period with more rows than the template has intervals does not meet the template', async () => {
+  const quarters: Template = { ...template, cadence: { ...template.cadence, every: { ms: QUARTER_MS, take: 'mean' } } };
+  expect(await check([normal], { against: quarters })).toBeNull();
+  expect(await check([heat(0n, 0n, 0n, 0n, 0n)], { against: quarters, minutes: [0, 15, 30, 45, 46] })).toBe(
+    'The number of rows is 5, and at most 4 are agreed.',
+  );
 });
