@@ -12,8 +12,9 @@ import {
   NETWORK_INVITATION_EXTENSION,
   statedName,
 } from '../sharing/membership/admission.ts';
+import { pseudonymLimit } from '../sharing/membership/pseudonym-limit.ts';
 import { noWindow, operator } from './operation.ts';
-import { applicationIdText, line, nothing, path, wei } from './shapes.ts';
+import { address, applicationIdText, line, nothing, path, wei } from './shapes.ts';
 
 const admissionId = z.string().regex(/^0x[0-9a-f]{16}$/);
 
@@ -48,6 +49,16 @@ const admissionOrder = z.strictObject({
 });
 export type AdmissionOrder = z.infer<typeof admissionOrder>;
 
+export const pseudonymLimitView = z.strictObject({ applicationId: applicationIdText, pseudonymsMax: pseudonymLimit });
+
+const invitedMemberView = z.strictObject({
+  applicationId: applicationIdText,
+  name: z.string(),
+  contact: z.string(),
+  isRevoked: z.boolean(),
+});
+export type InvitedMemberView = z.infer<typeof invitedMemberView>;
+
 export const admissionOperations = {
   /** Returns a new admission with its secret, for an invitation that another program writes. */
   'ownNetwork.admit': noWindow.action(admissionOrder, z.strictObject({ admission: admissionSchema, issued: issuedAdmissionView })),
@@ -63,4 +74,15 @@ export const admissionOperations = {
   'ownNetwork.admitsWithCoins': operator.query(nothing, z.boolean()),
   /** Withdraws an admission that has not been used yet. Safe to repeat. */
   'ownNetwork.withdrawAdmission': operator.action(z.strictObject({ admissionId }), issuedAdmissionView),
+  /**
+   * Finds the member who has used an invitation to a fleet, by its admission and by the pseudonym to which it is bound.
+   * There are two members if one has joined the network with the file, and another has accepted the fleet's invitation.
+   */
+  'ownNetwork.invitedMembers': operator.query(
+    z.strictObject({ admissionId: admissionId.nullable(), bound: address.nullable() }),
+    z.array(invitedMemberView),
+  ),
+  'ownNetwork.pseudonymLimit': operator.query(pseudonymLimitView.pick({ applicationId: true }), pseudonymLimitView),
+  /** Sets how many pseudonyms and delegates a member may have. Those that it has stay valid. */
+  'ownNetwork.setPseudonymLimit': operator.action(pseudonymLimitView, pseudonymLimitView),
 } as const;

@@ -34,7 +34,7 @@ export const authorityCodes = {
   PKG_OFFER_NOT_YOURS: 'The offer is not recorded as sold to the pseudonym that asks for its key.',
   PKG_PARAMETERS_MISMATCH: "The public parameters on the chain do not match the authority's secret or its network file.",
   PKG_POSSESSION_UNPROVEN: "The proof that you hold the pseudonym's key is invalid.",
-  PKG_PSEUDONYMS_FULL: 'You have reached the limit of pseudonyms for one member.',
+  PKG_PSEUDONYMS_FULL: 'You have reached the limit of pseudonyms for one member. The operator can raise it up to 1,024.',
   PKG_PSEUDONYM_NOT_YOURS: 'The authority does not know this pseudonym as one of yours.',
   PKG_PSEUDONYM_REVOKED: 'The membership to which this pseudonym belongs was revoked.',
   PKG_PSEUDONYM_TAKEN: 'The pseudonym is already enrolled.',

@@ -1,6 +1,7 @@
 /** Error codes and their meanings: membership, names and delegates. */
 export const membershipCodes = {
   ADMISSIONS_FULL: 'The limit of open invitations to the network has been reached.',
+  PSEUDONYM_LIMITS_UNSUPPORTED: 'Your authority runs an older version, which has one limit of pseudonyms for all members.',
   ADMISSIONS_UNSUPPORTED: 'Your authority runs an older version, which cannot admit members by invitation.',
   ADMISSION_NEEDS_HAND_OVER: 'An invitation can include coins only after the operator has handed control to the authorities.',
   ADMISSION_OTHER_NETWORK: 'The invitation was not issued by a company that operates this network.',

@@ -3,6 +3,7 @@ export const shareCodes = {
   ALLOWANCES_USED_UP: 'The authority has reached its limit for the small amounts of coins that it provides for free shares.',
   AUTHORITY_NEEDS_COINS: 'The authority does not have the small amount of coins that it provides for a free share.',
   CUSTOMER_INVALID: 'You are not enrolled as a buyer, or the customer already has an invitation with other terms of use.',
+  CUSTOMER_MEMBER_UNCLEAR: 'Nobody was revoked, because no member, or more than one, has used the invitation.',
   CUSTOMER_UNKNOWN: 'The fleet has no such customer.',
   FEED_DOES_NOT_FIT: "The feed does not fit the fleet's template.",
   FLEET_EXISTS: 'You already have a fleet with this name.',

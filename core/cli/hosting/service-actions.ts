@@ -14,6 +14,7 @@ import { readServiceDescription } from '../../services/hosting/service-descripti
 import { type Running, startService } from '../../services/launch/service-home.ts';
 import { ServiceScheduler } from '../../services/scheduler/service-scheduler.ts';
 import { chainAt, createValidator } from '../../services/validator/creation.ts';
+import { INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../sharing/membership/pseudonym-limit.ts';
 import { applicationUnknown, reasonSchema } from '../../sharing/messages/pkg-messages.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
@@ -277,6 +278,20 @@ export async function decideRole(
     addResult('member role', decided);
     print(`The role ${roleLabel(role)} of ${applicationId} is ${decided.state}.`);
   });
+}
+
+/** Shows or changes a member's limit of pseudonyms. */
+export async function limit(text: string, options: OperatorOptions & { readonly pseudonyms?: string }): Promise<void> {
+  const applicationId = hexArgument(text, 16, 'the id of an application');
+  const { pseudonyms } = options;
+  const pseudonymsMax = pseudonyms === undefined ? null : wholeNumber(pseudonyms, '--pseudonyms', INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX);
+  const view = await withOperator({ ...options, home: options.networkHome }, (call) =>
+    pseudonymsMax === null
+      ? call('ownNetwork.pseudonymLimit', { applicationId })
+      : call('ownNetwork.setPseudonymLimit', { applicationId, pseudonymsMax }),
+  );
+  addResult('member limit', view);
+  print(`${applicationId} may have ${view.pseudonymsMax} pseudonyms, including its delegates.`);
 }
 
 function requireReason(reason: string): void {

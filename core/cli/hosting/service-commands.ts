@@ -105,6 +105,10 @@ function memberCommand(): Command {
     .option('--refuse', 'refuse the name')
     .option('--reason <text>', 'the reason that the member sees', '')
     .action(async (text, name, options) => (await actions()).decideName(text, name, options));
+  operatorCommand(member, 'limit', 'show or change how many accounts (pseudonyms and delegates) a member may have')
+    .argument('<application>', 'id of the membership application, from `member list`')
+    .option('--pseudonyms <number>', 'the new limit, from 16 to 1024; if several companies run the network, a majority must set it')
+    .action(async (text, options) => (await actions()).limit(text, options));
   operatorCommand(member, 'role', "approve a member's request for a second role, for example an owner who also wants to buy")
     .argument('<application>', 'id of the membership application, from `member list`')
     .argument('<role>', 'owner or buyer')

@@ -5,13 +5,15 @@
  */
 import { english } from '../../base/sentence.ts';
 import { type CustomerMachineView, type CustomerView, customerName } from '../../operations/invited-fleets.ts';
+import { nodeAdmissions } from '../../services/member/program/customer-files.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { addEntries, addResult, print, setExitCode, warn } from '../output/output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
-import { withNodeAdmissions } from './node-admissions.ts';
+import { explainMembership, offerRevocation, revokeCustomer } from './customer-membership.ts';
+import { withNode } from './node-admissions.ts';
 
 export async function list(typed: string, options: HomeOptions): Promise<void> {
   const name = nameArgument(typed);
@@ -29,18 +31,22 @@ export async function list(typed: string, options: HomeOptions): Promise<void> {
   if (blockingErrors.size > 0) setExitCode(1);
 }
 
-export async function withdraw(typed: string, customer: string, options: ExtrasOptions): Promise<void> {
+export async function withdraw(typed: string, customer: string, options: ExtrasOptions & { readonly revoke?: boolean }): Promise<void> {
+  if (options.revoke && options.networkHome === undefined) throw argumentInvalid('--revoke goes with --network-home');
   const name = nameArgument(typed);
   const view = await withMember(options, (call) => call('customer.withdraw', { name, customer: customerArgument(customer) }));
   addResult('fleet withdraw', view);
   printCustomer(name, view, options);
   print("The invitation is withdrawn, and this customer's machines send no more data. Their rows stay in the table.");
-  await withNodeAdmissions(options, async (node) => {
-    if (node !== null) await node.withdrawIfOpen(view.admissionId);
-    else if (view.admissionId !== null && view.bound === null)
-      warn(
-        `Somebody may still be able to join the network with the file. To prevent that, repeat this command with --network-home, or ask the operator to withdraw the invitation ${view.admissionId}.`,
-      );
+  if (options.networkHome === undefined && view.admissionId !== null && view.bound === null)
+    warn(
+      `Somebody may still be able to join the network with the file. To prevent that, repeat this command with --network-home, or ask the operator to withdraw the invitation ${view.admissionId}.`,
+    );
+  await withNode(options, async (operate) => {
+    if (operate === null) return explainMembership(view);
+    await (await nodeAdmissions(operate)).withdrawIfOpen(view.admissionId);
+    if (options.revoke) addResult('fleet withdraw', { ...view, revoked: await revokeCustomer(operate, view) });
+    else await offerRevocation(operate, view);
   });
 }
 

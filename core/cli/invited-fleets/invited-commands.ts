@@ -61,7 +61,9 @@ function addMakerCommands(fleet: Command): void {
   withNode(
     withdraw.argument('<customer>', 'name of the customer'),
     'also prevent anybody from joining the network with the unused invitation',
-  ).action(async (name, who, options) => (await maker()).withdraw(name, who, options));
+  )
+    .option('--revoke', "with --network-home: also revoke the customer's membership of the network; you cannot undo this")
+    .action(async (name, who, options) => (await maker()).withdraw(name, who, options));
   about('readmit', 'let an invited machine that you have removed join again')
     .argument('<machine>', 'its name in the fleet, such as Acme/press1')
     .action(async (name, machine, options) => (await maker()).readmit(name, machine, options));

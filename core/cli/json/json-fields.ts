@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { issuedAdmissionView } from '../../operations/admissions.ts';
+import { issuedAdmissionView, pseudonymLimitView } from '../../operations/admissions.ts';
 import { listingView, pastRequestView, pastTradesView } from '../../operations/catalogue.ts';
 import { connectionProblemView } from '../../operations/connection.ts';
 import { columnView, datasetView, importReport, presetView, watchedFolderView } from '../../operations/datasets.ts';
@@ -437,6 +437,7 @@ const declarations = {
   'member revoke': decision,
   'member revoke-pseudonym': object({ address: text }),
   'member name': object(operator.decidedNameView.shape),
+  'member limit': object(pseudonymLimitView.shape),
   'member role': object(operator.decidedRoleView.shape),
   'pkg compare': object({ isSameFile: named('sameFile', flag), ...pick(operator.comparisonView, 'rows', 'common', 'columns') }),
   'storage-node': service,
@@ -804,7 +805,10 @@ const declarations = {
     '`file` is null for a customer whose invitation is withdrawn.',
   ),
   'fleet customers': list(customerView.shape),
-  'fleet withdraw': customerView,
+  'fleet withdraw': object(
+    { ...customerView.shape, revoked: text.optional() },
+    'With `--revoke`, `revoked` is the id of the revoked membership application.',
+  ),
   'fleet readmit': customerView,
   'fleet supply': object(
     {

@@ -16,6 +16,7 @@ import { admissionKeyOf } from '../../sharing/membership/admission-proof.ts';
 import { networkInvitationText } from '../../sharing/membership/joining-file.ts';
 import { signerCode } from '../../sharing/network/signer-code.ts';
 import type { HeldNetwork } from '../network/renewal.ts';
+import type { NetworkOperator } from './operator.ts';
 
 export async function admit(own: AuthorityOperatorClient, { signer }: HeldNetwork, order: AdmissionOrder) {
   const { invitee, startingCoins = '0', days = invitationDefaults.days } = order;
@@ -37,4 +38,14 @@ export async function invite(own: AuthorityOperatorClient, held: HeldNetwork, or
     throw error;
   }
   return { ...issued, path };
+}
+
+/** Returns the member who has used the admission, and the one who holds the pseudonym `bound`. Usually they are the same. */
+export async function invitedMembers(operator: NetworkOperator, { admissionId, bound }: OperatorRequest<'ownNetwork.invitedMembers'>) {
+  const admission = (await operator.authority.admissions()).find((issued) => issued.admissionId === admissionId);
+  return (await operator.members())
+    .filter(
+      ({ applicationId, addresses }) => applicationId === admission?.usedBy?.applicationId || addresses.some((held) => held === bound),
+    )
+    .map(({ applicationId, name, contact, state }) => ({ applicationId, name, contact, isRevoked: state === 'revoked' }));
 }

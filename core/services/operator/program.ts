@@ -36,6 +36,7 @@ import { type CallContext, type Link, viewOfError } from '../hosting/link.ts';
 import { companyNetwork, networkIn } from '../network/renewal.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
 import { describeProposalForOperator, withReason } from './proposals.ts';
+import { pseudonymLimitAt } from './pseudonym-limits.ts';
 import { webhookAt } from './webhook.ts';
 
 const BLOCKS_PER_PAGE = 50;
@@ -183,6 +184,10 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.admissions': async () => (await ownAuthority()).admissions(),
     'ownNetwork.admitsWithCoins': async () => (await ownAuthority()).admitsWithCoins(),
     'ownNetwork.withdrawAdmission': async ({ admissionId }) => (await ownAuthority()).withdrawAdmission(admissionId as Hex),
+    'ownNetwork.invitedMembers': (request) => operator.use(async (open) => (await import('./admissions.ts')).invitedMembers(open, request)),
+    'ownNetwork.pseudonymLimit': async ({ applicationId }) => pseudonymLimitAt(await ownAuthority(), applicationId),
+    'ownNetwork.setPseudonymLimit': async ({ applicationId, pseudonymsMax }) =>
+      pseudonymLimitAt(await ownAuthority(), applicationId, pseudonymsMax),
     'ownNetwork.chainReaders': async () => (await ownAuthority()).chainReaders(),
     'ownNetwork.closeChain': async ({ locksOutOlderMembers }) => {
       const { closeChain } = await import('./changes/closing.ts');

@@ -25,8 +25,9 @@ import {
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import styles from '../fleets/machine-list.module.css';
 import { InviteDialog, LimitField, MakerCode } from './invite-dialog.tsx';
+import { MembershipDialog } from './membership-dialog.tsx';
 
-type Step = 'save' | 'limit' | 'again' | 'withdraw';
+type Step = 'save' | 'limit' | 'again' | 'withdraw' | 'membership';
 
 /** Whether somebody tried to use the customer's invitation a second time, or one of its machines was refused. */
 export function needsAttention({ state, secondUses, machines }: CustomerView): boolean {
@@ -39,9 +40,14 @@ export function CustomerList({ fleet, customers }: { readonly fleet: string; rea
   const [open, setOpen] = useState<{ readonly step: Step; readonly customer: CustomerView } | null>(null);
   const [first] = customers;
   if (first === undefined) return <EmptyState icon={<Users />} title={t('empty')} text={t('empty.text')} />;
+  const offerRevocation = (customer: CustomerView) => {
+    if (customer.bound !== null) setOpen({ step: 'membership', customer });
+  };
+  // A dialog closes only itself, because it may have opened the next one.
+  const close = () => setOpen((current) => (current === open ? null : current));
   const menu = (view: CustomerView) => {
     const { customer, state, machines } = view;
-    const steps: Step[] = state === 'withdrawn' ? ['again'] : ['save', 'limit', 'again', 'withdraw'];
+    const steps: Step[] = state === 'withdrawn' ? ['again', 'membership'] : ['save', 'limit', 'again', 'withdraw'];
     const removed = machines.filter((machine) => machine.state === 'removed');
     const items = [
       ...removed.map(({ name: machine }) => ({
@@ -87,7 +93,7 @@ export function CustomerList({ fleet, customers }: { readonly fleet: string; rea
       <div className={styles.list}>
         <DataTable label={t('title')} columns={columns} rows={rows} rowKey={({ customer }) => customer} empty={noMatch} overscan={2} />
       </div>
-      {open !== null && <StepDialog fleet={fleet} {...open} onClose={() => setOpen(null)} />}
+      {open !== null && <StepDialog fleet={fleet} {...open} onWithdrawn={offerRevocation} onClose={close} />}
     </>
   );
 }
@@ -129,15 +135,18 @@ interface StepProps {
   readonly fleet: string;
   readonly step: Step;
   readonly customer: CustomerView;
+  readonly onWithdrawn: (customer: CustomerView) => void;
   readonly onClose: () => void;
 }
 
-function StepDialog({ fleet, step, customer: { customer, machinesMax }, onClose }: StepProps) {
+function StepDialog({ fleet, step, customer: view, onWithdrawn, onClose }: StepProps) {
+  const { customer, machinesMax } = view;
   const t = useTexts('customers');
   const [limit, setLimit] = useState(machinesMax);
   const request = { name: fleet, customer };
   if (step === 'save' || step === 'again')
     return <InviteDialog fleet={fleet} repeated={{ customer, again: step === 'again' }} onClose={onClose} />;
+  if (step === 'membership') return <MembershipDialog customer={view} onClose={onClose} />;
   if (step === 'limit') {
     const change = () => call('customer.invite', { ...request, machinesMax: limit });
     return (
@@ -152,7 +161,7 @@ function StepDialog({ fleet, step, customer: { customer, machinesMax }, onClose 
       danger
       title={t('withdraw.title', { name: customer })}
       confirmLabel={t('step.withdraw')}
-      onConfirm={() => call('customer.withdraw', request)}
+      onConfirm={() => call('customer.withdraw', request).then(onWithdrawn)}
       onClose={onClose}
     >
       {t('withdraw.text')}

@@ -12,6 +12,7 @@ import { RequestedRole } from '../roles/requested-role.tsx';
 import { CoinsForm } from './coins-form.tsx';
 import { Decision } from './decision.tsx';
 import { InvitationNotes } from './invitations.tsx';
+import { PseudonymLimitDialog } from './pseudonym-limit.tsx';
 import { RequestedName } from './requested-name.tsx';
 import { MemberState, Roles } from './roles.tsx';
 
@@ -29,6 +30,7 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
   const language = useLanguage();
   const { applicationId, name, contact, roles, state, submittedAtMs, pseudonyms, address, publicName, publicNameState } = application;
   const [asked, setAsked] = useState<'refuse' | 'revoke' | null>(null);
+  const [isLimitOpen, setLimitOpen] = useState(false);
   const deciding = useTask('ownNetwork.decide');
   const funding = useTask('ownNetwork.fund');
   const decide = (outcome: Outcome, reason: string, startingCoins = '0') => {
@@ -49,6 +51,7 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
     <Menu
       label={t('actions')}
       items={[
+        ...(state === 'approved' ? [{ id: 'limit', label: t('limit.change'), onAction: () => setLimitOpen(true) }] : []),
         { id: ending, label: t(ending), icon: <Ban />, danger: true, isDisabled: deciding.running, onAction: () => setAsked(ending) },
       ]}
     />
@@ -90,6 +93,9 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
           />
         </Disclosure>
       </Stack>
+      {isLimitOpen && (
+        <PseudonymLimitDialog networkId={networkId} applicationId={applicationId} name={name} onClose={() => setLimitOpen(false)} />
+      )}
       {asked !== null && (
         <Decision outcome={asked} name={name} onClose={() => setAsked(null)} onDecide={(reason) => decide(asked, reason)} />
       )}

@@ -364,3 +364,35 @@ test('the maker readmits a machine, and withdraws and reissues invitations; the 
   await sees(customer, 'No machines yet');
   await expect.poll(acme, patience).toMatchObject({ state: 'bound' });
 });
+
+test("the operator raises an invited member's limit of pseudonyms", async () => {
+  const hands = handsAt(maker.window);
+  await hands.become('Operator');
+  await hands.open('Members');
+  await hands.choose(/Acme/);
+  await hands.pick('Actions for this member', 'Change the limit');
+  const field = maker.window.getByRole('textbox', { name: 'Limit of pseudonyms' });
+  expect(await field.inputValue()).toBe('16');
+  await field.fill('64');
+  await field.blur();
+  await picture(maker, 'member-limit');
+  await hands.agree('Save');
+  await sees(maker, /may have 64 pseudonyms/);
+  await hands.become('Max');
+});
+
+test('after a withdrawal, the maker revokes the customer', async () => {
+  const { open, choose: chooseRow, pick, agree } = handsAt(maker.window);
+  await expect.poll(acme, patience).toMatchObject({ state: 'bound' });
+  await open('Purchases');
+  await chooseRow(/Presses/);
+  await openTab(maker, 'Customers');
+  await pick('More for Acme', 'Withdraw');
+  await agree('Withdraw');
+  await sees(maker, /You cannot undo this/);
+  await picture(maker, 'invited-membership');
+  await agree('Revoke');
+  await sees(maker, /^This member cannot begin new trades/);
+  const members = await ask(maker.window, 'ownNetwork.applications', { networkId });
+  expect(members.filter(({ state }) => state === 'revoked')).toMatchObject([{ name: expect.stringContaining('Acme') }]);
+});

@@ -202,3 +202,19 @@ test("withdrawing an invitation ends the customer's shares, and a new invitation
   });
   expect((await maker.cli('fleet', 'show', 'presses')).machineCount).toBe(3);
 });
+
+test('a withdrawal says that the customer stays a member, and revokes it only on request', async () => {
+  const withdraw = ['fleet', 'withdraw', 'presses', 'Acme'];
+  const node = ['--network-home', scene.at('network')];
+  const revoked = async () => (await scene.withOperator((operator) => operator.members())).filter(({ state }) => state === 'revoked');
+  const { bound } = await customer('Acme');
+  expect(await maker.tries(...withdraw, '--revoke')).toMatchObject({ error: { code: 'ARGUMENT_INVALID' } });
+  expect((await maker.run(...withdraw)).errors).toContain(`ask the operator to revoke the member with the account ${bound}`);
+  expect((await maker.run(...withdraw, ...node)).errors).toMatch(/stays a member of the network.*--revoke/s);
+  const unused = await maker.tries('fleet', 'withdraw', 'presses', '../a:b', ...node, '--revoke');
+  expect(unused).toMatchObject({ error: { code: 'CUSTOMER_MEMBER_UNCLEAR' } });
+  expect(await revoked()).toEqual([]);
+
+  const result = await maker.cli(...withdraw, ...node, '--revoke');
+  expect(await revoked()).toMatchObject([{ applicationId: result.revoked, addresses: expect.arrayContaining([bound]) }]);
+});

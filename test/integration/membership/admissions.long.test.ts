@@ -107,6 +107,17 @@ test("an invitation counts as one company's approval and starting coins, even if
   await expect.poll(() => coinsOf(ida), patiently).toBe('7');
   // A later company keeps only members who are on the chain.
   await ida.membership.enrol(1);
+
+  // B and C are a majority, so they must have the invitation's limit too.
+  const enrolMany = () =>
+    ida.pkg.enrol(
+      ida.membership.applicationId(),
+      Array.from({ length: 17 }, (_, index) => ida.keysOf(index)),
+    );
+  expect(await codeOf(enrolMany())).toBe('PKG_PSEUDONYMS_FULL');
+  for (const { home } of [b, c])
+    await vouchsafe(['member', 'limit', ida.membership.applicationId(), '--pseudonyms', '17', '--network-home', home, '--json'], net.lock);
+  expect(await enrolMany()).toHaveLength(17);
 });
 
 test('different amounts wait for a decision, and only one of them is paid', { timeout }, async () => {
@@ -143,6 +154,7 @@ test('a proposal shows its reason, who refused it, and that the others carried i
 test('only authorities get the list of members or may comment', async () => {
   const requests = [
     { method: 'GET', path: '/v3/members' },
+    { method: 'GET', path: '/v3/pseudonym-limits' },
     { method: 'POST', path: '/v3/comments', value: { version: 3, comments: [] } },
   ];
   for (const request of requests)

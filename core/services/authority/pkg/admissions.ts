@@ -21,10 +21,12 @@ import {
   newAdmissionSchema,
 } from '../../../sharing/membership/admission-messages.ts';
 import { type AdmissionProof, admissionIdOf, isAdmissionProved } from '../../../sharing/membership/admission-proof.ts';
+import { INVITED_PSEUDONYMS_MAX } from '../../../sharing/membership/pseudonym-limit.ts';
 import type { Applicant } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { type AdmissionRecord, type AdmissionStore, admissionAsOf } from './admission-store.ts';
 import { applicantOf } from './enrolments.ts';
+import { withFirstLimit } from './pseudonym-limits.ts';
 import { type Application, newApplication } from './state.ts';
 
 const OPEN_MAX = 10_000;
@@ -149,7 +151,7 @@ export class PkgAdmissions {
       return refusal;
     }
     if (!isRepeat) await this.#store.save({ ...record, state: 'used', usedBy: use });
-    await applications.save(admitApplication(application, record));
+    await applications.save(admitApplication(withFirstLimit(application, INVITED_PSEUDONYMS_MAX), record));
     log({ event: 'admission-used', data: { admissionId, applicationId } });
     return 'admitted';
   }

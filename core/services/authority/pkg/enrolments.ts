@@ -23,6 +23,7 @@ import {
   revocationTypes,
   type SignedEnrolment,
 } from '../../../sharing/membership/enrolment.ts';
+import { PSEUDONYMS_MAX } from '../../../sharing/membership/pseudonym-limit.ts';
 import {
   type Applicant,
   type ApplicationStatus,
@@ -37,6 +38,7 @@ import {
 } from '../../../sharing/messages/pkg-messages.ts';
 import type { AuthorityContext } from '../context.ts';
 import { enrolmentTimeMs } from '../enrolment-time.ts';
+import { limitForApproval, readExemptions, requireWithinLimit, withFirstLimit } from './pseudonym-limits.ts';
 import { type Application, newApplication } from './state.ts';
 
 export interface EnrolmentLimits {
@@ -51,7 +53,7 @@ export interface EnrolmentLimits {
 
 const defaultLimits: EnrolmentLimits = {
   applicationsMax: 10_000,
-  pseudonymsMax: 1024,
+  pseudonymsMax: PSEUDONYMS_MAX,
   enrolmentSeconds: 365 * 24 * 3600,
   applicationRate: { burst: 50, perSecond: 0.05 },
 };
@@ -200,8 +202,9 @@ export class PkgEnrolments {
         consequence: 'The membership application is unchanged.',
         remedy: 'Approve it for at least one role, or refuse it.',
       });
+    const limit = outcome === 'approve' ? await limitForApproval(this.#options, this.#applicationNamed(id).applicationId) : undefined;
     return applications.exclusively(async () => {
-      const { isKept: _, ...application } = this.#applicationNamed(id);
+      const { isKept: _, ...application } = withFirstLimit(this.#applicationNamed(id), limit);
       const state = ({ approve: 'approved', refuse: 'refused', revoke: 'revoked' } as const)[outcome];
       // After a refusal or revocation, keep the requested roles, because the operator may still approve the applicant later.
       const decided: Application = { ...application, state, reason, roles: outcome === 'approve' ? roles : application.roles };
@@ -217,10 +220,12 @@ export class PkgEnrolments {
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
     // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
     // So first check that the application is approved. Otherwise anybody could keep the PKG busy with verifying signatures.
-    const { roleRequest } = this.#approvedApplication(applicationId, applicantKey);
+    const approved = this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     const nowMs = await enrolmentTimeMs(this.#options);
-    const newRoleExpiries = await this.#expiriesForNewRole(roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
+    const newRoleExpiries = await this.#expiriesForNewRole(approved.roleRequest?.state === 'approved' ? pseudonyms : [], nowMs);
+    const wanted = pseudonyms.map(({ pseudonym }) => pseudonym);
+    const exemptions = await readExemptions(this.#options, approved, wanted, nowMs);
     return applications.exclusively(async () => {
       const application = this.#approvedApplication(applicationId, applicantKey);
       const response: SignedEnrolment[] = [];
@@ -247,6 +252,7 @@ export class PkgEnrolments {
           consequence: 'None of the new accounts was registered. Your existing accounts are unchanged.',
           remedy: 'Use the accounts (pseudonyms) that you have already registered.',
         });
+      requireWithinLimit(application, wanted, exemptions);
       await applications.save({ ...application, enrolments: [...kept.values()] });
       log({ event: 'pseudonyms-enrolled', data: { count: response.length } });
       return { version: pkgMessagesVersion, enrolments: response };

@@ -30,6 +30,7 @@ import type { AuthorityContext } from '../context.ts';
 import { askPeers } from '../peers.ts';
 import type { Signatures } from '../signatures.ts';
 import type { PkgNames } from './names.ts';
+import { limitsAtPeers, withFirstLimit } from './pseudonym-limits.ts';
 import { type Application, newApplication } from './state.ts';
 
 const POLL_MS = 1000;
@@ -123,12 +124,14 @@ export class KeptMembers {
     const lists = responses.map(({ company, response }) => ({ company, members: response.members }));
     for (const { applicantKey, state } of lists.flatMap(({ members }) => members))
       if (state === 'revoked') await this.#release(applicantKey);
+    const withMajority: Member[] = [];
     const withoutMajority: Endorsement[] = [];
     for (const endorsement of endorsementsIn(lists)) {
       if (isDecided(applications.byApplicant(endorsement.member.applicantKey))) continue;
-      if (endorsement.companies.length >= threshold) await this.#keep(endorsement.member);
+      if (endorsement.companies.length >= threshold) withMajority.push(endorsement.member);
       else withoutMajority.push(endorsement);
     }
+    await this.#keep(withMajority);
     for (const { name, companies } of countNames(responses.map(({ response }) => response.names)))
       await this.#names.keep(name, companies >= threshold);
     // An unreachable company may hold the missing approvals, so ask the operator only if all responded or the failures have lasted a long
@@ -166,19 +169,23 @@ export class KeptMembers {
     const state = (await this.#approvals.find(storedProposal.id))?.state;
     if (state === 'refused' && !storedProposal.isRefused) await documents.save(document, { ...storedProposal, isRefused: true });
     if (state !== 'approved') return;
-    for (const member of storedProposal.members) await this.#keep(member);
+    await this.#keep(storedProposal.members);
     await this.#approvals.finish(storedProposal.id);
     await documents.remove(document);
   }
 
-  #keep(member: Member): Promise<void> {
+  async #keep(members: readonly Member[]): Promise<void> {
     const { applications, clock, log } = this.#context;
-    return applications.exclusively(async () => {
-      const application = applications.byApplicant(member.applicantKey) ?? newApplication(member.applicantKey, member, clock.nowMs());
-      if (isDecided(application)) return;
-      await applications.save({ ...application, ...member, state: 'approved', isKept: true });
-      log({ event: 'member-kept', data: { applicationId: application.applicationId } });
-    });
+    if (members.length === 0) return;
+    const { lowest } = await limitsAtPeers(this.#context);
+    for (const member of members)
+      await applications.exclusively(async () => {
+        const application = applications.byApplicant(member.applicantKey) ?? newApplication(member.applicantKey, member, clock.nowMs());
+        if (isDecided(application)) return;
+        const limited = withFirstLimit(application, lowest(application.applicationId));
+        await applications.save({ ...limited, ...member, state: 'approved', isKept: true });
+        log({ event: 'member-kept', data: { applicationId: application.applicationId } });
+      });
   }
 
   /**

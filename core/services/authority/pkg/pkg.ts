@@ -39,6 +39,7 @@ import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
 import { addGrantedCoinsRoutes } from './granted-coins.ts';
 import { KeptMembers } from './kept-members.ts';
 import { PkgNames } from './names.ts';
+import { addPseudonymLimitRoutes } from './pseudonym-limits.ts';
 import { ReaderStore } from './reader-store.ts';
 import { addRoleRoutes } from './roles.ts';
 import { StartingPayments } from './starting-payments.ts';
@@ -100,6 +101,7 @@ async function addModules(app: FastifyInstance, context: AuthorityContext, confi
   new PkgEnrolments(context, config.limits).addRoutes(app);
   new PkgAdmissions(context, await AdmissionStore.open(context.documents)).addRoutes(app);
   addRoleRoutes(app, context);
+  addPseudonymLimitRoutes(app, context, signatures);
   addGrantedCoinsRoutes(app, context);
   if (config.index !== undefined) addChainTokens(app, context, { index: config.index, plans, readers });
   addHealth(app, context, config);

@@ -34,6 +34,8 @@ const applicationSchema = z.strictObject({
    * (kept-members.ts).
    */
   isKept: z.literal(true).optional(),
+  /** Set if the member has a limit of its own (pseudonym-limits.ts). */
+  pseudonymsMax: z.int().exactOptional(),
   /** The member's latest request for a further role (roles.ts). */
   roleRequest: roleStatusSchema.optional(),
   /** The coins that the operator has granted (starting-payments.ts). The amount is fixed once it has left the stage `granted`. */

@@ -21,7 +21,7 @@ import { admissionIdOf, admissionKeyOf } from '../../../sharing/membership/admis
 import { invitationFileName } from '../../../sharing/membership/joining-file.ts';
 import type { Call } from '../work/member-context.ts';
 
-type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
+export type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
 
 /** Issues and withdraws admissions at the maker's own node, the server on which it runs the network's services. */
 export interface NodeAdmissions {

@@ -7,11 +7,12 @@ import type { RunningService } from '../../../../../core/adapters/http/server/ht
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { AdmissionStore } from '../../../../../core/services/authority/pkg/admission-store.ts';
+import { pseudonymLimitAt } from '../../../../../core/services/operator/pseudonym-limits.ts';
 import { entityRolesAll } from '../../../../../core/sharing/chain/chain-reader.ts';
 import type { Admission } from '../../../../../core/sharing/membership/admission.ts';
 import { admissionKeyOf, proveAdmission } from '../../../../../core/sharing/membership/admission-proof.ts';
 import { paperNetwork } from '../../../../kit/networks/network-file.ts';
-import { codeOf, createWorld, freshKeySigner, type World } from '../../../../kit/services/services-scene.ts';
+import { codeOf, createWorld, freshKeySigner, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 let world: World;
 let service: RunningService;
@@ -128,4 +129,56 @@ test('only the operator makes, lists and withdraws admissions', async () => {
   const calls = [stranger.admit(orderFor(secret)), stranger.admissions(), stranger.withdrawAdmission(id), stranger.admitsWithCoins()];
   expect(await Promise.all(calls.map(codeOf))).toEqual(Array(4).fill('PKG_NOT_OPERATOR'));
   expect(await codeOf(operator.admit({ ...orderFor(secret), startingCoins: '1' }))).toBe('ADMISSION_NEEDS_HAND_OVER');
+});
+
+const freshPseudonyms = (length: number) => Array.from({ length }, (_, index) => ({ keys: freshPseudonym(index), roles: 3 }));
+
+/** Admits a member by invitation, and enrols as many pseudonyms as it may have. */
+async function memberAtLimit() {
+  const applicant = freshKeySigner();
+  const admission = await admit();
+  await use(admission, applicant);
+  const { applicationId } = await client.apply(applicant, person('Acme Ltd'));
+  const held = freshPseudonyms(16);
+  const enrol = (pseudonyms = freshPseudonyms(1)) => client.enrol(applicant, applicationId, pseudonyms);
+  await enrol(held);
+  return { applicant, admission, applicationId, held, enrol };
+}
+
+test('an invited member at its limit gets no new pseudonym, but renews its own, also one that this authority has missed', async () => {
+  const { held, enrol } = await memberAtLimit();
+  expect(await codeOf(enrol())).toBe('PKG_PSEUDONYMS_FULL');
+  const missed = { keys: freshPseudonym(16), roles: 3 };
+  world.enrolOnChain(missed.keys, 3);
+  expect(await enrol([missed])).toHaveLength(1);
+  expect(await enrol(held)).toHaveLength(16);
+});
+
+test('only the operator raises the limit, which outlasts a restart and a repeated use of the invitation', async () => {
+  const { applicant, admission, applicationId, enrol } = await memberAtLimit();
+  await expect(enrol()).rejects.toThrow(`raise the limit of pseudonyms for the member ${applicationId}`);
+  expect(await codeOf(pseudonymLimitAt(new AuthorityOperatorClient(service, applicant), applicationId, 99))).toBe('PKG_NOT_OPERATOR');
+  await pseudonymLimitAt(operator, applicationId, 17);
+  await service.stop();
+  await start();
+  await use(admission, applicant);
+  const attempts = await Promise.allSettled([enrol(), enrol()]);
+  expect(attempts.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+});
+
+test('a revoked pseudonym frees its place once its enrolment has expired', async () => {
+  const { held, enrol } = await memberAtLimit();
+  for (const { keys } of held.slice(0, 1)) world.enrolOnChain(keys, 3, { revoked: true });
+  expect(await codeOf(enrol())).toBe('PKG_PSEUDONYMS_FULL');
+  world.clock.offsetMs = 500 * 86_400_000;
+  expect(await enrol()).toHaveLength(1);
+  expect(await codeOf(enrol())).toBe('PKG_PSEUDONYMS_FULL');
+});
+
+test('a member who uses an invitation keeps its limit', async () => {
+  const applicant = freshKeySigner();
+  const { applicationId } = await client.apply(applicant, person('Acme Ltd'));
+  await client.decide(world.operator, applicationId, { outcome: 'approve', roles: 3, reason: '' });
+  await use(await admit(), applicant);
+  expect(await pseudonymLimitAt(operator, applicationId)).toMatchObject({ pseudonymsMax: 1024 });
 });
