@@ -28,7 +28,7 @@ const sessionCommands = {
 };
 
 /** The size of the disk for the test that fills a disk. This size is just enough for Chromium's files and one network with its keys. */
-const smallDiskMegabytes = 400;
+const smallDiskMegabytes = 1200;
 
 /** Runs a command with its own ports and a small disk. The command keeps no capabilities, so file permissions apply to it. */
 const isolation = [

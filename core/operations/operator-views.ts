@@ -230,8 +230,24 @@ export const proxyStorageView = z.strictObject({
   totalBytesMax: z.int(),
   ownerBytesMax: z.int(),
   largestOwnerBytes: z.int(),
+  /** The usage at which that pseudonym reaches its fair share of the node's room. */
+  fairShareBytes: z.int().exactOptional(),
 });
 export type ProxyStorageView = z.infer<typeof proxyStorageView>;
+export const memberUsageView = z.strictObject({
+  /** Null for a pseudonym whose member this company does not know. `name` is then its address. */
+  applicationId: applicationView.shape.applicationId.nullable(),
+  name: applicationView.shape.name,
+  pseudonyms: z.int(),
+  /** The most that one of the company's storage nodes holds for the member. */
+  bytes: z.int(),
+  isRevoked: z.boolean(),
+  /** Whether the storage nodes have the order to delete all that no buyer needs. */
+  isFreed: z.boolean(),
+});
+export type MemberUsageView = z.infer<typeof memberUsageView>;
+/** `waiting` counts the pseudonyms that were left out, because their revocation is not on the chain yet. */
+export const freedStorageView = z.strictObject({ pseudonyms: z.int(), waiting: z.int() });
 
 // The state of the network's authorities. Each is one company's part of the key service.
 

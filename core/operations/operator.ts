@@ -158,6 +158,9 @@ export const operatorOperations = {
   'ownNetwork.proxies': operator.query(nothing, z.array(views.proxyStorageView)),
   /** `nodes` are the numbers of storage nodes on this computer. */
   'ownNetwork.setQuotas': operator.action(z.strictObject({ nodes: storageNodes, quotas: quotaSettings }), done),
+  'ownNetwork.memberUsage': operator.query(nothing, z.array(views.memberUsageView)),
+  /** Frees the storage of all revoked members at the company's own storage nodes. */
+  'ownNetwork.freeStorage': operator.action(nothing, views.freedStorageView),
 
   ...operatorWebhookOperations,
   'ownNetwork.health': operator.query(nothing, networkHealthView),

@@ -35,13 +35,14 @@ export const defaultQuotas: Required<QuotaSettings> = { totalBytesMax: 512 * 2 *
 interface QuotaUse extends Required<QuotaSettings> {
   readonly ciphertextBytes: number;
   readonly largestOwnerBytes: number;
+  readonly fairShareBytes?: number;
 }
 
 /** Lists the quotas of which at least 80 % are used. A quota of 0 means that it is unknown, and is skipped. */
 export function nearlyUsedQuotas(use: QuotaUse) {
   const quotas = [
     { quota: 'total', usedBytes: use.ciphertextBytes, bytesMax: use.totalBytesMax },
-    { quota: 'owner', usedBytes: use.largestOwnerBytes, bytesMax: use.ownerBytesMax },
+    { quota: 'owner', usedBytes: use.largestOwnerBytes, bytesMax: Math.min(use.ownerBytesMax, use.fairShareBytes ?? use.ownerBytesMax) },
   ] as const;
   return quotas.filter(({ usedBytes, bytesMax }) => bytesMax > 0 && 5 * usedBytes >= 4 * bytesMax);
 }

@@ -128,6 +128,11 @@ groups:
         for: 10m
         annotations:
           summary: "{{ $labels.home }} has used 80 % of its quota. Raise it with `vouchsafe storage-node quota --total`."
+      - alert: VouchsafeFairShareNearlyUsed
+        expr: vouchsafe_largest_pseudonym_bytes / vouchsafe_fair_share_bytes >= 0.8
+        for: 10m
+        annotations:
+          summary: "An account has used 80 % of its fair share of {{ $labels.home }}. Enlarge the disk or the total quota."
       - alert: VouchsafePseudonymQuotaNearlyUsed
         expr: vouchsafe_largest_pseudonym_bytes / vouchsafe_pseudonym_quota_bytes >= 0.8
         for: 10m

@@ -195,6 +195,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network validators replace': ['ownNetwork.changeValidators'],
   'network misbehaviour': ['ownNetwork.misbehaviour'],
   validator: ['ownNetwork.startGroup', 'validator.start'],
+  'member usage': ['ownNetwork.memberUsage'],
+  'member free-storage': ['ownNetwork.freeStorage'],
   'member list': ['ownNetwork.applications'],
   'member revoke-pseudonym': ['ownNetwork.revokePseudonym'],
   'node invite': ['ownNetwork.invite', 'ownNetwork.admitsWithCoins'],

@@ -115,6 +115,14 @@ function memberCommand(): Command {
     .option('--refuse', 'refuse the role; the member keeps its present one')
     .option('--reason <text>', 'the reason that the member sees', '')
     .action(async (text, role, options) => (await actions()).decideRole(text, role, options));
+  operatorCommand(member, 'usage', 'show how much each member stores at your storage nodes').action(async (options) =>
+    (await import('./usage-actions.ts')).usage(options),
+  );
+  operatorCommand(
+    member,
+    'free-storage',
+    'delete the data of all revoked members from your storage nodes, except what buyers may still fetch; you cannot undo this',
+  ).action(async (options) => (await import('./usage-actions.ts')).freeStorage(options));
   return member;
 }
 

@@ -436,6 +436,8 @@ const declarations = {
   'member refuse': decision,
   'member revoke': decision,
   'member revoke-pseudonym': object({ address: text }),
+  'member usage': list(operator.memberUsageView.shape),
+  'member free-storage': object(operator.freedStorageView.shape),
   'member name': object(operator.decidedNameView.shape),
   'member limit': object(pseudonymLimitView.shape),
   'member role': object(operator.decidedRoleView.shape),

@@ -8,7 +8,7 @@ import type { HomeOptions } from '../homes/unlock.ts';
 import { healthLines } from '../network/health-action.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, alignedRows, print, printFields } from '../output/output.ts';
+import { addResult, alignedRows, formatSize, print, printFields } from '../output/output.ts';
 import { nextStep } from './next-step.ts';
 
 const switchOffLabels = { no: 'No.', 'for-now': 'Yes, for a while.', 'for-good': 'Yes, for good.' };
@@ -55,10 +55,6 @@ function describeDisk(disk: DiskForecast): string {
     distant: `enough for more than two years ${rate}`,
   };
   return `${formatSize(disk.freeBytes)} free; ${outlooks[diskOutlook(disk)]}`;
-}
-
-function formatSize(bytes: number): string {
-  return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
 }
 
 function companyRow(company: CompanyStatus): string[] {

@@ -195,3 +195,7 @@ export function printError(error: unknown): void {
 export const formatSeconds = (seconds: bigint | number) => formatMs(Number(seconds) * 1000);
 
 export const formatMs = (ms: number) => `${iso(ms).slice(0, 16).replace('T', ' ')} UTC`;
+
+export function formatSize(bytes: number): string {
+  return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}

@@ -68,6 +68,7 @@ const gauges: readonly ServiceGauge[] = [
   ['stored_bytes', 'Total size of the encrypted files on a storage node.', async ({ storage }) => (await storage?.())?.ciphertextBytes],
   ['quota_bytes', 'Quota of a storage node for all encrypted files.', async ({ storage }) => (await storage?.())?.totalBytesMax],
   ['pseudonym_quota_bytes', 'Quota of a storage node for each pseudonym.', async ({ storage }) => (await storage?.())?.ownerBytesMax],
+  ['fair_share_bytes', 'Fair share of the pseudonym that stores the most.', async ({ storage }) => (await storage?.())?.fairShareBytes],
   [
     'largest_pseudonym_bytes',
     'The most that one pseudonym uses of its quota.',

@@ -118,6 +118,8 @@ function createNetworkOperator(store: HomeStore, keys: OperatorKeys, network: Ne
       if (outcome === 'revoke') await powers.revoke(applicationId);
       return applicationOf(applicationId);
     },
+    /** Reads the local index of the chain, so the validators do not see which pseudonyms the operator asks about. */
+    isRevoked: async (pseudonym: Hex) => (await index.events({ about: [pseudonym], names: ['Revoked'] }, { limit: 1 })).items.length > 0,
     revokePseudonym: (pseudonym: Hex) => powers.revokePseudonym(pseudonym),
     /**
      * Asks the judge, the part of the authority that checks unconfirmed sales, to check an offer.

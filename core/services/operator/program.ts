@@ -299,6 +299,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     },
     'ownNetwork.proxies': async () =>
       (await import('./inspection/storage.ts')).storageViews(home, existsSync(join(home, 'proxy-1')) ? peer : null, await network()),
+    'ownNetwork.memberUsage': () => operator.use(async (open) => (await import('./member-storage.ts')).memberUsage(home, open)),
+    'ownNetwork.freeStorage': () => operator.use(async (open) => (await import('./member-storage.ts')).freeRevokedStorage(home, open)),
     'ownNetwork.setQuotas': async ({ nodes, quotas }) => {
       const { changeQuotas } = await import('../hosting/quotas.ts');
       for (const node of nodes) await changeQuotas(join(home, `proxy-${node}`), quotas);

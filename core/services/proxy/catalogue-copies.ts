@@ -4,6 +4,7 @@
  * item passes the same checks as an upload. In the results, `settled` means that nothing remains to be done, `early` that the item cannot
  * be checked yet, and `absent` that the copy should be retried later.
  */
+
 import type { Hex } from '../../base/bytes.ts';
 import { previewHash } from '../../dataset/table/preview.ts';
 import { entityRoles } from '../../sharing/chain/chain-reader.ts';
@@ -12,6 +13,7 @@ import { termsHash } from '../../sharing/trade/terms-of-use.ts';
 import { type CatalogueStore, isOwnersEntry, storeCopiedTerms, storedEntry, storedTerms, storeEntry } from './catalogue.ts';
 import type { CopyKind } from './copier.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
+import { isFreed } from './footprint.ts';
 import { fitsVersions, type ListingStore, storedListing, storedListingPreview, storeListing, storeListingPreview } from './listings.ts';
 
 export type CatalogueCopyOptions = CatalogueStore & ListingStore & { readonly orders: DeletionOrders };
@@ -69,6 +71,7 @@ export function previewCopies(options: CatalogueCopyOptions, signal: AbortSignal
   const need = (id: Hex, revision: number) => {
     const newest = storedListing(database, id);
     if (newest === undefined || newest.version < revision) return 'early';
+    if (isFreed(database, newest.owner)) return 'settled';
     return newest.ended || newest.version > revision || storedListingPreview(database, id) !== undefined ? 'settled' : 'missing';
   };
   return {

@@ -3,6 +3,7 @@
  * A catalogue entry is an owner's signed JSON description of a dataset, stored in the field `words`.
  * An entry with empty text withdraws the dataset. Only members and other proxies can read the catalogue and the terms.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
@@ -18,6 +19,8 @@ import {
   PAGE_ENTRIES,
 } from '../../sharing/trade/catalogue.ts';
 import { termsHash, termsSchema } from '../../sharing/trade/terms-of-use.ts';
+import type { DiskSpace } from './disk-space.ts';
+import { isFreed, notFreed } from './footprint.ts';
 
 /** The tables added in version 3 of the proxy's database. */
 export const catalogueSchema = `
@@ -43,6 +46,7 @@ export interface CatalogueLimits {
 export interface CatalogueStore {
   readonly database: DatabaseSync;
   readonly chain: ChainReader;
+  readonly disk: DiskSpace;
   readonly network: CatalogueDeployment;
   readonly limits: CatalogueLimits;
   /** Throws if the owner has deleted the dataset. */
@@ -80,6 +84,7 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueStore
     const hash = termsHash(text);
     if (storedTerms(database, hash) === undefined) {
       requireRoom(options, 'terms', pseudonym);
+      options.disk.requireRoom(pseudonym, Buffer.byteLength(text));
       database.prepare('INSERT INTO terms (hash, owner, text) VALUES (?, ?, ?)').run(hash, pseudonym, text);
     }
     return reply.code(204).send();
@@ -108,10 +113,11 @@ export function storedTerms(database: DatabaseSync, hash: string): string | unde
  * Stores terms of use that were copied from another proxy. Terms are unsigned, so their owner is unknown.
  * The copy therefore counts against a quota for that proxy, not against any member's.
  */
-export function storeCopiedTerms({ database, limits }: CatalogueStore, signingKey: Hex, text: string): void {
+export function storeCopiedTerms({ database, limits, disk }: CatalogueStore, signingKey: Hex, text: string): void {
   const source = `proxy ${signingKey}`;
   const copied = Number(database.prepare('SELECT COUNT(*) AS count FROM terms WHERE owner = ?').get(source)?.count);
   if (copied >= limits.totalEntriesMax) throw noRoom();
+  disk.requireRoom(source, Buffer.byteLength(text));
   database.prepare('INSERT INTO terms (hash, owner, text) VALUES (?, ?, ?) ON CONFLICT DO NOTHING').run(termsHash(text), source, text);
 }
 
@@ -138,6 +144,7 @@ async function readAuthorizedEntry(options: CatalogueStore & Authenticators, req
 
 export function storeEntry(options: CatalogueStore, { datasetId, owner, serial, words, signature }: Entry): void {
   const { database } = options;
+  if (isFreed(database, owner)) return;
   if (words !== '') options.requireKept(datasetId);
   const known = storedEntry(database, datasetId);
   if (known === undefined) requireRoom(options, 'catalogue', owner);
@@ -148,6 +155,7 @@ export function storeEntry(options: CatalogueStore, { datasetId, owner, serial, 
       consequence: 'Nothing was changed.',
       remedy: 'Try again.',
     });
+  if (known === undefined || words !== '') options.disk.requireRoom(owner, Buffer.byteLength(words + signature));
   database
     .prepare('INSERT OR REPLACE INTO catalogue (dataset_id, owner, serial, words, signature) VALUES (?, ?, ?, ?, ?)')
     .run(datasetId, owner, serial, words, signature);
@@ -155,7 +163,7 @@ export function storeEntry(options: CatalogueStore, { datasetId, owner, serial, 
 
 function requireRoom({ database, limits }: CatalogueStore, table: 'catalogue' | 'terms', owner: Hex): void {
   const counts = database
-    .prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${table} WHERE owner NOT LIKE 'proxy %'`)
+    .prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${table} WHERE owner NOT LIKE 'proxy %' AND ${notFreed}`)
     .get(owner);
   if (Number(counts?.total) < limits.totalEntriesMax && Number(counts?.own) < limits.ownerEntriesMax) return;
   throw noRoom();

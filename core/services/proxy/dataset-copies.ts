@@ -5,6 +5,7 @@
  * Invariants: a copy matches the dataset's record on the chain, and counts against its owner's quota.
  * A deleted dataset is copied only while a sale needs it, and is deleted again afterwards.
  */
+
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
@@ -20,6 +21,7 @@ import type { CopyKind, Peer } from './copier.ts';
 import type { DamagedFiles, HeldFile } from './damaged-files.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
 import type { ProxyDeletions } from './deletions.ts';
+import type { DiskSpace } from './disk-space.ts';
 import type { ProxyHeaders } from './headers.ts';
 import type { ProxyUploads } from './uploads.ts';
 
@@ -30,6 +32,7 @@ export interface DatasetCopyOptions {
   readonly chain: ChainReader;
   readonly headers: ProxyHeaders;
   readonly uploads: ProxyUploads;
+  readonly disk: DiskSpace;
   readonly damaged: DamagedFiles;
   readonly orders: DeletionOrders;
   readonly deletions: ProxyDeletions;
@@ -127,16 +130,22 @@ export class DatasetCopies {
 
   /** Downloads a file, or resumes its download, and calls `store` while no deletion of the file runs. */
   #withDownload(file: HeldFile, { client }: Peer, store: (path: string) => Promise<void>): Promise<void> {
-    const { uploads, orders } = this.#options;
+    const { uploads, orders, disk } = this.#options;
     const { owner, sha256, size } = file;
     return this.#fileMutex(sha256, async () => {
       uploads.requireRoomForCopy(file);
-      await uploads.requireFreeDisk(size);
+      // A repair replaces a file, so it does not count against the owner's fair share.
+      const charged = uploads.holds(owner, sha256) ? null : owner;
       const folder = join(this.#folder, sha256);
       const destination = join(folder, 'file');
-      await mkdir(folder, { recursive: true, mode: 0o700 });
-      const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(downloadTimeoutMs(size))]);
-      await client.downloadCiphertext({ sha256, bytes: size, destination, signal });
+      await disk.withRoom(charged, size, async (claim) => {
+        const onProgress = (written: number) => {
+          claim.written = written;
+        };
+        await mkdir(folder, { recursive: true, mode: 0o700 });
+        const signal = AbortSignal.any([this.#signal, AbortSignal.timeout(downloadTimeoutMs(size))]);
+        await client.downloadCiphertext({ sha256, bytes: size, destination, signal, onProgress });
+      });
       await orders.exclusively(owner, sha256, () => store(destination));
       await rm(folder, { recursive: true, force: true });
     });

@@ -21,6 +21,7 @@ import { deletionOrderSchema } from '../../sharing/trade/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../sharing/trade/market.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { DatasetOrder, DeletionOrders } from './deletion-orders.ts';
+import { isFreed } from './footprint.ts';
 import type { ProxyGrants } from './grants.ts';
 import { deletePreviewsOf } from './previews.ts';
 import type { ProxyUploads } from './uploads.ts';
@@ -45,6 +46,8 @@ interface Sales {
   readonly offerIds: string[];
   readonly times: bigint[];
 }
+
+type Dataset = Omit<DatasetOrder, 'mark'>;
 
 export class ProxyDeletions {
   readonly #options: DeletionsOptions;
@@ -94,10 +97,10 @@ export class ProxyDeletions {
     if (hasData) await this.#execute(order);
   }
 
-  /** Whether the proxy may store a copy of the dataset: its owner has not deleted it, or a sale still needs it. */
+  /** Whether the proxy may store a copy of the dataset: it was neither deleted nor freed, or a sale still needs it. */
   async mayKeep(record: ChainDataRecord): Promise<boolean> {
-    const { orders } = this.#options;
-    if (!orders.has(record.datasetId)) return !orders.hasFile(record.owner, record.ciphertextHash);
+    const { orders, database } = this.#options;
+    if (!orders.has(record.datasetId) && !isFreed(database, record.owner)) return !orders.hasFile(record.owner, record.ciphertextHash);
     return (await this.#sales(record, 'timeSeconds')).times.length > 0;
   }
 
@@ -135,9 +138,7 @@ export class ProxyDeletions {
       if (until !== undefined) return until;
       await uploads.forget(owner, ciphertextHash);
       inTransaction(database, () => {
-        database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(offerIds));
-        if (this.#hasHeader(order)) database.prepare('DELETE FROM header WHERE header_hash = ?').run(headerHash);
-        deletePreviewsOf(database, datasetId, owner);
+        this.#deleteRows(order, offerIds);
         orders.finish(order);
       });
       // Truncate the write-ahead log, because it still contains the deleted rows.
@@ -145,6 +146,26 @@ export class ProxyDeletions {
       log({ event: 'dataset-deleted', data: { datasetId } });
       return null;
     });
+  }
+
+  /**
+   * Deletes the header, the key shares and the previews of a revoked owner's dataset, unless a sale needs them.
+   * The caller waits for a new block first, and removes the file afterwards.
+   */
+  releaseFreed(dataset: Dataset): Promise<void> {
+    const { database, grants, orders } = this.#options;
+    return orders.exclusively(dataset.owner, dataset.ciphertextHash, async () => {
+      const { offerIds, times } = await this.#sales(dataset, 'blockSeconds');
+      const grantTimes = await grants.release(dataset.owner, dataset.headerHash);
+      if (times.length + grantTimes.length === 0) inTransaction(database, () => this.#deleteRows(dataset, offerIds));
+    });
+  }
+
+  #deleteRows(dataset: Dataset, offerIds: readonly string[]): void {
+    const { database } = this.#options;
+    database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(offerIds));
+    if (this.#hasHeader(dataset)) database.prepare('DELETE FROM header WHERE header_hash = ?').run(dataset.headerHash);
+    deletePreviewsOf(database, dataset.datasetId, dataset.owner);
   }
 
   /**
@@ -159,7 +180,7 @@ export class ProxyDeletions {
     return this.#sales(order, 'blockSeconds');
   }
 
-  async #sales({ datasetId, owner, ciphertextHash }: Omit<DatasetOrder, 'mark'>, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
+  async #sales({ datasetId, owner, ciphertextHash }: Dataset, clock: 'timeSeconds' | 'blockSeconds'): Promise<Sales> {
     const { database, trade, watch } = this.#options;
     if (trade === undefined) return { offerIds: [], times: [] };
     // Consider all of this owner's offers for the file, because the owner's other datasets may use it too.
@@ -173,7 +194,8 @@ export class ProxyDeletions {
     const times: bigint[] = [];
     for (const offerId of new Set([...offerIds.map(BigInt), ...(await trade.offerIds({ datasetId }))])) {
       const offer = await trade.offer(offerId);
-      if (offer?.state === 'open') times.push(offer.dueAt);
+      // An open offer of a revoked owner needs no data, because the market refuses to sell it.
+      if (offer?.state === 'open' && !isFreed(database, owner)) times.push(offer.dueAt);
       else if (offer !== null && isServed(offer, now)) times.push(offer.dueAt + KEPT_SECONDS);
     }
     return { offerIds, times };
@@ -183,7 +205,7 @@ export class ProxyDeletions {
    * Returns whether the order's header is stored here.
    * An order may name any hash, so the stored header must belong to the same dataset and owner.
    */
-  #hasHeader({ datasetId, owner, headerHash }: DatasetOrder): boolean {
+  #hasHeader({ datasetId, owner, headerHash }: Dataset): boolean {
     const row = this.#options.database.prepare('SELECT context FROM header WHERE header_hash = ? AND owner = ?').get(headerHash, owner);
     return row !== undefined && decodeSourceContext(row.context as Uint8Array).datasetId === datasetId;
   }

@@ -33,6 +33,7 @@ import {
   type SignedFragment,
   type StoredGrant,
 } from '../../sharing/messages/proxy-messages.ts';
+import type { DiskSpace } from './disk-space.ts';
 import { decodeRequestField, headerNotRecorded, type ProxyHeaders } from './headers.ts';
 import type { ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
@@ -46,6 +47,7 @@ interface GrantsOptions {
   readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
   readonly keys: ProxyKeys;
   readonly clock: Clock;
+  readonly disk: DiskSpace;
   readonly watch: ClockWatch;
   readonly log: ServiceLog;
   /**
@@ -171,6 +173,7 @@ export class ProxyGrants {
     const recorded = await this.#requireRecorded(context, grant);
     if (this.#isEnded(offer, recorded) || !recorded.live) throw grantNotLive();
     await this.#options.shares.requireShare(context, grant, fromHex(body.shareBox));
+    this.#options.disk.requireRoom(owner.pseudonym, bodyBytes(request).length);
     const stored = database
       .prepare(
         `INSERT INTO share_grant (offer_id, owner, grant_hash, live_until, encoded_grant, context, share_box) VALUES (?, ?, ?, ?, ?, ?, ?)

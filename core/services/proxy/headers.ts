@@ -6,6 +6,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import type { ClockWatch } from '../../adapters/system/clock-watch.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
@@ -17,6 +18,7 @@ import { headerHash as hashOfHeader } from '../../crypto/scheme-hashes.ts';
 import { allRecords, type RecordAddresses } from '../../sharing/chain/chain.ts';
 import type { ChainEntity } from '../../sharing/chain/chain-reader.ts';
 import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../../sharing/messages/proxy-messages.ts';
+import type { DiskSpace } from './disk-space.ts';
 import type { StorageUsage } from './usage.ts';
 
 interface HeadersOptions {
@@ -24,7 +26,8 @@ interface HeadersOptions {
   readonly engine: PairingEngine;
   readonly network: RecordAddresses & { readonly chainId: bigint };
   readonly usage: StorageUsage;
-  readonly requireFreeDisk: () => Promise<void>;
+  readonly disk: DiskSpace;
+  readonly watch: ClockWatch;
   /** Throws if the owner has deleted the dataset. */
   readonly requireKept: (datasetId: Hex) => void;
   /** Returns the signer, who must be an enrolled owner. */
@@ -76,8 +79,6 @@ export class ProxyHeaders {
         consequence: 'The header was not stored.',
         remedy: "Send it with the owner's account (pseudonym), to a storage node of the dataset's network.",
       });
-    // Even with a full disk, accept a header that is already stored, so that an owner can repeat an upload.
-    if (!this.has(name)) await this.#options.requireFreeDisk();
     this.#options.requireKept(context.datasetId);
     this.keep(name, owner.pseudonym, body);
   }
@@ -88,12 +89,13 @@ export class ProxyHeaders {
 
   /** Stores a header that the caller has checked. @throws AppError `PROXY_QUOTA_EXCEEDED` */
   keep(headerHash: string, owner: Hex, { header, context }: Omit<StoredHeader, 'version'>): void {
-    const { database, usage } = this.#options;
+    const { database, usage, disk, watch } = this.#options;
     if (this.has(headerHash)) return;
+    disk.requireRoom(owner, header.length + context.length);
     usage.requireRoomForHeader(owner);
     database
-      .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?)')
-      .run(headerHash, owner, fromHex(header), fromHex(context));
+      .prepare('INSERT INTO header (header_hash, owner, header, context, stored_ms) VALUES (?, ?, ?, ?, ?)')
+      .run(headerHash, owner, fromHex(header), fromHex(context), Math.floor(watch.trustedMs()));
   }
 
   /** Returns the header with this hash. @throws AppError `PROXY_HEADER_UNKNOWN` */

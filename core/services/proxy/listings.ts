@@ -3,6 +3,7 @@
  * description, with a price, of a dataset or a feed (a machine's ongoing readings). A `sealed` listing is encrypted, and is not public. The
  * owner changes or ends a listing by publishing a new version, so a stored version never changes.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance } from 'fastify';
 import { inTransaction } from '../../adapters/home/service-database.ts';
@@ -21,6 +22,8 @@ import { versionsRequestSchema } from '../../sharing/listings/version-numbers.ts
 import type { CatalogueDeployment } from '../../sharing/trade/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
 import type { Authenticators, CatalogueLimits } from './catalogue.ts';
+import type { DiskSpace } from './disk-space.ts';
+import { notFreed } from './footprint.ts';
 import { deletePreviews, type PreviewLimits, storePreview } from './previews.ts';
 
 /** The tables added in version 6 of the proxy's database. `shown` is 1 if any version of the listing was public. */
@@ -43,6 +46,7 @@ const VERSIONS_EACH = 4;
 
 export interface ListingStore {
   readonly database: DatabaseSync;
+  readonly disk: DiskSpace;
   readonly network: CatalogueDeployment;
   readonly limits: CatalogueLimits & PreviewLimits;
 }
@@ -76,7 +80,9 @@ export function addListingRoutes(app: FastifyInstance, options: ListingStore & A
     const { pseudonym } = await authenticateParty(request);
     const { whose, from } = request.params;
     const ids = database
-      .prepare('SELECT listing_id FROM listing WHERE listing_id >= ? AND IIF(?, owner = ?, shown) ORDER BY listing_id LIMIT ?')
+      .prepare(
+        `SELECT listing_id FROM listing WHERE listing_id >= ? AND IIF(?, owner = ?, shown AND ${notFreed}) ORDER BY listing_id LIMIT ?`,
+      )
       .all(from, Number(whose === 'own'), pseudonym, PAGE_LISTINGS + 1)
       .map((row) => row.listing_id as Hex);
     return {
@@ -110,13 +116,8 @@ export function storedListingPreview(database: DatabaseSync, listingId: string):
 /**
  * Stores a preview under its listing, not under a dataset, because a feed's preview must remain after the data that it shows is deleted.
  */
-export function storeListingPreview(
-  { database, limits }: ListingStore,
-  { listingId, owner }: SignedListing,
-  hash: Hex,
-  content: Uint8Array,
-): void {
-  storePreview(database, limits, { name: previewName(listingId), datasetId: listingId, owner, hash, content });
+export function storeListingPreview(store: ListingStore, { listingId, owner }: SignedListing, hash: Hex, content: Uint8Array): void {
+  storePreview(store, { name: previewName(listingId), datasetId: listingId, owner, hash, content });
 }
 
 export function storedListing(database: DatabaseSync, listingId: string, version?: number): SignedListing | undefined {
@@ -142,7 +143,10 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
   const isNewest = version > (newest?.version ?? 0);
   if (!fitsVersions(database, listing)) throw outdated();
   // The version that ends a listing is exempt from the quota, because no further version can follow it.
-  if (newest === undefined || !ended) requireRoom(options, owner, newest === undefined);
+  if (newest === undefined || !ended) {
+    requireRoom(options, owner, newest === undefined);
+    options.disk.requireRoom(owner, JSON.stringify(listing).length);
+  }
   inTransaction(database, () => {
     database.prepare('INSERT INTO listing_version VALUES (?, ?, ?)').run(listingId, version, JSON.stringify(listing));
     database
@@ -159,7 +163,7 @@ export function storeListing(options: ListingStore, listing: SignedListing): voi
 /** Returns how many more listings, and versions of listings, the account `owner` may store. */
 export function listingRoom(database: DatabaseSync, limits: CatalogueLimits, owner: Hex) {
   const free = (rows: string, factor: number) => {
-    const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows}`).get(owner);
+    const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${rows} WHERE ${notFreed}`).get(owner);
     const ofNode = factor * limits.totalEntriesMax - Number(counts?.total);
     const ofOwner = factor * limits.ownerEntriesMax - Number(counts?.own);
     return Math.max(0, Math.min(ofNode, ofOwner));

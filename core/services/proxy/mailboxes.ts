@@ -3,6 +3,7 @@
  * lets its sender (the *opener*) and its recipients (the *guests*) exchange encrypted messages, for example about a customer's machines. It
  * holds the latest signed message, or *letter*, of each author. The proxy never sees a secret, and cannot decrypt the letters.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -28,6 +29,8 @@ import { guestBytes, isNewer, requireAdmitted, stateOf, withLetter } from '../..
 import type { CatalogueDeployment } from '../../sharing/trade/catalogue.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { CopyKind } from './copier.ts';
+import type { DiskSpace } from './disk-space.ts';
+import { isFreed } from './footprint.ts';
 
 /**
  * Added in version 10 of the proxy's database. If the opener has closed the mailbox, `closed_serial` is the serial number of the letter
@@ -66,6 +69,7 @@ export interface MailboxLimits {
 export interface MailboxStore {
   readonly database: DatabaseSync;
   readonly chain: ChainReader;
+  readonly disk: DiskSpace;
   readonly network: CatalogueDeployment;
   readonly limits: MailboxLimits;
 }
@@ -123,6 +127,7 @@ export function mailboxCopies(store: MailboxStore, signal: AbortSignal): CopyKin
       if (!letters.every((letter) => isLetterOf(id, letter, network))) return 'invalid';
       const [first] = letters;
       if (first === undefined) return 'outdated';
+      if (isFreed(database, first.opener)) return 'settled';
       // This proxy may not have seen the opener's enrolment yet.
       if ((await chain.entity(first.opener)) === null) return 'absent';
       // Apply the opener's letter first, because its rules decide which guests' letters are accepted.
@@ -180,9 +185,13 @@ function acceptLetter(store: MailboxStore, id: Hex, letter: Letter): void {
 function save(store: MailboxStore, id: Hex, opener: Hex, letters: readonly Letter[]): void {
   const { database } = store;
   const text = JSON.stringify(letters);
-  const before = database.prepare('SELECT guest_bytes, letters = ? AS is_same FROM mailbox WHERE id = ?').get(text, id);
+  const before = database
+    .prepare('SELECT guest_bytes, octet_length(letters) AS size, letters = ? AS is_same FROM mailbox WHERE id = ?')
+    .get(text, id);
   if (before?.is_same) return;
   const closedSerial = letters.find(({ rules }) => rules?.access === 'closed')?.serial ?? null;
+  const growth = text.length - Number(before?.size ?? 0);
+  if (growth > 0) store.disk.requireRoom(opener, growth);
   const bytes = guestBytes(letters);
   inTransaction(database, () => {
     database

@@ -3,9 +3,11 @@
  * before paying. The proxy treats it as opaque bytes, and enforces a quota on their size. Each preview is stored under the id of the offer
  * or listing that shows it.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import type { DiskSpace } from './disk-space.ts';
 
 /** The table added in version 4 of the proxy's database. */
 export const previewSchema = `
@@ -23,6 +25,12 @@ export interface PreviewLimits {
   readonly totalPreviewBytesMax: number;
 }
 
+interface PreviewStore {
+  readonly database: DatabaseSync;
+  readonly limits: PreviewLimits;
+  readonly disk: DiskSpace;
+}
+
 interface StoredPreview {
   readonly name: string;
   readonly datasetId: Hex;
@@ -33,11 +41,7 @@ interface StoredPreview {
 }
 
 /** Stores a preview, or replaces the one with its name. @throws AppError `PROXY_QUOTA_EXCEEDED` */
-export function storePreview(
-  database: DatabaseSync,
-  limits: PreviewLimits,
-  { name, datasetId, owner, hash, content }: StoredPreview,
-): void {
+export function storePreview({ database, limits, disk }: PreviewStore, { name, datasetId, owner, hash, content }: StoredPreview): void {
   const used = database
     .prepare('SELECT TOTAL(length(content)) AS total, TOTAL(length(content) * (owner = ?)) AS own FROM preview WHERE name != ?')
     .get(owner, name);
@@ -50,6 +54,7 @@ export function storePreview(
       consequence: 'The preview was not stored.',
       remedy: 'Make the offer without a preview, or wait until the requests for which you sent earlier previews have ended.',
     });
+  disk.requireRoom(owner, content.length);
   database
     .prepare('INSERT OR REPLACE INTO preview (name, dataset_id, owner, hash, content) VALUES (?, ?, ?, ?, ?)')
     .run(name, datasetId, owner, hash, content);

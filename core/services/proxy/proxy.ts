@@ -47,12 +47,15 @@ import { type EntityTerms, RequestAuthentication } from '../hosting/request-auth
 import type { Freshness } from '../hosting/service-chain.ts';
 import { failureLog, ServiceScheduler, type ServiceWorld } from '../scheduler/service-scheduler.ts';
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
+import { ProxyCleanup } from './cleanup.ts';
 import { type Copying, ProxyCopies } from './copies.ts';
 import { copyCursorSchema, copyQueueSchema } from './copy-queue.ts';
 import { DamagedFiles, damagedFileSchema } from './damaged-files.ts';
 import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
+import { DiskSpace } from './disk-space.ts';
 import { fileCheckSchema } from './file-checks.ts';
+import { footprintSchema, OVERHEAD_BYTES } from './footprint.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { ProxyHeaders } from './headers.ts';
 import { addInventoryRoute, inventoryRunSchema, inventorySchema } from './inventory.ts';
@@ -83,10 +86,10 @@ const defaultProxyLimits: ProxyLimits = {
   ciphertextBytesMax: 16 * 2 ** 30,
   ...defaultQuotas,
   ownerUploadsMax: 8,
-  freeBytesMin: 256 * 2 ** 20,
+  freeBytesMin: 2 ** 30,
   uploadLifetimeMs: 7 * 24 * 3600 * 1000,
   uploadStartMs: 3600 * 1000,
-  overheadBytes: 8 * 2 ** 10,
+  overheadBytes: OVERHEAD_BYTES,
   ownerEntriesMax: 250,
   totalEntriesMax: ENTRIES_MAX,
   ownerPreviewBytesMax: 64 * 2 ** 20,
@@ -207,6 +210,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     nameTables,
     `${inventoryRunSchema}; ${copyCursorSchema}; ${usageSchema}`,
     mailboxTables,
+    footprintSchema,
   ]);
   const scheduler = new ServiceScheduler(config.log, config.world);
   try {
@@ -291,7 +295,20 @@ async function addProxy(
   const orders = new DeletionOrders(database);
   const { requireKept, requireFileKept } = orders;
   const usage = new StorageUsage(database, limits);
-  const common = { database, clock, limits, usage, damaged, log, authenticateOwner, authenticateReader, requireKept, requireFileKept };
+  const disk = new DiskSpace({ home: config.home, database, limits, hasBucket: bucket !== null });
+  const common = {
+    database,
+    disk,
+    clock,
+    limits,
+    usage,
+    damaged,
+    log,
+    authenticateOwner,
+    authenticateReader,
+    requireKept,
+    requireFileKept,
+  };
   const watch = new ClockWatch(config.home, clock);
   scheduler.repeat('clock-jumped', CLOCK_POLL_MS, () => checkClock(watch));
   let sales: ProxySales | undefined;
@@ -304,9 +321,23 @@ async function addProxy(
     requireFree: async (sha256) => sales?.requireFree(sha256),
   });
   scheduler.repeat('stray-files-not-removed', deletionMs, () => uploads.removeStrayFiles(scheduler.signal));
-  const headers = new ProxyHeaders({ ...common, engine, network, requireFreeDisk: () => uploads.requireFreeDisk(0) });
+  const headers = new ProxyHeaders({ ...common, engine, network, watch });
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const saleDependencies = { database, log, engine, headers, shares, chain, freshness, network, keys, orders, watch, authenticateReceiver };
+  const saleDependencies = {
+    database,
+    disk,
+    log,
+    engine,
+    headers,
+    shares,
+    chain,
+    freshness,
+    network,
+    keys,
+    orders,
+    watch,
+    authenticateReceiver,
+  };
   const grants = new ProxyGrants({ ...saleDependencies, clock, authenticateParty });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
   const deletions = new ProxyDeletions({ ...saleDependencies, trade: config.sales?.trade, uploads, grants, authenticate });
@@ -336,7 +367,9 @@ async function addProxy(
     sales.addRoutes(app);
   }
   deletions.addRoutes(app);
-  deleteEndedDaily(scheduler, [grants, ...(sales === undefined ? [] : [sales]), deletions], log);
+  const cleanup = new ProxyCleanup({ ...saleDependencies, index: config.sales?.index, uploads, deletions, signal: scheduler.signal });
+  scheduler.repeat('storage-not-freed', quotaPollMs, () => cleanup.freeOrdered(), { isInterruptible: true });
+  deleteEndedDaily(scheduler, [grants, ...(sales === undefined ? [] : [sales]), deletions, cleanup], log);
 
   const info: ProxyInfo = {
     version: proxyMessagesVersion,
@@ -358,18 +391,17 @@ async function addProxy(
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile?.() ?? null }));
   app.get('/v2/limits', async (request): Promise<NodeLimits> => {
     const { pseudonym } = await authenticateParty(request);
-    const diskBytes = await uploads.roomOnDisk();
     const usedBytes = usage.bytesOf(pseudonym);
     return {
       version: tradeMessagesVersion,
       quotaBytes: limits.ownerBytesMax,
       usedBytes,
-      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, usage.room(), diskBytes)),
+      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, usage.room(), uploads.roomOf(pseudonym))),
       datasetOverheadBytes: 2 * limits.overheadBytes,
       ...listingRoom(database, limits, pseudonym),
     };
   });
-  addProxyReadiness(app, { ...files, clock, world: config.world, log, chain, usage });
+  addProxyReadiness(app, { ...files, clock, world: config.world, log, chain, usage, disk });
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);

@@ -13,7 +13,7 @@ import { DAY_MS } from '../../base/durations.ts';
 import type { ChainReader } from '../../sharing/chain/chain-reader.ts';
 import { addReadinessRoute, probe, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../health/readiness.ts';
 import type { ServiceScheduler } from '../scheduler/service-scheduler.ts';
-import type { ProxyUploads } from './uploads.ts';
+import type { DiskSpace } from './disk-space.ts';
 import type { StorageUsage } from './usage.ts';
 
 interface ReadinessPorts extends Reporter {
@@ -21,7 +21,7 @@ interface ReadinessPorts extends Reporter {
   readonly scheduler: ServiceScheduler;
   readonly log: ServiceLog;
   readonly chain: ChainReader;
-  readonly uploads: ProxyUploads;
+  readonly disk: DiskSpace;
   readonly usage: StorageUsage;
   readonly blobs: BlobStore;
   readonly hasBucket: boolean;
@@ -31,9 +31,9 @@ const unusedPseudonym = toHex(new Uint8Array(20));
 
 /** Checks the disk, the quota, the bucket and the chain, with the same calls that an upload makes. */
 export function addProxyReadiness(app: FastifyInstance, ports: ReadinessPorts): void {
-  const { home, scheduler, log, clock, chain, uploads, usage, hasBucket } = ports;
+  const { home, scheduler, log, clock, chain, disk, usage, hasBucket } = ports;
   addReadinessRoute(app, ports, {
-    disk: async () => (await uploads.roomOnDisk()) >= ROOM_BYTES_MIN,
+    disk: async () => disk.room() >= ROOM_BYTES_MIN,
     unwritable: probeDisk(home, scheduler, log),
     quota: () => usage.room() >= ROOM_BYTES_MIN,
     ...(hasBucket && { bucket: probe(() => writeToBucket(ports), 60_000, clock) }),

@@ -34,6 +34,7 @@ import { bindingClaimIn, newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../s
 import { nodeRules } from '../../sharing/trade/rules.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { DeletionOrders } from './deletion-orders.ts';
+import type { DiskSpace } from './disk-space.ts';
 import { decodeRequestField, type ProxyHeaders } from './headers.ts';
 import { deletePreviews, type PreviewLimits, storedPreview, storePreview } from './previews.ts';
 import type { KeptShare, ProxyShares } from './shares.ts';
@@ -47,6 +48,7 @@ export interface SaleMarket {
 
 interface SalesOptions extends SaleMarket {
   readonly database: DatabaseSync;
+  readonly disk: DiskSpace;
   readonly watch: ClockWatch;
   readonly engine: PairingEngine;
   readonly headers: ProxyHeaders;
@@ -223,9 +225,12 @@ export class ProxySales {
     await this.#requireReplaceable(offerIdText, grantHash);
     await shares.requireShare(context, grant, fromHex(body.shareBox));
     this.#options.orders.requireKept(record.datasetId);
+    const isNew = database.prepare('SELECT 1 FROM sale_grant WHERE offer_id = ?').get(offerIdText) === undefined;
+    if (isNew) this.#options.disk.requireRoom(owner.pseudonym, bodyBytes(request).length);
     database
       .prepare(
-        `INSERT INTO sale_grant (offer_id, request_id, ciphertext_hash, grant_hash, encoded_grant, context, share_box) VALUES (?, ?, ?, ?, ?, ?, ?)
+        `INSERT INTO sale_grant (offer_id, request_id, ciphertext_hash, grant_hash, encoded_grant, context, share_box, owner)
+         VALUES (?, ?, ?, ?, ?, ?, ?, ?)
          ON CONFLICT (offer_id) DO UPDATE SET grant_hash = excluded.grant_hash, encoded_grant = excluded.encoded_grant,
            context = excluded.context, share_box = excluded.share_box`,
       )
@@ -237,6 +242,7 @@ export class ProxySales {
         fromHex(body.grant),
         fromHex(body.context),
         fromHex(body.shareBox),
+        owner.pseudonym,
       );
     // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
     await this.#requireFiles(record);
@@ -332,14 +338,14 @@ export class ProxySales {
 
   /** Stores the preview of an offer. It is deleted together with the offer's key share. */
   async #keepPreview(request: FastifyRequest, offerIdText: string): Promise<void> {
-    const { database, limits, heavyLimiter } = this.#options;
+    const { heavyLimiter } = this.#options;
     const { pseudonym: owner } = await this.#options.authenticateOwner(request);
     takeFromRate(heavyLimiter, owner, say`storage node`);
     const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
     const datasetIdentity = parseIdentity(decodeGrantContext(this.#row(offerIdText).context).ownerIdentity);
     if (datasetIdentity.kind !== 'dataset' || datasetIdentity.pseudonym !== owner)
       throw refused(say`the dataset is not recorded for the signer`);
-    storePreview(database, limits, { name: offerIdText, datasetId: datasetIdentity.datasetId, owner, hash, content: fromHex(box) });
+    storePreview(this.#options, { name: offerIdText, datasetId: datasetIdentity.datasetId, owner, hash, content: fromHex(box) });
   }
 
   /**

@@ -5,6 +5,7 @@
  * Invariants: the proxy writes a chunk only after it has checked the chunk against the digest that the owner signed.
  * The proxy stores a file only after it has checked the hash of the whole file.
  */
+
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdir, rm, stat, statfs } from 'node:fs/promises';
@@ -28,14 +29,15 @@ import type { ChainDataRecord, ChainEntity } from '../../sharing/chain/chain-rea
 import { uploadChunkBytesMax, uploadIdOf } from '../../sharing/messages/proxy-messages.ts';
 import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { DamagedFiles, HeldFile } from './damaged-files.ts';
-import type { StorageUsage } from './usage.ts';
+import type { DiskSpace } from './disk-space.ts';
+import type { StorageUsage, UsageLimits } from './usage.ts';
 
 export interface UploadLimits {
   /** The maximum size of one ciphertext. */
   readonly ciphertextBytesMax: number;
   /** The maximum number of unfinished uploads per pseudonym (an owner's account). */
   readonly ownerUploadsMax: number;
-  /** The disk space that must stay free. */
+  /** The disk space that must stay free for the chain. */
   readonly freeBytesMin: number;
   /** An unfinished upload is dropped after this time. */
   readonly uploadLifetimeMs: number;
@@ -49,8 +51,9 @@ interface UploadsOptions {
   readonly blobs: BlobStore;
   readonly damaged: DamagedFiles;
   readonly clock: Clock;
-  readonly limits: UploadLimits;
+  readonly limits: UploadLimits & UsageLimits;
   readonly usage: StorageUsage;
+  readonly disk: DiskSpace;
   readonly log: ServiceLog;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
@@ -72,6 +75,8 @@ export interface UploadStorage {
   readonly uploadBytes: number;
   /** The quota usage of the pseudonym that uses the most. */
   readonly largestOwnerBytes: number;
+  /** The usage at which that pseudonym reaches its fair share of the disk or of the total quota. */
+  readonly fairShareBytes: number;
   readonly freeBytes: number;
 }
 
@@ -135,7 +140,7 @@ export class ProxyUploads {
   }
 
   addRoutes(app: FastifyInstance): void {
-    const { authenticateOwner, authenticateUploader, authenticateReader, blobs } = this.#options;
+    const { authenticateOwner, authenticateUploader, authenticateReader, blobs, database, disk } = this.#options;
     app.post(uploadPath, async (request, reply) => this.#create(request, reply, await authenticateOwner(request)));
     const route = `${uploadPath}/:id`;
     type Route = { Params: { id: string } };
@@ -158,11 +163,12 @@ export class ProxyUploads {
       requireSignedBody(request);
       const upload = announced.get(request.raw);
       assert(upload !== undefined, 'the upload must be looked up before its chunk is read');
-      await this.requireFreeDisk(bodyBytes(request).length);
       this.#writing.add(upload);
       try {
-        const response = await this.#askTus(request, upload.id);
-        if (Number(response.headers.get('upload-offset')) === upload.size) await this.#finish(upload);
+        const response = await disk.withRoom(upload.owner, bodyBytes(request).length, () => this.#askTus(request, upload.id));
+        const received = Number(response.headers.get('upload-offset'));
+        database.prepare('UPDATE upload SET received = ? WHERE id = ?').run(received, upload.id);
+        if (received === upload.size) await this.#finish(upload);
         return await sendTusResponse(reply, response);
       } finally {
         this.#writing.delete(upload);
@@ -194,14 +200,16 @@ export class ProxyUploads {
   async storage(): Promise<UploadStorage> {
     const { database, folder, usage } = this.#options;
     const kept = usage.totals();
-    const largestOwnerBytes = usage.largestOwnerBytes();
+    const largest = usage.largestOwner();
+    const fairShareBytes = largest === undefined ? 0 : largest.used + this.roomOf(largest.owner);
     const unfinished = database.prepare('SELECT COUNT(*) AS count, TOTAL(size) AS bytes FROM upload').get() as {
       count: number;
       bytes: number;
     };
     const disk = await statfs(folder);
     return {
-      largestOwnerBytes,
+      largestOwnerBytes: largest?.used ?? 0,
+      fairShareBytes,
       ciphertexts: kept.files,
       ciphertextBytes: kept.bytes,
       uploads: unfinished.count,
@@ -293,6 +301,7 @@ export class ProxyUploads {
         requireFileKept(owner.pseudonym, sha256);
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
+        this.#options.disk.requireRoom(owner.pseudonym, limits.overheadBytes);
         this.#hold({ owner: owner.pseudonym, sha256, size });
       });
       throw new AppError('PROXY_CIPHERTEXT_EXISTS', {
@@ -301,8 +310,8 @@ export class ProxyUploads {
         remedy: 'Continue with the next step.',
       });
     }
-    await this.requireFreeDisk(size);
-    this.#requireRoom(sha256, size);
+    this.#options.disk.requireRoom(owner.pseudonym, size);
+    this.#requireRoom({ owner: owner.pseudonym, sha256, size });
     inTransaction(database, () => {
       requireFileKept(owner.pseudonym, sha256);
       this.#requireQuota(owner.pseudonym, id, size);
@@ -314,9 +323,10 @@ export class ProxyUploads {
   }
 
   /** Checks the total quota. A file that is already stored needs no further space, because that quota counts each file once. */
-  #requireRoom(sha256: Hex, size: number): void {
+  #requireRoom({ owner, sha256, size }: HeldFile): void {
     const { database, usage } = this.#options;
-    if (database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND size = ?').get(sha256, size) === undefined) usage.requireRoom(size);
+    if (database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND size = ?').get(sha256, size) === undefined)
+      usage.requireRoom(owner, size);
   }
 
   #requireQuota(owner: Hex, id: string, size: number): void {
@@ -331,16 +341,10 @@ export class ProxyUploads {
     });
   }
 
-  /** Returns the bytes that the node may still write. The number is negative if the disk has less than its reserve. */
-  async roomOnDisk(): Promise<number> {
-    const { folder, limits } = this.#options;
-    const disk = await statfs(folder);
-    return disk.bavail * disk.bsize - limits.freeBytesMin;
-  }
-
-  /** Throws unless the disk has room for `bytes` beyond its reserve. @throws AppError `PROXY_STORAGE_FULL` */
-  async requireFreeDisk(bytes: number): Promise<void> {
-    if (bytes > (await this.roomOnDisk())) throw storageFull();
+  /** Returns what is left of a pseudonym's fair share of the disk and of the total quota. */
+  roomOf(owner: Hex): number {
+    const { usage, disk } = this.#options;
+    return Math.min(usage.roomOf(owner), disk.roomOf(owner));
   }
 
   /** Returns an unfinished upload only to its owner. Any other signer gets the same error as for an upload that does not exist. */
@@ -404,7 +408,7 @@ export class ProxyUploads {
     }
     try {
       // Check the total quota again, because another upload may have used the remaining space.
-      this.#requireRoom(upload.sha256, upload.size);
+      this.#requireRoom(upload);
     } catch (error) {
       await this.#drop(upload.id);
       throw error;
@@ -431,7 +435,7 @@ export class ProxyUploads {
   requireRoomForCopy({ owner, sha256, size }: HeldFile): void {
     if (this.holds(owner, sha256)) return;
     requireSize(size, this.#options.limits.ciphertextBytesMax);
-    this.#requireRoom(sha256, size);
+    this.#requireRoom({ owner, sha256, size });
     this.#options.usage.requireQuota(owner, size, uploadIdOf(owner, sha256));
   }
 
@@ -482,22 +486,27 @@ export class ProxyUploads {
 
   /** Removes the owner's file and its unfinished upload, if there are any. The caller must check that no buyer needs the file. */
   async forget(owner: Hex, sha256: Hex): Promise<void> {
+    await this.cancel(owner, sha256);
+    await this.release(sha256, owner);
+  }
+
+  /** Removes the owner's unfinished upload, if there is one. */
+  async cancel(owner: Hex, sha256: Hex): Promise<void> {
     const id = uploadIdOf(owner, sha256);
     await this.#settled(id);
     await this.#drop(id);
     // Wait again, because the last chunk may have arrived meanwhile and started a hash check.
     await this.#settled(id);
-    await this.#release(sha256, owner);
   }
 
   async #removeCiphertext(sha256: Hex, owner: Hex): Promise<void> {
     if (!this.holds(owner, sha256)) throw uploadUnknown();
     await this.#options.requireFree(sha256);
-    await this.#release(sha256, owner);
+    await this.release(sha256, owner);
   }
 
   /** Gives the owner's quota back, and removes the file unless another owner holds it too. */
-  async #release(sha256: Hex, owner: Hex): Promise<void> {
+  async release(sha256: Hex, owner: Hex): Promise<void> {
     const { database } = this.#options;
     const holders = database.prepare('SELECT owner FROM ciphertext WHERE sha256 = ?').all(sha256);
     // Delete the database row last. After a crash or a failure, a repeated request then still finds the file, even in a bucket.
@@ -567,14 +576,6 @@ function uploadUnknown(): AppError {
     what: 'The storage node has no such upload or file from you.',
     consequence: 'Nothing was changed. The storage node deletes uploads that are not finished in time.',
     remedy: 'Begin the upload again.',
-  });
-}
-
-function storageFull(): AppError {
-  return new AppError('PROXY_STORAGE_FULL', {
-    what: 'The storage node cannot write the file: its disk is full.',
-    consequence: 'This part was not stored. Earlier parts are kept, and the upload can resume later.',
-    remedy: 'Ask the operator of the storage node to free disk space, or use another storage node. Then repeat the upload.',
   });
 }
 

@@ -2,10 +2,12 @@
  * Tracks how much a storage node (proxy) stores, in total and for each owner's pseudonym (account), and enforces the quotas.
  * Database triggers keep running totals, so neither checking a quota nor starting the proxy has to count the files.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import { fairRoom, fairShareExceeded } from './fair-share.ts';
 
 export interface UsageLimits {
   /** The storage quota of one pseudonym. An unfinished upload counts with the size of the complete file. */
@@ -75,9 +77,22 @@ export class StorageUsage {
     return Number(sum.get(this.#limits.overheadBytes, owner, exceptUpload)?.used);
   }
 
-  largestOwnerBytes(): number {
-    const largest = this.#database.prepare('SELECT TOTAL(bytes + items * ?) AS used FROM charge GROUP BY owner ORDER BY used DESC LIMIT 1');
-    return Number(largest.get(this.#limits.overheadBytes)?.used ?? 0);
+  /** Returns the pseudonym that uses the most of its quota. */
+  largestOwner(): { owner: Hex; used: number } | undefined {
+    const largest = this.#database.prepare(
+      'SELECT owner, TOTAL(bytes + items * ?) AS used FROM charge GROUP BY owner ORDER BY used DESC LIMIT 1',
+    );
+    return largest.get(this.#limits.overheadBytes) as { owner: Hex; used: number } | undefined;
+  }
+
+  /** Returns how much of the total quota the pseudonym may still take. */
+  roomOf(owner: Hex): number {
+    const { totalBytesMax } = this.#limits;
+    return fairRoom(totalBytesMax, totalBytesMax - this.totals().bytes, this.#held(owner, 'bytes'));
+  }
+
+  #held(owner: Hex, column: 'items' | 'bytes'): number {
+    return Number(this.#database.prepare('SELECT * FROM owner_usage WHERE owner = ?').get(owner)?.[column] ?? 0);
   }
 
   /** Checks that the pseudonym's quota has room for one more file. @throws AppError `PROXY_QUOTA_EXCEEDED` */
@@ -98,8 +113,9 @@ export class StorageUsage {
    * Checks that `size` more bytes fit into the proxy's total quota. Unfinished uploads do not count towards this quota.
    * Otherwise one owner could block all other owners just by starting uploads.
    */
-  requireRoom(size: number): void {
+  requireRoom(owner: Hex, size: number): void {
     if (this.totals().bytes + size > this.#limits.totalBytesMax) throw nodeFull();
+    if (size > this.roomOf(owner)) throw fairShareExceeded();
   }
 
   /**
@@ -109,7 +125,10 @@ export class StorageUsage {
    */
   requireRoomForHeader(owner: Hex): void {
     this.requireQuota(owner, 0);
-    if (this.totals().headers * this.#limits.overheadBytes >= this.#limits.totalBytesMax) throw nodeFull();
+    const { totalBytesMax, overheadBytes } = this.#limits;
+    const free = totalBytesMax - this.totals().headers * overheadBytes;
+    if (free <= 0) throw nodeFull();
+    if (fairRoom(totalBytesMax, free, this.#held(owner, 'items') * overheadBytes) === 0) throw fairShareExceeded();
   }
 }
 

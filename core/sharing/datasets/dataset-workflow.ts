@@ -22,6 +22,7 @@ import { headerHash } from '../../crypto/scheme-hashes.ts';
 import type { ChainDataRecord, ChainReader } from '../chain/chain-reader.ts';
 import { dataRecordTypes, signTypedData } from '../chain/typed-data.ts';
 import type { Documents } from '../documents/documents.ts';
+import { unrecordedLifetimeMs } from '../messages/proxy-messages.ts';
 import { failureToReport, type PkgPort, type Proxies, type ProxyPort, resultsOf, type TransferOptions } from '../messages/service-ports.ts';
 import type { Network } from '../network/network-file.ts';
 import { innerKeyOf } from '../seal/keys.ts';
@@ -158,7 +159,7 @@ async function encryptDataset(ports: DatasetPorts, work: DatasetIn<'committed'>)
   };
 }
 
-async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>): Promise<DatasetWork> {
+async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted' | 'uploaded'>): Promise<DatasetWork> {
   const { files, network, proxies, keysOf, transfer } = ports;
   const clients = proxies(keysOf(work.pseudonymIndex));
   const file = { path: files.ciphertextPath(work.datasetId), sha256: work.ciphertextHash, bytes: work.ciphertextBytes };
@@ -185,7 +186,8 @@ async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>):
   return { ...work, state: 'uploaded' };
 }
 
-async function recordDataset({ network, chain, outbox, keysOf }: DatasetPorts, work: DatasetIn<'uploaded'>): Promise<DatasetWork> {
+async function recordDataset(ports: DatasetPorts, work: DatasetIn<'uploaded'>): Promise<DatasetWork> {
+  const { network, chain, outbox, keysOf, clock } = ports;
   const { account } = keysOf(work.pseudonymIndex);
   const { datasetId, salt, owner, datasetRoot, headerHash: recordedHeader, ciphertextHash, ciphertextBytes, recordedAt } = work;
   const signed = {
@@ -215,6 +217,9 @@ async function recordDataset({ network, chain, outbox, keysOf }: DatasetPorts, w
       arguments: [salt, owner, datasetRoot, recordedHeader, ciphertextHash, ciphertextBytes, recordedAt, signature],
     }),
   );
+  // The proxies may have removed the upload while the owner was offline. `recordedAt` is the time of the encryption, and half the lifetime
+  // allows for clocks that differ. A proxy that still has the file does not receive it again.
+  if (clock.nowMs() - 1000 * recordedAt > unrecordedLifetimeMs / 2) await uploadDataset(ports, work);
   return { ...work, state: 'recorded', recordedInBlock: sent?.blockNumber ?? null };
 }
 

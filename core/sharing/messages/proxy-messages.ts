@@ -26,6 +26,9 @@ const fragmentBytesMax = 4 * 1024;
 /** The maximum body size of one PATCH request during an upload. */
 export const uploadChunkBytesMax = 8 * 2 ** 20;
 
+/** A proxy removes an uploaded file and its header after this time, unless the chain has a record of their dataset. */
+export const unrecordedLifetimeMs = 7 * 24 * 3600 * 1000;
+
 /**
  * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s. The transfer time is capped at a
  * day. Even if two proxies stall, the judge, who checks an unconfirmed sale, can therefore still meet the sale's deadline. The result is

@@ -31,6 +31,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Health } from '../network/health.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { ServiceBadge } from '../network/service-badge.tsx';
+import { MemberUsage } from './member-usage.tsx';
 import { QuotaDialog, QuotaWarning } from './quotas.tsx';
 import styles from './storage.module.css';
 import { diskCapacity, isNearlyFull, storageShares } from './storage-shares.ts';
@@ -57,6 +58,7 @@ function Nodes({ network }: { readonly network: OwnNetworkView }) {
           <StorageNode key={`${storage.url} ${storage.retired}`} network={network} storage={storage} />
         ))}
       </div>
+      {network.state !== 'starting' && nodes.data?.some(({ index }) => index !== null) && <MemberUsage networkId={network.id} />}
     </Stack>
   );
 }

@@ -28,5 +28,5 @@ export function diskCapacity({ ciphertextBytes, freeBytes }: ProxyStorageView): 
 
 /** Returns whether the storage node has so little free space that it may soon refuse uploads. */
 export function isNearlyFull(storage: ProxyStorageView): boolean {
-  return storage.reachable && storage.freeBytes < 1_000_000_000;
+  return storage.reachable && storage.freeBytes < 2_000_000_000;
 }

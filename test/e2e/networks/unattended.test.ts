@@ -37,6 +37,21 @@ test('an operator sets quotas, sees which part is down, and gets a verified back
     { totalBytesMax: 512 * 2 ** 30 },
   ]);
 
+  const usage = () => ask(window, 'ownNetwork.memberUsage', { networkId });
+  const [largest] = await usage();
+  await ask(window, 'ownNetwork.decide', { networkId, applicationId: largest?.applicationId ?? '', outcome: 'revoke', reason: '' });
+  await hands.press('Free storage…');
+  expect.soft(await checkWindow(running, 'operator-free-storage')).toEqual([]);
+  await hands.press('Delete the data');
+  await until(
+    'the freed storage',
+    usage,
+    (members) => members.some(({ isFreed, bytes }) => isFreed && bytes < (largest?.bytes ?? 0)),
+    120_000,
+  );
+  await window.getByText('Only what buyers may fetch is kept').scrollIntoViewIfNeeded();
+  expect.soft(await checkWindow(running, 'operator-member-usage')).toEqual([]);
+
   await hands.open('Overview');
   await ask(window, 'ownNetwork.stopGroup', { networkId, group: 1 });
   await window.getByText('Down: Validator group 2').waitFor();

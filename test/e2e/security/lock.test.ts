@@ -303,6 +303,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.setSchedule': { networkId, everyHours: 24, keep: 7, newFolder: false },
   'ownNetwork.endSchedule': { networkId },
   'ownNetwork.lastDay': { networkId },
+  'ownNetwork.memberUsage': { networkId },
+  'ownNetwork.freeStorage': { networkId },
   'ownNetwork.setQuotas': { networkId, nodes: [1], quotas: {} },
   'file.choose': { kind: 'data' },
   'file.saveStatement': { format: 'csv', statement: { language: 'en', title: 'May', notes: [], columns: [], rows: [], total: null } },

@@ -186,6 +186,9 @@ describe('two people with two homes', () => {
     expect((await again.run(`join ${file} --name Ada --roles owner`, command)).output).toContain('is approved');
     expect(await again.does('identity enrol --count 1')).toContain(addresses[0] as string);
     await decide('revoke', 'Carl', 'revoked');
+    const member = (command: string) => network(`member ${command} --network-home ${at('network')}`);
+    expect(JSON.parse(await member('free-storage --json'))).toMatchObject({ pseudonyms: 1, waiting: 0 });
+    expect(await member('usage')).toMatch(/ 1 MB .* Ada.*\n.* 0 MB .* revoked, freed +Carl/);
   });
 
   /** Flips one bit of the header that a proxy stores. */

@@ -1,4 +1,5 @@
 /** A small network with its own ledger, which takes no fees. Its members type commands, and can leave `vouchsafe run` going. */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +14,7 @@ import { type Run, type Service, serve, vouchsafe } from '../commands/command-li
 import { createCertifiedNetwork } from '../ledger/certified-network.ts';
 import { nameMember } from '../networks/names.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
+import { toStorageFormat10 } from '../services/older-storage.ts';
 
 export const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 export type ShareScene = Awaited<ReturnType<typeof startShareScene>>;
@@ -110,6 +112,7 @@ export async function startShareScene() {
 /** Gives a storage node's database the format of 0.3.0, which refuses a newer one. */
 function dropMailboxes(home: string): void {
   const database = new DatabaseSync(join(home, 'proxy.sqlite'));
+  if (Number(database.prepare('PRAGMA user_version').get()?.user_version) > 10) database.exec(toStorageFormat10);
   database.exec("DROP TABLE IF EXISTS mailbox; DELETE FROM inventory WHERE kind = 'mailbox'; PRAGMA user_version = 9");
   database.close();
 }

@@ -6,6 +6,7 @@ import { countsByHour, type DaySpans, gapsIn, nearlyUsedQuotas, outagesIn, withS
 test('warns when 80 % of a quota is used, but never if the quota is unknown', () => {
   const use = { totalBytesMax: 1000, ownerBytesMax: 100, ciphertextBytes: 799, largestOwnerBytes: 80 };
   expect(nearlyUsedQuotas(use)).toEqual([{ quota: 'owner', usedBytes: 80, bytesMax: 100 }]);
+  expect(nearlyUsedQuotas({ ...use, ownerBytesMax: 500, fairShareBytes: 90 })).toMatchObject([{ quota: 'owner', bytesMax: 90 }]);
   expect(nearlyUsedQuotas({ ...use, ciphertextBytes: 800, ownerBytesMax: 0 })).toMatchObject([{ quota: 'total' }]);
 });
 

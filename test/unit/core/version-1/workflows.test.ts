@@ -298,7 +298,7 @@ describe('the owner of a dataset', () => {
     ciphertextSize: 1n,
   };
 
-  const run = (held: ChainDataRecord) =>
+  const run = (held: ChainDataRecord, change: Partial<Parameters<typeof datasetMachine>[0]> = {}) =>
     advance(
       datasetMachine({
         documents,
@@ -314,9 +314,21 @@ describe('the owner of a dataset', () => {
         clock: { nowMs: () => 0 },
         random: seededRandom('dataset'),
         transfer: {},
+        ...change,
       }),
       { ...work, keywords: [] },
     );
+
+  test.each([
+    [1, []],
+    [8, ['header', 'file']],
+  ])('records it %d days after the upload, and then uploads %j', async (days, expected) => {
+    const uploaded: string[] = [];
+    const proxy = { putHeader: async () => uploaded.push('header'), uploadCiphertext: async () => uploaded.push('file') };
+    const files = { ciphertextPath: () => 'file' } as unknown as DatasetFiles;
+    const { state } = await run(record, { files, proxies: () => [proxy as never], clock: { nowMs: () => days * 24 * 3600 * 1000 } });
+    expect([state, uploaded]).toEqual(['ready', expected]);
+  });
 
   test("continues if a third party submitted the record first, but only if that record has the owner's values", async () => {
     chain.onSend = () => {

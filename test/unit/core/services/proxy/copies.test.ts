@@ -1,4 +1,5 @@
 /** Tests how storage nodes copy from each other, and how they check and repair their files. */
+
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -10,12 +11,14 @@ import { systemRandom } from '../../../../../core/adapters/system/system-random.
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { previewHash } from '../../../../../core/dataset/table/preview.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
+import { orderFreeing } from '../../../../../core/services/proxy/footprint.ts';
 import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
 import { type Listing, listingIdOf, sealForLink, signListing } from '../../../../../core/sharing/listings/listing.ts';
 import { type CopyStatus, hasCopiesOf, PAGE_ITEMS } from '../../../../../core/sharing/messages/copies.ts';
 import { serializeListing, signEntry } from '../../../../../core/sharing/trade/catalogue.ts';
 import { termsHash } from '../../../../../core/sharing/trade/terms-of-use.ts';
 import { copyScene } from '../../../../kit/services/copy-scene.ts';
+import { toStorageFormat10 } from '../../../../kit/services/older-storage.ts';
 import { askOnChain, DAY, makeGrant, setOffer } from '../../../../kit/services/sale-scene.ts';
 import { codeOf, freshPseudonym, network } from '../../../../kit/services/services-scene.ts';
 
@@ -249,6 +252,13 @@ test.each(['ownerBytesMax', 'totalBytesMax'])('counts a copy as missing until %s
   expect([await small.round(), await small.has(scene.dataset)]).toEqual([complete, true]);
 });
 
+test('does not copy the dataset of a pseudonym whose storage was freed', async () => {
+  const { world, owner, dataset, second } = await twoNodes();
+  world.enrolOnChain(owner, entityRoles.owner, { revoked: true });
+  orderFreeing(second.home, [owner.account.address]);
+  expect([await second.round(), await second.has(dataset)]).toEqual([complete, false]);
+});
+
 test('remembers an interrupted copy across a restart while its source is away, and then finishes it', async () => {
   const scene = await twoNodes();
   const { dataset, first, second } = scene;
@@ -364,9 +374,10 @@ test('takes a deletion that it has postponed while its clock was a year ahead', 
 
 test('counts the files of a database in format 8', async () => {
   const { first } = await twoNodes();
-  const usage = async () => [{ ...(await first.storage()), freeBytes: 0 }, (await first.client().limits())?.usedBytes];
+  const usage = async () => [{ ...(await first.storage()), freeBytes: 0, fairShareBytes: 0 }, (await first.client().limits())?.usedBytes];
   const before = await usage();
   await first.stop();
+  alter(first, toStorageFormat10);
   for (const name of ['file_added', 'file_removed', 'header_added', 'header_removed']) alter(first, `DROP TRIGGER ${name}`);
   for (const name of ['owner_usage', 'total_usage', 'copy_cursor', 'inventory_run', 'mailbox']) alter(first, `DROP TABLE ${name}`);
   alter(first, 'DROP VIEW charge; PRAGMA user_version = 8');
@@ -380,7 +391,7 @@ test('deletes an ended share behind several pages of shares that must stay', asy
   alter(
     first,
     `WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 200)
-     INSERT INTO sale_grant SELECT n, format('0x%064x', n), '', '', x'', x'', x'' FROM numbers`,
+     INSERT INTO sale_grant SELECT n, format('0x%064x', n), '', '', x'', x'', x'', NULL FROM numbers`,
   );
   const asked = askOnChain(world, trade);
   const offerId = tradeOfferId(asked.requestId, dataset.record.datasetId);
@@ -463,7 +474,7 @@ test('goes on with a check after a restart', async () => {
   alter(
     node,
     `WITH RECURSIVE numbers(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 101)
-     INSERT INTO ciphertext SELECT format('0x%064x', n), 'owner', 1, 0 FROM numbers`,
+     INSERT INTO ciphertext SELECT format('0x%064x', n), 'owner', 1, 0, 1 FROM numbers`,
   );
   pass(scene, 7 * 24 * 60);
   expect(await node.round()).toMatchObject({ damaged: 100 });

@@ -1,4 +1,5 @@
 /** Tests what a storage node accepts into a mailbox, whom it lets read, and how nodes copy mailboxes. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
@@ -21,6 +22,7 @@ import {
   UNNAMED_MAX,
 } from '../../../../../core/sharing/mailboxes/limits.ts';
 import { mailboxScene } from '../../../../kit/services/mailbox-scene.ts';
+import { toStorageFormat10 } from '../../../../kit/services/older-storage.ts';
 import { codeOf, network } from '../../../../kit/services/services-scene.ts';
 
 const complete = { serial: 1, missing: 0, damaged: 0, unread: [] };
@@ -159,11 +161,17 @@ describe('a storage node', () => {
     await node.put(guest, {}, second);
   });
 
+  test("takes no letter into the disk's reserve", async () => {
+    const { addNode, opener } = await mailboxScene({ freeBytesMin: 2 ** 52 });
+    await expect((await addNode('only')).put(opener)).rejects.toMatchObject({ code: 'PROXY_STORAGE_FULL' });
+  });
+
   test('keeps its data, and takes letters, after the upgrade from format 9', async () => {
     const { addNode, opener, dataset } = await mailboxScene();
     const node = await addNode('only');
     await node.upload(dataset);
     await node.stop();
+    for (const statement of toStorageFormat10.split(';')) node.alter(statement);
     node.alter('DROP TABLE mailbox');
     node.alter('PRAGMA user_version = 9');
     await node.restart();

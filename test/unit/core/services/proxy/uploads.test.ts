@@ -234,7 +234,7 @@ describe('ciphertext transfers', () => {
   });
 
   it('the proxy counts only received bytes against the total quota, and counts a file once even if several owners upload it', async () => {
-    const { url } = await world.startProxy({ limits: { totalBytesMax: 1500 } });
+    const { url } = await world.startProxy({ limits: { totalBytesMax: 2000 } });
     const first = freshPseudonym();
     const second = freshPseudonym();
     for (const keys of [first, second]) world.enrolOnChain(keys, entityRoles.owner);
