@@ -156,6 +156,8 @@ const feedChange = feedRef.extend({
    * This is how an empty optional column gets a series.
    */
   addColumns: z.array(matchedColumn).optional(),
+  /** The added columns get no reading from before this time. By default, they are filled in all periods that are still open. */
+  addedFromMs: z.int().min(0).optional(),
   /** A newer template, which the feed must fit. Its new columns stay empty unless `addColumns` gives them a series. */
   template: templateSchema.optional(),
   gapWaitSeconds,

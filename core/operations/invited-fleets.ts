@@ -14,7 +14,7 @@ import { templateSchema } from '../sharing/listings/template.ts';
 import { invitationExtrasSchema, statedName } from '../sharing/membership/admission.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { address, errorView, id32, line, localizedText, path, shortName } from './shapes.ts';
-import { shareDeliveryView, sharePlanView } from './shares.ts';
+import { shareDeliveryView, sharePlanView, shareView, sinceBackup } from './shares.ts';
 
 export const customerName = statedName.max(CUSTOMER_NAME_MAX);
 const fleetRef = z.strictObject({ name: shortName });
@@ -103,6 +103,7 @@ export const suppliedMachineView = z.strictObject({
   source: line(80),
   /** `restored` means that the home was restored from a backup, and sends nothing until `supply.confirm` is called. */
   state: z.enum(['running', 'paused', 'ended', 'restored']),
+  backupAtMs: shareView.shape.backupAtMs,
   /** Whether the maker has added it to the fleet. */
   hasJoined: z.boolean(),
   refusal: localizedText.nullable(),
@@ -174,6 +175,12 @@ const machineChoice = machineRef.extend({
 });
 export type MachineChoice = z.infer<typeof machineChoice>;
 
+export const machinePlanView = sharePlanView.extend({
+  /** What goes beyond the customer's earlier consent. If there is any, `supply.add` needs `acceptChanges`. */
+  changes: z.array(localizedText),
+});
+export type MachinePlanView = z.infer<typeof machinePlanView>;
+
 /**
  * `invitation` is the text of the file.
  * The maker's `code` is required, unless the home already knows this maker, or is a delegate for which its member has signed the file.
@@ -210,16 +217,19 @@ export const supplyOperations = {
     { windowRequest: (request) => request.omit({ invitation: true }) },
   ),
   /** A dry run that reports what a machine would share. With `invitation`, it works before the file is accepted. */
-  'supply.plan': delegate.query(machineChoice.extend({ invitation: acceptance.shape.invitation.optional() }), sharePlanView, {
+  'supply.plan': delegate.query(machineChoice.extend({ invitation: acceptance.shape.invitation.optional() }), machinePlanView, {
     windowRequest: (request) => request.omit({ invitation: true }),
   }),
   /** Starts sending a machine's readings: creates its feed, shares that with the maker, and notifies the maker. Safe to repeat. */
-  'supply.add': delegate.action(machineChoice, supplyView, { funds: 'feed' }),
+  'supply.add': delegate.action(machineChoice.extend({ acceptChanges: z.boolean().optional() }), supplyView, { funds: 'feed' }),
   'supply.pause': delegate.action(machinesRef, supplyView),
   'supply.resume': delegate.action(machinesRef.extend({ withPaused: z.boolean() }), supplyView),
   'supply.end': delegate.action(machinesRef, supplyView),
   /** Supplies or declines the next columns that the maker has added, or gives a declined column a series. */
-  'supply.answer': delegate.action(machineRef.extend({ columns: z.array(matchedColumn).min(1) }), supplyView),
+  'supply.answer': delegate.action(
+    machineRef.extend({ columns: z.array(matchedColumn).min(1), fromMs: machineChoice.shape.fromMs }),
+    supplyView,
+  ),
   /** Confirms after a restore from a backup that all machines should deliver to the same maker again. */
-  'supply.confirm': delegate.action(supplyRef, supplyView),
+  'supply.confirm': delegate.action(supplyRef.extend({ sinceBackup }), supplyView),
 } as const;

@@ -156,6 +156,8 @@ export const shareView = sharedData.extend({
    * be confirmed again. `ending`: an offer may still be open, or the storage nodes do not know of the end yet.
    */
   state: z.enum(['invited', 'asking', 'active', 'restored', 'ending', 'ended']),
+  /** The time of the restored backup, until a confirmation has decided on the feed's readings since then. */
+  backupAtMs: z.int().nullable(),
   partner: partyView.nullable(),
   /** Whether the partner of a sealed share was confirmed only by name. The owner can still add the partner's code with `share.confirm`. */
   isVouched: z.boolean(),
@@ -190,6 +192,9 @@ const notFromWindow = { path: true, admission: true, invitee: true } as const;
 /** Whether the invitation also admits the partner to the network. Possible only in the app that runs the network. */
 const admits = z.boolean().optional();
 
+/** The owner's consent that a restored feed also sends the periods since the backup. Without it, they are never sent. */
+export const sinceBackup = z.boolean().optional();
+
 export const shareOperations = {
   /** A dry run: validates the choice, and reports what it would share. */
   'share.plan': vault.query(shareChoice, sharePlanView, routingOptions),
@@ -219,7 +224,7 @@ export const shareOperations = {
    * Confirms the partner. It takes one of: the partner's code, its exact confirmed name, or `again` for the partner of a `restored` share.
    */
   'share.confirm': vault.action(
-    shareRef.extend({ code: z.string().optional(), name: z.string().optional(), again: z.boolean().optional() }),
+    shareRef.extend({ code: z.string().optional(), name: z.string().optional(), again: z.boolean().optional(), sinceBackup }),
     shareView,
     routingOptions,
   ),

@@ -36,6 +36,7 @@ export const shareCodes = {
   SHARE_NEEDS_UPDATE: 'Some authorities need an update before the network supports sealed shares.',
   SHARE_PARTNER_UNKNOWN: 'Vouchsafe cannot identify the partner among those who have accepted the invitation, or nobody has accepted it.',
   SHARE_UNKNOWN: 'You have no such share.',
+  SUPPLY_CHANGED: 'The machine would send more than you have agreed to, and you have not accepted that change.',
   SUPPLY_INVALID: 'You cannot send data to the fleet with these settings or from this home.',
   SUPPLY_NOT_READY: "You cannot add or change the fleet's machines now, for example because your membership is not approved.",
   SUPPLY_UNKNOWN: 'You have accepted no such invitation to a fleet.',

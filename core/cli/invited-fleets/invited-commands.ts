@@ -81,7 +81,8 @@ function matchingOptions(command: Command): Command {
       'the unit in which your machine measures a column, such as temperature=°F; use it if the source gives no unit',
     )
     .addOption(differenceOption())
-    .option('--yes', 'agree to send the data without being asked');
+    .option('--yes', 'agree to send the data without being asked')
+    .option('--accept-changes', 'with --yes: also agree to send more than you agreed to before, such as further series or finer readings');
 }
 
 function addSupplyCommand(fleet: Command): void {
@@ -140,8 +141,13 @@ function addSuppliedCommands(supplied: Command): void {
     'answer',
     'decide whether to send the columns that the maker has added, and choose which of your sensors (series) fills each one',
   ).argument('[machines...]', 'names of the machines (default: all with a new column)');
-  matchingOptions(answer).action(async (fleet, names, options) => (await customer()).answer(fleet, names, options));
-  about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again').action(async (fleet, options) =>
-    (await customer()).confirm(fleet, options),
-  );
+  matchingOptions(answer)
+    .option('--from <time>', 'also fill the columns from this time on, in periods that are still open (default: now)')
+    .action(async (fleet, names, options) => (await customer()).answer(fleet, names, options));
+  about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again')
+    .option(
+      '--since-backup',
+      'after a restore: also send the readings since the backup, even if you had paused (default: they are never sent)',
+    )
+    .action(async (fleet, options) => (await customer()).confirm(fleet, options));
 }

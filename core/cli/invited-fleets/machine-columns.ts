@@ -16,7 +16,7 @@ import { type MatchOptions, templateColumns } from '../feeds/template-columns.ts
 import { canAsk, confirms } from '../input/questions.ts';
 import { printMessage, warn } from '../output/output.ts';
 
-export type MatchFlags = Omit<MatchOptions, 'source'>;
+export type MatchFlags = Omit<MatchOptions, 'source'> & { readonly acceptChanges?: boolean };
 
 /**
  * Returns the options for the machine at `index`.
@@ -73,19 +73,30 @@ export function describeSentColumns({ columns, cadence }: Template, machine: str
   return [`What is sent from the machine ${machine}:`, ...lines];
 }
 
+export function changeLines(changes: readonly string[]): string[] {
+  return changes.length === 0 ? [] : ['This is more than you agreed to before:', ...changes.map((change) => `  ${change}`)];
+}
+
 /**
- * Shows what would be sent, and throws unless the user agrees or has given `--yes`.
+ * Shows what would be sent, and throws unless the user agrees or has given `--yes`. For `changes`, `--yes` needs `--accept-changes`.
  * The lines are printed as a warning, so that they are visible even if the output is redirected.
  */
-export async function requireAgreement(machine: string, lines: readonly string[], question: string, { yes }: MatchFlags): Promise<void> {
-  if (yes) return printMessage(...lines);
-  warn(...lines);
-  if (await confirms(question)) return;
+export async function requireAgreement(
+  machine: string,
+  lines: readonly string[],
+  changes: readonly string[],
+  question: string,
+  { yes, acceptChanges }: MatchFlags,
+): Promise<void> {
+  if (yes && (changes.length === 0 || acceptChanges)) return printMessage(...lines, ...changeLines(changes));
+  warn(...lines, ...changeLines(changes));
+  if (!yes && (await confirms(question))) return;
   throw new AppError('ANSWER_NEEDED', {
-    what: `You have not agreed to send this data from the machine ${machine}.`,
+    what: [`You have not agreed to send this data from the machine ${machine}.`, ...changes.slice(0, 1)].join(' '),
     consequence: 'None of this data is sent. Anything that you agreed to earlier is unchanged.',
-    remedy: canAsk()
-      ? `Repeat the command to decide again. To choose other series, name only ${machine}, and add --columns SERIES=TITLE or --without TITLE.`
-      : 'To agree without a question, add --yes.',
+    remedy:
+      canAsk() && !yes
+        ? `Repeat the command to decide again. To choose other series, name only ${machine}, and add --columns SERIES=TITLE or --without TITLE.`
+        : `To agree without a question, add --yes${changes.length > 0 ? ' --accept-changes' : ''}.`,
   });
 }

@@ -7,10 +7,11 @@ import type { SupplyView } from '../../operations/invited-fleets.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { argumentInvalid } from '../input/arguments.ts';
+import { argumentInvalid, timeArgument } from '../input/arguments.ts';
 import { confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, print, printMessage } from '../output/output.ts';
+import { addEntries, addResult, formatMs, print, printMessage } from '../output/output.ts';
+import { confirmWithDecision, type SinceBackupOption } from '../shares/since-backup.ts';
 import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { findSupply } from './supply-action.ts';
 import { printSupply, stopLine } from './supply-output.ts';
@@ -57,12 +58,18 @@ export async function end(fleet: string, names: readonly string[], options: Mach
   report(await withMember(options, (call) => call('supply.end', chosen)), options);
 }
 
-export async function confirm(fleet: string, options: HomeOptions): Promise<void> {
-  report(await withMember(options, (call) => call('supply.confirm', { supply: nameArgument(fleet) })), options);
+export async function confirm(fleet: string, options: HomeOptions & SinceBackupOption): Promise<void> {
+  const view = await withMember(options, async (call) => {
+    const { supplyId: supply, machines } = await findSupply(call, fleet);
+    return confirmWithDecision(machines, options, (sinceBackup) => call('supply.confirm', { supply, sinceBackup }));
+  });
+  report(view, options);
 }
 
 /** Lets the customer choose a sensor for each column that the maker has added, or decline the column. */
-export function answer(fleet: string, names: readonly string[], options: HomeOptions & MatchFlags): Promise<void> {
+export function answer(fleet: string, names: readonly string[], options: HomeOptions & MatchFlags & { from?: string }): Promise<void> {
+  const fromMs = options.from === undefined ? undefined : Math.max(0, timeArgument(options.from, '--from', 'start').atMs);
+  const start = fromMs === undefined ? 'now' : formatMs(fromMs);
   return withMember(options, async (call) => {
     let view = await findSupply(call, fleet);
     const { supplyId: supply, template, machines } = view;
@@ -83,9 +90,11 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
         "Those who can read this machine's other columns can read these too.",
         stopLine(view, machine, options.home),
       ];
+      const unnamed = columns.filter(({ title, series }) => series !== null && !isNamed(title));
+      const changes = unnamed.map(({ series }) => `The series "${series}" would be sent too.`);
       if (columns.every(({ series }) => series === null)) printMessage(...lines);
-      else await requireAgreement(machine, consentLines, `Send these columns of ${machine} from now on?`, options);
-      view = await call('supply.answer', { supply, machine, columns });
+      else await requireAgreement(machine, consentLines, changes, `Send these columns of ${machine} from ${start} on?`, options);
+      view = await call('supply.answer', { supply, machine, columns, fromMs });
     }
     report(view, options);
   });

@@ -29,7 +29,7 @@ import { command, shellWord } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printMessage, setExitCode, warn } from '../output/output.ts';
 import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
-import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
+import { changeLines, describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { invitationLines, printSupply, stopLine, termsLines } from './supply-output.ts';
 
 type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
@@ -167,13 +167,14 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
       ...(index === 0 ? commonLines(view, plan) : []),
       stopLine(view, machine, options.home),
     ];
+    const changes = plan.changes.map((change) => english(change));
     if (dryRun) {
-      print(...lines);
+      print(...lines, ...changeLines(changes));
       addResult('fleet supply', { plan: { ...plan, columns } });
       break;
     }
-    await requireAgreement(machine, lines, `Start sending the data of ${machine}?`, options);
-    view = await call('supply.add', choice);
+    await requireAgreement(machine, lines, changes, `Start sending the data of ${machine}?`, options);
+    view = await call('supply.add', { ...choice, acceptChanges: changes.length > 0 });
     addResult('fleet supply', view);
   }
   return view;

@@ -18,7 +18,7 @@ import { fleetMachineView, fleetSummaryView, fleetView } from '../../operations/
 import { healthEntryView, healthView } from '../../operations/health.ts';
 import { activityView, outboxView, personView } from '../../operations/history.ts';
 import { identityOperations, roleRequestView } from '../../operations/identity.ts';
-import { customerView, matchedColumn, supplyView } from '../../operations/invited-fleets.ts';
+import { customerView, machinePlanView, matchedColumn, supplyView } from '../../operations/invited-fleets.ts';
 import { cadenceView, columnCoverageView, listingBuyerView, orderView, pricedView, trackRecordView } from '../../operations/listings.ts';
 import * as machines from '../../operations/machines.ts';
 import { namingView } from '../../operations/naming.ts';
@@ -35,7 +35,7 @@ import { queueEntryView } from '../../operations/queue.ts';
 import { reconciliationView, unpaidView } from '../../operations/reconciliation.ts';
 import { matchView, requirementView, termsView } from '../../operations/requests.ts';
 import { errorView, localizedText, seconds, wei } from '../../operations/shapes.ts';
-import { invitationView, sharePlanView, shareView } from '../../operations/shares.ts';
+import { invitationView, shareView } from '../../operations/shares.ts';
 import { problemView, sourceSeriesView, sourceView } from '../../operations/sources.ts';
 import { owedWei, settledMonthView, statementOperations } from '../../operations/statements.ts';
 import { deliveryView, foundSubscriptionView, periodFinding, subscriptionView } from '../../operations/subscriptions.ts';
@@ -265,7 +265,7 @@ const shared = {
 };
 const confirmedName = (printedName: string) => flat(object({ name: named(printedName, text) }).nullable());
 const ownerSide = {
-  ...pick(shareView, 'listingId', 'datasetId', 'with', 'openOffers', 'stretches'),
+  ...pick(shareView, 'listingId', 'datasetId', 'with', 'openOffers', 'stretches', 'backupAtMs'),
   partner: flat(object({ address: named('partner', text), name: confirmedName('partnerName') }).nullable()),
   attempts: list({ address: text, name: confirmedName('name'), atMs: named('time', int), canBeConfirmed: flag }),
 };
@@ -818,7 +818,7 @@ const declarations = {
       ...optional(omit(supplyView, 'fleet', 'maker', 'from', 'invitee', 'template', 'terms')),
       ...optional({ home: text, phrase: textOrNull, applicationId: text, connectionTest }),
       plan: object({
-        ...pick(sharePlanView, 'fromMs', 'readers', 'becomesPublic', 'warnings'),
+        ...pick(machinePlanView, 'fromMs', 'readers', 'becomesPublic', 'warnings', 'changes'),
         columns: z.array(matchedColumn),
       }).optional(),
       file: file.optional(),

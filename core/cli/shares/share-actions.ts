@@ -26,6 +26,7 @@ import { addEntries, addResult, print, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { type ExtrasOptions, parseExtras } from './invitation-extras.ts';
 import { dataLines, indented, limitLines, printInvitation, printShare } from './share-output.ts';
+import { confirmWithDecision, type SinceBackupOption } from './since-backup.ts';
 
 interface AddOptions extends ExtrasOptions, Partial<Record<'out' | 'from' | 'until' | 'price' | 'period' | 'every' | 'take', string>> {
   readonly with: string;
@@ -134,14 +135,18 @@ function reportSaved(saved: ResponseOf<'share.save'>, home: string): void {
   print(`To stop sharing at any time, run: ${command(`share end ${saved.shareId}`, home)}`);
 }
 
+async function findOwnShare(call: Call, idOrName: string) {
+  return findShare(await call('share.list', {}), idOrName, ({ shareId, with: label, state }) => {
+    return { shareId: shareId as Hex, label, isEnded: state === 'ending' || state === 'ended' };
+  });
+}
+
 export async function save(typed: string, options: ExtrasOptions & { readonly out: string }): Promise<void> {
   const asked = { shareId: nameArgument(typed), path: await invitationPath(options.out) };
   const withExtras = await parseExtras(options);
   await withMember(options, async (call) => {
     await warnOfAddress(options.home);
-    const share = findShare(await call('share.list', {}), asked.shareId, ({ shareId, with: label, state }) => {
-      return { shareId: shareId as Hex, label, isEnded: state === 'ending' || state === 'ended' };
-    });
+    const share = await findOwnShare(call, asked.shareId);
     // Fall back to the id, because a restored share has lost its partner's name.
     const partner = share.with || share.shareId;
     reportSaved(await withExtras(call, partner, (extras) => call('share.save', { ...asked, ...extras })), options.home);
@@ -163,10 +168,17 @@ export function list(options: HomeOptions): Promise<void> {
   });
 }
 
-export async function confirm(typed: string, options: HomeOptions & { code?: string; name?: string; again?: boolean }): Promise<void> {
+export async function confirm(
+  typed: string,
+  options: HomeOptions & SinceBackupOption & { code?: string; name?: string; again?: boolean },
+): Promise<void> {
   const { code, name, again, home } = options;
   if (!(code || name || again)) throw argumentInvalid("name your partner with --code, or with --name and the partner's confirmed name");
-  const share = await withMember(options, (call) => call('share.confirm', { shareId: nameArgument(typed), code, name, again }));
+  const share = await withMember(options, async (call) => {
+    const found = await findOwnShare(call, nameArgument(typed));
+    const request = { shareId: found.shareId, code, name, again };
+    return confirmWithDecision([found], options, (sinceBackup) => call('share.confirm', { ...request, sinceBackup }));
+  });
   addResult('share confirm', { ...share, side: 'owner' });
   printShare(share, home);
 }

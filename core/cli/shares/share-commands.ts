@@ -80,6 +80,10 @@ export function shareCommand(): Command {
       ).conflicts('again'),
     )
     .option('--again', 'after a restore from a backup: resume sending to the same partner')
+    .option(
+      '--since-backup',
+      'after a restore: also send the readings since the backup, even if you had paused (default: they are never sent)',
+    )
     .action(async (shareId, options) => (await owner()).confirm(shareId, options));
   const save = named('save', 'save the invitation file again').requiredOption('--out <file>', 'the file to write');
   invitationOptions(save).action(async (shareId, options) => (await owner()).save(shareId, options));

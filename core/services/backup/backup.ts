@@ -45,6 +45,7 @@ import { removeAuditors } from '../authority/pkg/reader-store.ts';
 import { noteLastBackup, shareIn } from '../company/backup-notes.ts';
 import { isNode } from '../company/node-folder.ts';
 import { closing, withDocuments } from '../hosting/open-home.ts';
+import { listingDocument, noteRestoredFeeds } from '../member/home/listing-records.ts';
 import { networkFolders } from '../network/folders.ts';
 import { canReplaceValidators, renewValidators } from '../node/restore.ts';
 import { resetVoteLog } from '../validator/state.ts';
@@ -272,6 +273,7 @@ export async function restoreBackup(
     await adoptHomes(partial, manifest, lock);
     const kind = kindOfBackup(manifest);
     await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
+    if (kind === 'person') await noteBackupInFeeds(partial, manifest);
     const cancelledInvitations = await cancelAdmissions(kind, partial, manifest);
     await mapConcurrently(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
     if (isNode(partial)) await writing(partial, () => mkdir(join(partial, 'artifacts'), { recursive: true, mode: 0o700 }));
@@ -309,6 +311,11 @@ async function cancelAdmissions(kind: BackupSummary['kind'], folder: string, man
     await removeAuditors(documents);
     return cancelOpenAdmissions(documents, manifest.createdAtMs);
   });
+}
+
+async function noteBackupInFeeds(folder: string, { files, homeKey, createdAtMs }: BackupManifest): Promise<void> {
+  if (!files.some(({ path }) => documentAt(path)?.name.startsWith(listingDocument.prefix))) return;
+  await withDocuments(HomeStore.openWithKey({ folder, key: fromHex(homeKey) }), (documents) => noteRestoredFeeds(documents, createdAtMs));
 }
 
 function homesOf(manifest: BackupManifest): [name: string, key: Hex][] {

@@ -4,7 +4,7 @@
  * A suggestion alone never causes data to be sent (docs/spec/invited-fleets.md).
  */
 import type { TemplateColumn } from '../listings/template.ts';
-import { type SeriesAnswers, type seriesFit, seriesLike, suggestedSeries } from '../listings/template-series.ts';
+import { type SeriesAnswers, seriesFit, seriesLike, suggestedSeries } from '../listings/template-series.ts';
 import { nameKey } from './invitation.ts';
 
 type Series = Parameters<typeof seriesFit>[1];
@@ -41,21 +41,51 @@ export function suggestMatching(
   const unusedBy = (matches: readonly Match[]) => all.filter(({ name }) => !matches.some(({ series }) => series === name));
   const taken = others.flatMap((each) => each.columns);
 
-  // Copy from the machine with the most decided columns.
-  // When the maker adds a column, the choice for one machine then carries over to the others.
-  const [model] = earlier.toSorted(
-    (left, right) => right.columns.length - left.columns.length || Number(isSame(right)) - Number(isSame(left)),
-  );
-  const carried = model === undefined ? [] : carriedOver(columns, model, machine.name, unusedBy(taken));
+  // The machine's own decisions come first, so another machine's choice never fills a column that this one has declined.
+  const kept = keptMatches(columns, earlier.filter(isSame), machine.source, unusedBy(taken));
+  const model = modelMachine(columns, earlier);
+  const copied = model === undefined ? [] : carriedOver(columns, model, machine.name, unusedBy(taken));
+  const isFree = ({ title, series }: Match) => !kept.some((match) => match.title === title || (series !== null && match.series === series));
+  const carried = [...kept, ...copied.filter(isFree)];
   const open = columns.filter(({ title }) => !carried.some((match) => match.title === title));
   const unused = unusedBy([...taken, ...carried]);
   const own = unused.filter(({ name }) => name.split(/[./ ]/).some((part) => nameKey(part) === nameKey(machine.name)));
   const isNamed = own.length > 0 || carried.some(({ series }) => series?.includes(machine.name));
   const named = suggestedSeries(open, isNamed ? own : unused);
+  // If a declined column has become required, it gets no suggestion at all.
+  const isPossible = ({ title, series }: Match) => series !== null || columns.some((column) => column.title === title && column.optional);
   return [
-    ...carried,
+    ...carried.filter(isPossible),
     ...open.flatMap(({ title }, index) => (named[index] ? { title, series: named[index].name, origin: 'name' as const } : [])),
   ];
+}
+
+/**
+ * Returns the machine whose choice others follow: the newest of those that have decided on most of these columns.
+ * When the maker adds a column, the choice for one machine then carries over to the others.
+ */
+export function modelMachine<Machine extends MatchedMachine>(columns: readonly TemplateColumn[], earlier: readonly Machine[]) {
+  const titles = new Set(columns.map(({ title }) => title));
+  const decided = (machine: Machine) => machine.columns.filter(({ title }) => titles.has(title)).length;
+  return earlier.toSorted((left, right) => decided(right) - decided(left)).at(0);
+}
+
+/** Returns a machine's newest decision on each column, as far as its series is still available and fits. */
+function keptMatches(columns: readonly TemplateColumn[], history: readonly MatchedMachine[], source: string, unused: readonly Series[]) {
+  const decisions = history.flatMap((each) => each.columns.filter(({ series }) => series === null || each.source === source));
+  return columns.flatMap((column): Suggestion[] => {
+    const match = decisions.find(({ title }) => title === column.title);
+    if (match === undefined) return [];
+    const series = unused.find(({ name }) => name === match.series);
+    return repeatMatch(match, series && seriesFit(column, series) !== 'differs' ? series : undefined);
+  });
+}
+
+function repeatMatch(match: Match, series: Series | undefined): Suggestion[] {
+  if (match.series === null) return [{ title: match.title, series: null, origin: 'earlier' }];
+  if (series === undefined) return [];
+  // Copy the earlier unit only if the source states none for this series, so that the two cannot conflict.
+  return [{ ...match, series: series.name, unit: series.unit ? undefined : match.unit, origin: 'earlier' }];
 }
 
 function carriedOver(columns: readonly TemplateColumn[], model: MatchedMachine, machine: string, unused: readonly Series[]) {
@@ -66,13 +96,6 @@ function carriedOver(columns: readonly TemplateColumn[], model: MatchedMachine, 
     machine,
     unused,
   );
-  const carried = matches.flatMap((match, index): Suggestion[] => {
-    if (match === undefined) return [];
-    if (match.series === null) return [{ title: match.title, series: null, origin: 'earlier' }];
-    const series = alike[index];
-    if (series === undefined) return [];
-    // Copy the earlier machine's unit only if the source states none for this series, so that the two cannot conflict.
-    return [{ ...match, series: series.name, unit: series.unit ? undefined : match.unit, origin: 'earlier' }];
-  });
+  const carried = matches.flatMap((match, index) => (match === undefined ? [] : repeatMatch(match, alike[index])));
   return carried.some(({ series }) => series !== null) ? carried : [];
 }

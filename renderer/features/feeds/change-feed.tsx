@@ -108,7 +108,7 @@ export function SupplyColumns({ feed, onClose }: ChangeProps) {
   );
   const [matches, setMatches] = useState<FeedDraft['matches']>(() => columns.map(() => ({ series: null })));
   const addColumns = matchedColumns(columns, matches)?.filter(({ series }) => series !== null) ?? [];
-  const save = () => call('feed.change', { name: feed.name, addColumns });
+  const save = () => call('feed.change', { name: feed.name, addColumns, addedFromMs: Date.now() });
   return (
     <DecisionDialog
       title={t('supply')}

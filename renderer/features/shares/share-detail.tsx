@@ -35,6 +35,7 @@ import { Party } from '../names/party.tsx';
 import { DeliveryNotice, refOf, ShareBadge, useShareFormat } from './facts.tsx';
 import { InvitationMail } from './invitation-mail.tsx';
 import { useSealFacts } from './readers.tsx';
+import { useSinceBackup } from './since-backup.tsx';
 import { isOver } from './use-shares.ts';
 
 const STRETCHES_SHOWN = 5;
@@ -45,17 +46,19 @@ interface ShareProps {
 
 interface Confirming extends ShareProps {
   readonly confirming: Action<'share.confirm'>;
+  readonly sinceBackup: boolean;
 }
 
 export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose: () => void }) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
   const confirming = useAction('share.confirm');
+  const { sinceBackup, field } = useSinceBackup([share]);
   const [isEnding, setEnding] = useState(false);
   const { state } = share;
   const needsPartner = share.partner === null && !isOver(share);
   const again = share.partner !== null && (
-    <Button kind="primary" busy={confirming.running} onPress={() => confirming.start({ ...refOf(share), again: true })}>
+    <Button kind="primary" busy={confirming.running} onPress={() => confirming.start({ ...refOf(share), again: true, sinceBackup })}>
       {t('confirm.again')}
     </Button>
   );
@@ -75,16 +78,19 @@ export function ShareDetail({ share, onClose }: ShareProps & { readonly onClose:
             {t('restored')}
           </Notice>
         )}
+        {field}
         {isOver(share) && <Notice kind={state === 'ending' ? 'warning' : 'info'}>{`${t(state, { name })} ${t('end.stays')}`}</Notice>}
         {state === 'invited' && <InvitationMail share={share} />}
-        {needsPartner && <PhoneCall share={share} confirming={confirming} />}
+        {needsPartner && <PhoneCall share={share} confirming={confirming} sinceBackup={sinceBackup} />}
         {share.isVouched && state === 'active' && (
           <Section title={t('vouched')} lead={t('vouched.text', { name })}>
-            <CodeForm share={share} confirming={confirming} />
+            <CodeForm share={share} confirming={confirming} sinceBackup={sinceBackup} />
           </Section>
         )}
         <ErrorPanel error={confirming.error} compact />
-        {share.attempts.length > 0 && <Attempts share={share} confirming={confirming} needsPartner={needsPartner} />}
+        {share.attempts.length > 0 && (
+          <Attempts share={share} confirming={confirming} sinceBackup={sinceBackup} needsPartner={needsPartner} />
+        )}
         <Facts share={share} />
         {needsPartner && state !== 'invited' && <InvitationMail share={share} />}
       </Stack>
@@ -121,14 +127,14 @@ function PausedFeed({ share }: ShareProps) {
 }
 
 /** The section for the phone call with the partner. The owner reads out the network's code, and enters the partner's code. */
-function PhoneCall({ share, confirming }: Confirming) {
+function PhoneCall({ share, confirming, sinceBackup }: Confirming) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
   return (
     <Section title={t('call', { name })}>
       <Stack gap={4}>
         <NetworkCode share={share} />
-        <CodeForm share={share} confirming={confirming} />
+        <CodeForm share={share} confirming={confirming} sinceBackup={sinceBackup} />
       </Stack>
     </Section>
   );
@@ -157,13 +163,13 @@ function NetworkCode({ share: { shareId } }: ShareProps) {
   );
 }
 
-function CodeForm({ share, confirming }: Confirming) {
+function CodeForm({ share, confirming, sinceBackup }: Confirming) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
   const [code, setCode] = useState('');
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    if (code.trim() !== '') confirming.start({ ...refOf(share), code });
+    if (code.trim() !== '') confirming.start({ ...refOf(share), code, sinceBackup });
   };
   if (share.state === 'invited') return <Notice>{t('invited', { name })}</Notice>;
   return (
@@ -191,10 +197,10 @@ function CodeForm({ share, confirming }: Confirming) {
  * Lists the members who have tried to use the invitation.
  * The owner can choose one with a confirmed company name as the partner, without a code.
  */
-function Attempts({ share, confirming, needsPartner }: Confirming & { readonly needsPartner: boolean }) {
+function Attempts({ share, confirming, sinceBackup, needsPartner }: Confirming & { readonly needsPartner: boolean }) {
   const t = useTexts('shares');
   const [vouchedFor, setVouchedFor] = useState<string | null>(null);
-  const confirmName = (name: string) => (share.sealed ? setVouchedFor(name) : confirming.start({ ...refOf(share), name }));
+  const confirmName = (name: string) => (share.sealed ? setVouchedFor(name) : confirming.start({ ...refOf(share), name, sinceBackup }));
   const key = needsPartner ? 'asking' : 'attempts';
   // Refresh the confirmed names. Cached names can be ten minutes old, and a new member gets its name just before it uses the invitation.
   const addresses = share.attempts.filter(({ name, canBeConfirmed }) => canBeConfirmed && name === null).map(({ address }) => address);
@@ -228,7 +234,7 @@ function Attempts({ share, confirming, needsPartner }: Confirming & { readonly n
           onClose={() => setVouchedFor(null)}
           title={t('byName.title', { name: vouchedFor })}
           confirmLabel={t('byName')}
-          onConfirm={() => call('share.confirm', { ...refOf(share), name: vouchedFor })}
+          onConfirm={() => call('share.confirm', { ...refOf(share), name: vouchedFor, sinceBackup })}
         >
           <p>{t('byName.text')}</p>
           {share.kind === 'feed' && <p>{t('byName.feed')}</p>}

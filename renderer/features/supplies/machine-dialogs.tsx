@@ -89,8 +89,12 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
   const isComplete = machine.machine !== '' && !isTaken && matched !== null;
   const choice = { ...machine, columns: matched ?? [], ...(sendsPast && { fromMs: 0 }) };
   const plan = useCall('supply.plan', choice, { enabled: isComplete });
+  const changes = isComplete ? (plan.data?.changes ?? []) : [];
+  // The tick counts only for the changes that were shown when it was set.
+  const [accepted, setAccepted] = useState<string | null>(null);
+  const acceptChanges = accepted === JSON.stringify(changes);
   const add = async () => {
-    await call('supply.add', choice);
+    await call('supply.add', { ...choice, acceptChanges });
     keep.save();
   };
   const changeSource = (next: string) => {
@@ -102,7 +106,7 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
       size="large"
       title={t('add')}
       confirmLabel={t('agree')}
-      onConfirm={isComplete && plan.isSuccess ? add : null}
+      onConfirm={isComplete && plan.isSuccess && (changes.length === 0 || acceptChanges) ? add : null}
       onClose={onClose}
     >
       <TextField
@@ -130,6 +134,16 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
       {!isComplete && <Text tone="quiet">{ofFeeds('template.incomplete')}</Text>}
       {isComplete && <ErrorPanel error={plan.error} compact />}
       {isComplete && plan.isPending && <Skeleton lines={4} />}
+      {changes.length > 0 && (
+        <>
+          <Notice kind="warning" title={t('changes')}>
+            <LocalizedLines lines={changes} />
+          </Notice>
+          <Checkbox isSelected={acceptChanges} onChange={(isOn) => setAccepted(isOn ? JSON.stringify(changes) : null)}>
+            {t('changes.accept')}
+          </Checkbox>
+        </>
+      )}
       {isComplete && plan.isSuccess && <Plan supply={supply} matches={matches} plan={plan.data} />}
       {keep.field}
     </DecisionDialog>

@@ -12,6 +12,7 @@ import { SERIES_REFRESH_MS } from '../feeds/series-picker.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { MissingRole } from '../roles/add-role.tsx';
 import { Joining } from '../shares/invitation-detail.tsx';
+import { useSinceBackup } from '../shares/since-backup.tsx';
 import { isSupplyDue, takesMachines, useHandOver } from '../shares/use-shares.ts';
 import { useSupplyFacts } from './facts.tsx';
 import { useGatewayEntries } from './gateway-entries.ts';
@@ -116,10 +117,11 @@ function StateNotice({ supply: { state, hasSecondUse } }: SupplyProps) {
 function Questions({ supply: { supplyId, machines }, steering }: SupplyProps & { readonly steering: Steering }) {
   const t = useTexts('supplies');
   const confirming = useAction('supply.confirm');
+  const { sinceBackup, field } = useSinceBackup(machines);
   const asked = machines.find(({ unanswered }) => unanswered.length > 0);
   if (machines.some(({ state }) => state === 'restored')) {
     const confirm = (
-      <Button busy={confirming.running} onPress={() => confirming.start({ supply: supplyId })}>
+      <Button busy={confirming.running} onPress={() => confirming.start({ supply: supplyId, sinceBackup })}>
         {t('restored.confirm')}
       </Button>
     );
@@ -128,6 +130,7 @@ function Questions({ supply: { supplyId, machines }, steering }: SupplyProps & {
         <Notice kind="warning" action={confirm}>
           {t('restored')}
         </Notice>
+        {field}
         <ErrorPanel error={confirming.error} compact />
       </>
     );

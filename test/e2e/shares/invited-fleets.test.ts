@@ -261,6 +261,8 @@ test('the customer accepts or declines the new column for each machine, pauses, 
 
   // No backup holds this file.
   rmSync(join(userData, 'profiles', (await ask(window, 'app.get', {})).activeProfile ?? '', 'delegate', 'share-epoch'));
+  await sees(customer, /^Also send the readings since/);
+  await picture(customer, 'invited-restored');
   await press('Confirm again');
   await row(/press2.*Paused/).waitFor();
   await open('Shares');
@@ -363,6 +365,21 @@ test('the maker readmits a machine, and withdraws and reissues invitations; the 
   await hands.agree('Accept');
   await sees(customer, 'No machines yet');
   await expect.poll(acme, patience).toMatchObject({ state: 'bound' });
+});
+
+test('under the new invitation, a series that the machine had declined needs a separate agreement', async () => {
+  const { window } = customer;
+  const { press, type, agree } = handsAt(window);
+  await press('Add a machine');
+  await type({ 'Name of the machine': 'press2' });
+  await sees(customer, 'press2.oil as Oil');
+  await match('Speed', 'press2.speed');
+  await sees(customer, /^The series "press2.speed" would be sent/);
+  expect(await window.getByRole('button', { name: 'Agree and send' }).isDisabled()).toBe(true);
+  await window.getByText('I agree to these changes').click();
+  await picture(customer, 'invited-changes');
+  await agree('Agree and send');
+  await dialogGone(customer);
 });
 
 test("the operator raises an invited member's limit of pseudonyms", async () => {

@@ -179,7 +179,7 @@ test('the hours of a pause stay skipped if the machine is supplied again with --
   await acme.cli('fleet', 'supplied', 'pause', supplyId, 'press');
   await acme.cli('fleet', 'supplied', 'resume', supplyId, 'press');
   const [earlier] = (await acme.cli('fleet', 'supplied', 'end', supplyId, 'press')).machines;
-  const [later] = (await supply('press', '--past')).machines;
+  const [later] = (await supply('press', '--past', '--accept-changes')).machines;
   const listings = (await inHome(acme, storedListings)).map(newestListing);
   const [before, after] = [earlier, later].map(({ listingId }) => listings.find((listing) => listing.listingId === listingId)?.skipped);
   expect(later.listingId).not.toBe(earlier.listingId);

@@ -156,7 +156,7 @@ test('a new column is sent only by customers who agree to it', async () => {
   await maker.cli('fleet', 'change', 'presses', '--add-column', 'speed');
   expect((await customer('Birch')).machines).toMatchObject([{ unanswered: ['speed'] }]);
   expect((await supplied(gateway)).machines).toMatchObject([{ unanswered: ['speed'] }]);
-  await acme.cli('fleet', 'supplied', 'answer', 'presses', '--columns', 'press1.rpm=speed', '--yes');
+  await acme.cli('fleet', 'supplied', 'answer', 'presses', '--columns', 'press1.rpm=speed', '--from', '2020-01-01T00:00Z', '--yes');
   await Promise.all([send(acme, 2, 'press2 t=50,p=3,rpm=8'), send(gateway, 2, 'press1 heat=41,speed=5')]);
   await expect.poll(rows, patiently).toEqual(expect.arrayContaining(['Acme/press2 2 10 3 8 met', 'Birch/press1 2 41 - - met']));
   await gateway.cli('fleet', 'supplied', 'answer', 'presses', '--without', 'speed');

@@ -101,7 +101,9 @@ describe.each([
   test('the customer fills an added column, and the maker sees an hour that is out of range', async () => {
     await maker.cli('fleet', 'change', 'presses', '--add-column', 'speed');
     await expect.poll(listSupplies, patiently).toMatchObject([{ machines: [{ unanswered: ['speed'] }] }]);
-    await customer.cli('fleet', 'supplied', 'answer', 'presses', '--columns', 'press.speed=speed', '--yes');
+    // The readings of this test lie in the past.
+    const start = customerProgram === current ? ['--from', new Date(firstSeconds * 1000).toISOString()] : [];
+    await customer.cli('fleet', 'supplied', 'answer', 'presses', '--columns', 'press.speed=speed', ...start, '--yes');
     await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ unanswered: [] }] }]);
     await sendLines(source, `press oil=266,speed=41 ${firstSeconds + 3600}`);
     await expect.poll(readTable, patiently).toMatchObject([{ temperature: 65 }, { temperature: 130, speed: 41 }]);

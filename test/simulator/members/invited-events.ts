@@ -51,7 +51,7 @@ export const invitedEvents: Readonly<Record<string, Event>> = {
     yield* command(context, () => maker.call('fleet.into', { name: INVITED_FLEET, addColumn: { title, unit: '°C', kind: 'number' } }));
     machines[0].titles.push(title);
     for (const machine of machines) {
-      const answer = { supply: INVITED_FLEET, machine: machine.name, columns: [machine.match(title)] };
+      const answer = { supply: INVITED_FLEET, machine: machine.name, columns: [machine.match(title)], fromMs: 0 };
       yield* waitFor(context, 'the customer answers', () => customer.call('supply.answer', answer));
     }
     invitedFleet.isResting = false;

@@ -43,7 +43,7 @@ export class LastingShare {
       }
       if (owner.isRunning && owner.isFromBackup && (await this.#ownerView())?.state === 'restored') {
         this.#story.add(`${owner.name} confirms the lasting share again`);
-        await owner.call('share.confirm', { shareId, again: true });
+        await owner.call('share.confirm', { shareId, again: true, sinceBackup: true });
       }
     } catch (error) {
       if (!isAppError(error)) throw error;

@@ -117,7 +117,7 @@ async function* confirm(invited: Invited, partner: Computer, context: Context): 
   const { owner, given } = invited;
   const code = yield* waitFor(context, 'the partner asks', async () => (await accept(partner, invited)).code);
   given.partner = partner.address;
-  yield* command(context, () => owner.call('share.confirm', { shareId: given.shareId, code }));
+  yield* command(context, () => owner.call('share.confirm', { shareId: given.shareId, code, sinceBackup: true }));
 }
 
 async function* end({ owner, given }: Invited, context: Context): Steps {

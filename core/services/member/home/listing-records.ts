@@ -1,9 +1,10 @@
 /**
  * Defines the documents in which an owner's home stores its listings. A listing offers a dataset or feed at a price.
- * Each change makes a new signed version, which is sent to the storage nodes. Only selling/listings/own-listings.ts writes these documents.
+ * Each change makes a new signed version, which is sent to the storage nodes.
+ * Apart from a restore, only selling/listings/own-listings.ts writes these documents.
  */
 import { z } from 'zod';
-import { documentFamily } from '../../../sharing/documents/documents.ts';
+import { type Documents, documentFamily, recordReader } from '../../../sharing/documents/documents.ts';
 import { type Listing, listingSchema, signedListingSchema } from '../../../sharing/listings/listing.ts';
 import { shareSchema } from '../../../sharing/listings/share-rules.ts';
 import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
@@ -23,6 +24,8 @@ const storedSchema = z.strictObject({
   /** The dataset that the owner chose to list. Set only if the listing actually sells a copy of it that lacks the original file. */
   sourceId: hexOfLength(32).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
+  /** The time of the backup from which a feed for partners was restored. The next confirmation of a partner removes it. */
+  backupAtMs: z.int().exactOptional(),
 });
 export type StoredListing = z.infer<typeof storedSchema>;
 
@@ -33,3 +36,12 @@ export function storedListings(openHome: LocalHome): Promise<StoredListing[]> {
 }
 
 export const newestListing = ({ versions }: StoredListing): Listing => (versions.at(-1) as Version).listing;
+
+/** Notes the time of a restored backup in each feed for partners. A feed that is unconfirmed since an earlier restore keeps its time. */
+export async function noteRestoredFeeds(documents: Documents, backupAtMs: number): Promise<void> {
+  // An unreadable listing must not prevent the restore. It sends nothing, and the program reports it when it opens the home.
+  for (const stored of await recordReader(documents, () => undefined).records(listingDocument)) {
+    const { listingId, partnersOnly, feed, ended } = newestListing(stored);
+    if (partnersOnly && feed !== null && !ended) await documents.save(listingDocument(listingId), { backupAtMs, ...stored });
+  }
+}

@@ -9,12 +9,12 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Cursor, JournalReader } from '../../../../dataset/readings/readings.ts';
 import { type MadeTable, readableTable } from '../../../../dataset/readings/table-of-readings.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { checkTemplate, resultOf } from '../../../../sharing/listings/template-check.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { Selling } from '../listings/listings.ts';
 import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
-import { listedAdaptions } from './listing.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
 import { type ClosedPeriod, gapWaitEndMs, type StoredFeed } from './records.ts';
 
@@ -54,7 +54,10 @@ export async function awaitsReadings(
   nowMs: number,
 ): Promise<boolean> {
   if (feed.template === undefined || nowMs >= gapWaitEndMs(feed, period)) return false;
-  return resultOf(await checkTemplate(readableTable(table), feed.template, period, listedAdaptions(feed).absent ?? [])) === 'incomplete';
+  // Waiting cannot complete a column that starts after the period has begun.
+  const startMs = periodRange(feed.cadence, period).fromMs;
+  const excused = feed.columns.flatMap(({ title, series, fromMs = 0 }) => (series === null || fromMs > startMs ? title : []));
+  return resultOf(await checkTemplate(readableTable(table), feed.template, period, excused)) === 'incomplete';
 }
 
 /** Rebuilds a closed period with its late readings. Returns null if the period must keep its present dataset. */

@@ -302,7 +302,8 @@ export class OpenFeeds implements Feature<Operation> {
         say`Leave that setting out.`,
       );
     const followed = { ...stored, ...(template && { template }), ...(gapWaitSeconds !== undefined && { unpromised: { gapWaitSeconds } }) };
-    const columns = addColumns.length > 0 || template ? await revisedColumns(journal, followed, before, addColumns) : stored.columns;
+    const columns =
+      addColumns.length > 0 || template ? await revisedColumns(journal, followed, before, addColumns, request.addedFromMs) : stored.columns;
     const revised = { ...followed, ...storedSettings(settings), name, columns: requireFitInOffers(columns) };
     const lost = lostColumnError(revised, before);
     if (lost !== null) throw lost;

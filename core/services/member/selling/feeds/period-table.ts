@@ -43,7 +43,10 @@ export async function periodTable(
   const { fromMs, toMs } = periodRange(cadence, period);
   try {
     const found = new Map((await journal.read(seriesOf(columns), fromMs, toMs, untilCursor)).map((each) => [each.name, each]));
-    const readings = columns.map(({ series }) => (series === null ? undefined : found.get(series)) ?? noReadings);
+    const readings = columns.map(({ series, fromMs: startMs = fromMs }) => {
+      const all = (series === null ? undefined : found.get(series)) ?? noReadings;
+      return startMs > fromMs ? readingsFrom(all, BigInt(startMs) * NS_PER_MS) : all;
+    });
     const unconverted = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
     if (unconverted === null) return null;
     const table = convertedTable(unconverted, columns);
@@ -54,6 +57,13 @@ export async function periodTable(
     if (isUnreadable(error)) return { table: null, check: null, reason: error.sentences.what };
     throw error;
   }
+}
+
+/** Drops the readings before `startNs`. A held value that is still valid then begins at that time. */
+function readingsFrom({ name, timesNs, values, held = [] }: SeriesReadings, startNs: bigint): SeriesReadings {
+  const first = timesNs.findLastIndex((ns) => ns < startNs) + 1;
+  const valid = held.filter(({ toNs }) => toNs > startNs).map((each) => (each.fromNs < startNs ? { ...each, fromNs: startNs } : each));
+  return { name, timesNs: timesNs.subarray(first), values: values.slice(first), ...(valid.length > 0 && { held: valid }) };
 }
 
 /** A rounded column must keep this many digits after the first one of a typical value. */

@@ -40,6 +40,8 @@ const feedSchema = z.strictObject({
       /** Which value of each interval the column takes, such as the mean. The default comes from `cadence.every`. */
       take: z.enum(takes).optional(),
       converted: conversionSchema.optional(),
+      /** The column gets no reading from before this time, no matter when a period's table is built. */
+      fromMs: z.int().optional(),
     }),
   ),
   cadence: cadenceSchema,

@@ -63,12 +63,14 @@ function revisedRanges(old: FeedPromise['between'], given: FeedPromise['between'
 /**
  * Returns the feed's columns with the chosen ones added. The owner sees no preview of this change, so each new column gets the suggested
  * rule for intervals, such as `last` for a counter. A column that was lost with a restored backup gets the rule from the listing again.
+ * Each column that gets a series starts at `fromMs`.
  */
 export async function revisedColumns(
   journal: JournalReader,
   feed: StoredFeed,
   before: Listing,
   chosen: FeedChoice['columns'],
+  fromMs?: number,
 ): Promise<FeedColumn[]> {
   const {
     template,
@@ -85,7 +87,10 @@ export async function revisedColumns(
     const isSuggested = column.take === 'mean' && added[index]?.take === undefined && roles[index] !== 'measurement';
     return isSuggested ? { ...column, take: 'last' } : column;
   });
-  return [...all.slice(0, earlier.length), ...addedWithRules];
+  return [...all.slice(0, earlier.length), ...addedWithRules].map((column, position) => {
+    const isNew = column.series !== null && column.series !== earlier[position]?.series;
+    return isNew && fromMs !== undefined ? { ...column, fromMs } : column;
+  });
 }
 
 /**

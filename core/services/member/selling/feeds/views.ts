@@ -59,7 +59,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     description,
     conditions,
     promise,
-    columns,
+    columns: columns.map(({ fromMs: _, ...column }) => column),
     columnNotes: columnNotes(ownListing.listing),
     ...settingsOf(feed.stored),
     gapWaitSeconds: feed.stored.unpromised?.gapWaitSeconds ?? null,

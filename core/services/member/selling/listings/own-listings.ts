@@ -33,6 +33,7 @@ import {
   VERSIONS_MAX,
 } from '../../../../sharing/listings/listing.ts';
 import { fitsInOrders } from '../../../../sharing/listings/order.ts';
+import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { hasShareEnded, partnerTag, type Share, shareKey } from '../../../../sharing/listings/share-rules.ts';
 import { type Audience, audienceOf } from '../../../../sharing/seal/audience.ts';
 import { uploadTerms } from '../../data/terms-of-use.ts';
@@ -275,9 +276,30 @@ export function storeApproval(
 
 /** Adds a share to its listing, or replaces it. */
 export function storeShare(openHome: LocalHome, listingId: Hex, share: Share): Promise<StoredListing> {
-  return change(openHome, listingId, async (stored) => {
-    const others = (stored.shares ?? []).filter(({ shareId }) => shareId !== share.shareId);
-    return { ...stored, shares: [...others, share] };
+  return change(openHome, listingId, async (stored) => withShare(stored, share));
+}
+
+function withShare(stored: StoredListing, share: Share): StoredListing {
+  const others = (stored.shares ?? []).filter(({ shareId }) => shareId !== share.shareId);
+  return { ...stored, shares: [...others, share] };
+}
+
+/**
+ * Stores a confirmed share. With `skipFromMs`, the feed skips all periods from that time to the current one.
+ * Both are one write, so no offer can come between them. @throws AppError `LISTING_INVALID`
+ */
+export function storeConfirmation(openHome: OpenHome, listingId: Hex, share: Share, skipFromMs: number | null): Promise<StoredListing> {
+  return change(openHome, listingId, async ({ backupAtMs: _, ...stored }) => {
+    const confirmed = withShare(stored, share);
+    const listing = newestListing(stored);
+    if (skipFromMs === null || listing.feed === null) return confirmed;
+    const first = periodAt(listing.feed.cadence, skipFromMs);
+    const current = periodAt(listing.feed.cadence, openHome.clock.nowMs());
+    // This computer's clock may be behind the one that made the backup.
+    const skipped = skippedField(listing.skipped, [[Math.min(first, current), Math.max(first, current)]]);
+    const next = requireValid({ ...listing, ...skipped }, listing);
+    await markFeaturesInHome(openHome, next);
+    return withVersion(openHome, confirmed, saltOf(stored), next);
   });
 }
 

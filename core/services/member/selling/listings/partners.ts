@@ -58,6 +58,17 @@ export function sharesOf(stored: StoredListing): readonly Share[] {
   return stored.shares ?? (listing.partnersOnly && listing.feed === null ? [firstShareOf(listing)] : []);
 }
 
+/**
+ * Returns the time of the backup from which a feed was restored, or null once one of its partners is confirmed again.
+ * If the restore has noted no time, returns when the newest confirmed share was made, because the backup cannot be older.
+ */
+export function undecidedBackupMs(stored: StoredListing, epoch: string | null): number | null {
+  if (stored.backupAtMs !== undefined) return stored.backupAtMs;
+  const shares = sharesOf(stored).filter(({ confirmed }) => confirmed !== null);
+  const isRestored = shares.length > 0 && shares.every(({ confirmed }) => confirmed?.epoch !== epoch);
+  return isRestored && newestListing(stored).feed !== null ? Math.max(...shares.map(({ createdAtMs }) => createdAtMs)) : null;
+}
+
 export function keyOfShare({ keysOf }: LocalHome, stored: StoredListing, shareId: Hex): Hex {
   return shareKey(keysOf(stored.pseudonymIndex).account, newestListing(stored).listingId, shareId);
 }

@@ -25,8 +25,8 @@ import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import type { OpenFeeds } from '../feeds/feeds.ts';
 import type { Selling } from '../listings/listings.ts';
-import { currentListing, isSent, sendListing, storeShare } from '../listings/own-listings.ts';
-import { ensureEpoch, sharesOf } from '../listings/partners.ts';
+import { currentListing, isSent, sendListing, storeConfirmation } from '../listings/own-listings.ts';
+import { ensureEpoch, sharesOf, undecidedBackupMs } from '../listings/partners.ts';
 import { requireAgreedPlan } from '../queue/agreement.ts';
 import { identifyPartner } from './confirm-partner.ts';
 import { planDatasetShare } from './dataset-share.ts';
@@ -91,12 +91,15 @@ export function openShares(member: MemberContext, selling: Selling, features: La
     return shareId;
   };
 
-  const storePartner = async ({ stored, share }: OwnShare, partner: Hex, isVouched = false) => {
+  const storePartner = async ({ stored, share }: OwnShare, partner: Hex, { isVouched = false, sinceBackup = false } = {}) => {
     const { listingId } = newestListing(stored);
     if (share.confirmed !== null && share.confirmed.partner !== partner)
       throw shareError('SHARE_CONFIRMED', say`This share has another partner already.`, say`End the share, and share the data again.`);
     const epoch = await ensureEpoch(openHome);
-    await storeShare(openHome, listingId, { ...share, confirmed: { partner, epoch, ...(isVouched && { isVouched }) } });
+    // The storage nodes could hide a pause that came after the backup, so the periods since then need the owner's consent.
+    const skipFromMs = sinceBackup ? null : undecidedBackupMs(stored, epoch);
+    const confirmed = { partner, epoch, ...(isVouched && { isVouched }) };
+    await storeConfirmation(openHome, listingId, { ...share, confirmed }, skipFromMs);
     member.changed('feeds');
     await selling.announcePartners(listingId);
   };
@@ -110,7 +113,8 @@ export function openShares(member: MemberContext, selling: Selling, features: La
     // The owner identifies the partner either by a code that they compare by phone, or by a company name that the network's authorities
     // have confirmed. The name is reliable only if the authorities are honest, so such a partner is marked as vouched for.
     const hasCode = Boolean(request.code) || (confirmed !== null && !confirmed.isVouched);
-    await storePartner(own, partner, newestListing(own.stored).sealedData && !hasCode);
+    const isVouched = newestListing(own.stored).sealedData === true && !hasCode;
+    await storePartner(own, partner, { isVouched, sinceBackup: request.sinceBackup === true });
     return currentView(shareId);
   };
 

@@ -19,7 +19,7 @@ import type { BookState } from '../listings/book.ts';
 import { recordedDeliveries } from '../listings/delivered.ts';
 import type { Selling } from '../listings/listings.ts';
 import { audienceOfShare, isSent } from '../listings/own-listings.ts';
-import { loadEpoch, orderOfSale, validClaim } from '../listings/partners.ts';
+import { loadEpoch, orderOfSale, undecidedBackupMs, validClaim } from '../listings/partners.ts';
 import { sales } from '../offers/offers.ts';
 import { deliveryOf } from './delivery-status.ts';
 import type { OwnShare } from './own-share.ts';
@@ -62,12 +62,13 @@ export async function shareView({ openHome }: MemberContext, selling: Selling, o
   const recorded = await recordedDeliveries(openHome, listingId, shareId);
   const delivered = new Set([...sold, ...(recorded?.list() ?? [])]);
   const openOffers = book === undefined ? 0 : await countOpenOffers(openHome, own, book, sold);
-  const stateOf = (epoch: string | null): ShareView['state'] => {
+  const epoch = await loadEpoch(openHome);
+  const stateOf = (): ShareView['state'] => {
     if (hasShareEnded(listing, shareId)) return book !== undefined && openOffers === 0 && isSent(openHome, stored) ? 'ended' : 'ending';
     if (confirmed !== null) return confirmed.epoch === epoch ? 'active' : 'restored';
     return askers.some(({ canBeConfirmed }) => canBeConfirmed) ? 'asking' : 'invited';
   };
-  const state = stateOf(await loadEpoch(openHome));
+  const state = stateOf();
   const price = acceptedPrice(own, book, openHome);
   const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? null);
   const readDelivery = () => (book === undefined ? unknown : deliveryOf(openHome, own, book, { price, obstacle }));
@@ -88,6 +89,7 @@ export async function shareView({ openHome }: MemberContext, selling: Selling, o
     datasetId: stored.sourceId ?? listing.datasetId,
     feed: feed && title,
     state,
+    backupAtMs: hasShareEnded(listing, shareId) ? null : undecidedBackupMs(stored, epoch),
     partner: confirmed && { address: confirmed.partner, name: nameOf(confirmed.partner) },
     isVouched: confirmed?.isVouched === true,
     attempts: askers.map((asker) => ({ ...asker, name: nameOf(asker.address) })),

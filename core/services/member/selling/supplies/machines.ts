@@ -4,9 +4,9 @@
  * Each machine becomes one feed, which sends its readings period by period without promising any conditions.
  * The feed is shared with the maker with end-to-end encryption. A `Supply` is the customer's accepted invitation to the fleet.
  */
-import { type Sentence, say, verbatim } from '../../../../base/sentence.ts';
-import type { MachineChoice, MatchedColumn } from '../../../../operations/invited-fleets.ts';
-import type { ShareChoice, SharePlanView } from '../../../../operations/shares.ts';
+import { listed, type Sentence, say, sentenceOf, verbatim } from '../../../../base/sentence.ts';
+import type { MachineChoice, MachinePlanView, MatchedColumn } from '../../../../operations/invited-fleets.ts';
+import type { ShareChoice } from '../../../../operations/shares.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { isMachineName } from '../../../../sharing/fleets/letters.ts';
@@ -21,8 +21,11 @@ import { sealedReaders } from '../../market/shares/readers.ts';
 import type { StoredFeed } from '../feeds/records.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { seenWithInvitation } from '../shares/own-share.ts';
+import { type EarlierMachine, listChanges } from './consents.ts';
 import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
+
+const CHANGES_IN_ERROR = 3;
 
 const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
 
@@ -40,24 +43,40 @@ export function requireMachine(supply: Supply, name: string): SuppliedMachine {
 export async function planMachine(
   context: SupplyContext,
   supply: Supply,
+  earlier: readonly EarlierMachine[],
   request: MachineChoice,
   caller: CallContext,
-): Promise<SharePlanView> {
+): Promise<MachinePlanView> {
   const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
   // Drop the note on what the share's invitation reveals, because no invitation file is written for this share.
   const becomesPublic = plan.becomesPublic.filter((sentence) => sentence !== seenWithInvitation);
   const warnings = [...plan.warnings, ...(await pauseWarnings(context, request))];
-  return { ...plan, becomesPublic, warnings, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
+  const changes = await listChanges(context, supply, earlier, request, plan.fromMs ?? 0);
+  return { ...plan, becomesPublic, warnings, changes, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
 }
 
 /**
  * Creates a machine's feed and share, unless the machine is already supplied. The machine is stored last.
  * Until then, the maker does not get the share's secrets, so no readings are sent.
+ * @throws AppError `SUPPLY_CHANGED` if the machine would send more than the customer has agreed to
  */
-export async function addMachine(context: SupplyContext, supply: Supply, request: MachineChoice, caller: CallContext): Promise<void> {
+export async function addMachine(
+  context: SupplyContext,
+  supply: Supply,
+  earlier: readonly EarlierMachine[],
+  request: RequestOf<'supply.add'>,
+  caller: CallContext,
+): Promise<void> {
   const choice = await shareChoiceOf(context, supply, request);
   const existingMachine = findMachine(supply, request.machine);
   if (existingMachine !== undefined && (await supply.stateOfMachine(existingMachine)) !== 'ended') return;
+  const { changes } = await planMachine(context, supply, earlier, request, caller);
+  if (changes.length > 0 && !request.acceptChanges)
+    throw shareError(
+      'SUPPLY_CHANGED',
+      listed(changes.slice(0, CHANGES_IN_ERROR).map(sentenceOf), ' '),
+      say`Add the machine again, and decide on each change that is shown.`,
+    );
   const { maker, terms } = supply.file.fleet;
   await saveTerms(context.member.openHome, terms);
   const skipped = await earlierPauses(context, supply, request);
@@ -192,5 +211,6 @@ export async function answerColumns(context: SupplyContext, supply: Supply, requ
   const addColumns = request.columns.filter(({ series }, at) => series !== null && !present[positions[at] as number]?.series);
   if (addColumns.length === 0 && answered.length === present.length) return;
   const template = { ...supply.template, columns: answered };
-  await context.feeds.handlers['feed.change']({ name: machine.listingId, template, addColumns }, caller);
+  const addedFromMs = request.fromMs ?? context.member.openHome.clock.nowMs();
+  await context.feeds.handlers['feed.change']({ name: machine.listingId, template, addColumns, addedFromMs }, caller);
 }

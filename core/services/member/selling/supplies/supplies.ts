@@ -29,8 +29,9 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member-context.ts';
+import { type EarlierMachine, earlierMachines } from './consents.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
-import { matchingOf, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
+import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import { Supply, type SupplyContext } from './supply.ts';
 import { describeSupply } from './views.ts';
 
@@ -65,19 +66,20 @@ export class Supplies implements Feature<'supply.'> {
       const supply = await this.#named(request);
       const { machine: name, source } = request;
       const { sources } = this.#context;
-      const earlier = this.#all
-        .filter(({ file, template }) => file.fleet.maker === supply.file.fleet.maker && template.name === supply.template.name)
-        .flatMap(({ record }) => record.machines.toReversed())
-        .map((machine) => matchingOf(this.#context.feeds, machine));
+      const earlier = this.#earlier(supply).filter(({ isSameFleet }) => isSameFleet);
       return suggestMatching(supply.template.columns, await (await sources.journalOf(source)).series(), { name, source }, earlier);
     },
-    'supply.plan': async (request, caller) => planMachine(this.#context, await this.#named(request), request, caller),
-    'supply.add': (request, caller) => this.#extend(request, caller, (supply) => addMachine(this.#context, supply, request, caller)),
+    'supply.plan': async (request, caller) => {
+      const supply = await this.#named(request);
+      return planMachine(this.#context, supply, this.#earlier(supply), request, caller);
+    },
+    'supply.add': (request, caller) =>
+      this.#extend(request, caller, (supply) => addMachine(this.#context, supply, this.#earlier(supply), request, caller)),
     'supply.answer': (request, caller) => this.#extend(request, caller, (supply) => answerColumns(this.#context, supply, request, caller)),
     'supply.confirm': (request, caller) =>
       this.#extend(request, caller, async (supply) => {
         for (const { name, state } of (await describeSupply(this.#context, supply)).machines)
-          if (state === 'restored') await this.#confirmAgain(requireMachine(supply, name), caller);
+          if (state === 'restored') await this.#confirmAgain(requireMachine(supply, name), request.sinceBackup, caller);
       }),
     'supply.pause': (request, caller) =>
       this.#steer(request, caller, ({ listingId }) => this.#context.feeds.handlers['feed.pause']({ name: listingId }, caller)),
@@ -103,6 +105,10 @@ export class Supplies implements Feature<'supply.'> {
     if (this.#hasBegun) supply.task.resume();
   }
 
+  #earlier(supply: Supply): EarlierMachine[] {
+    return earlierMachines(this.#context, this.#all, supply);
+  }
+
   #stored({ supplyId }: Supply): Supply | undefined {
     return this.#all.find((each) => each.supplyId === supplyId);
   }
@@ -112,6 +118,9 @@ export class Supplies implements Feature<'supply.'> {
    * Usable invitations take precedence over those that were withdrawn, or taken by someone else.
    */
   #require(nameOrId: string): Supply {
+    // A whole id comes first, because a maker could name a fleet after the id of another invitation.
+    const identified = this.#all.find(({ supplyId }) => supplyId === nameOrId.toLowerCase());
+    if (identified !== undefined) return identified;
     const matching = this.#all.filter(
       ({ supplyId, template }) =>
         nameKey(template.name) === nameKey(nameOrId) || (nameOrId.length > 2 && supplyId.startsWith(nameOrId.toLowerCase())),
@@ -267,9 +276,9 @@ export class Supplies implements Feature<'supply.'> {
     return this.#advance(supply, caller);
   }
 
-  async #confirmAgain({ shareId }: SuppliedMachine, caller: CallContext): Promise<void> {
+  async #confirmAgain({ shareId }: SuppliedMachine, sinceBackup: boolean | undefined, caller: CallContext): Promise<void> {
     try {
-      await this.#context.shares.handlers['share.confirm']({ shareId, again: true }, caller);
+      await this.#context.shares.handlers['share.confirm']({ shareId, again: true, sinceBackup }, caller);
     } catch (error) {
       // `SHARE_ENDED` is expected here. It means that the machine was ended after the restored backup was made.
       if (!isAppError(error, 'SHARE_ENDED')) throw error;

@@ -50,6 +50,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
     listingId,
     source: feed.source,
     state: view.state === 'restored' ? 'restored' : state,
+    backupAtMs: view.backupAtMs,
     hasJoined: refusal === null,
     refusal: refusal ? refusalTexts[refusal] : null,
     columns: columns.map(({ title, series }) => ({ title, series })),

@@ -151,3 +151,20 @@ test('changing a promise keeps the other conditions, and measures the rate again
   expect(reduced).toEqual({ between: between.slice(1), minRows: 5, coverage: null, maxGapSeconds: 300 });
   await expect(revise({ dropRanges: ['c'] })).rejects.toThrow('no range for "c"');
 });
+
+test.each(['heat', 'held'])('a column of the series %s has no value from before its start, in any period', async (series) => {
+  const machine = { level: hour, [series]: hour };
+  const planned = await plan(machine, { every: { ms: 60_000, take: 'mean' } });
+  const columns = planned.columns.map((column) => (column.series === series ? { ...column, fromMs: START_MS + 20 * 60_000 } : column));
+  const counts = [];
+  for (const offset of [0, 1, 2]) {
+    const built = await periodTable(journalOf(machine), { ...planned, columns }, planned.promised, planned.firstPeriod + offset);
+    counts.push(
+      built?.check?.columns
+        .slice(-2)
+        .map(({ values }) => values)
+        .join(),
+    );
+  }
+  expect(counts).toEqual(['15,0', '15,10', '15,15']);
+});
