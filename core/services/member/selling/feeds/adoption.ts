@@ -17,6 +17,7 @@ import { otherDatasetIds } from '../../home/period-names.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import { type ClosedPeriods, periodName } from './closed-periods.ts';
+import { revisionDatasets } from './period-versions.ts';
 import type { ClosedPeriod, StoredFeed } from './records.ts';
 
 interface AdoptionContext {
@@ -62,7 +63,7 @@ export async function adoptPeriods(context: AdoptionContext): Promise<boolean> {
     if (period === null) continue;
     const known = await closed.get(period);
     if (known?.replaced !== undefined) await deletePeriodDataset(member, known.replaced);
-    if (known?.datasetId === datasetId) continue;
+    if (known !== undefined && revisionDatasets(known).includes(datasetId)) continue;
     // A crash interrupted the closing of this period.
     // The dataset is safe to delete, because it was never uploaded, and the source still has the readings.
     if (work?.state === 'imported') await deletePeriodDataset(member, datasetId);

@@ -28,6 +28,7 @@ import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import { unendedSales } from '../offers/withdrawal.ts';
 import { PeriodDocuments } from './period-documents.ts';
+import { describeRevision, isSendable, revisionDatasets, type SentRevision } from './period-versions.ts';
 import type { ClosedPeriod, StoredFeed, Verdict } from './records.ts';
 
 export function periodName({ name, cadence }: StoredFeed, period: number): string {
@@ -77,6 +78,8 @@ export class ClosedPeriods extends PeriodDocuments {
    * A round of offers then need not scan all stored periods.
    */
   readonly #unbought = new WeakMap<Wanted['bought'], { readonly of: readonly number[]; readonly periods: readonly number[] }>();
+  /** Caches the results of `sendableRevision`, which is asked for all periods after each acknowledgement. */
+  readonly #sendable = new Map<number, number | null>();
   /** Orders the writes, because views and offers store verdicts while the feed counts late readings and removes periods. */
   readonly #mutex = createQueue();
 
@@ -149,15 +152,43 @@ export class ClosedPeriods extends PeriodDocuments {
     return this.#mutex(async () => {
       const earlier = await this.get(closed.period);
       await super.save(closed);
+      this.#sendable.delete(closed.period);
       if (earlier?.reason || (earlier && earlier.datasetId !== closed.datasetId)) this.#unfit.clear();
     });
   }
 
-  /** Whether the period's dataset has never been uploaded, and no job or offer is about to upload it. */
+  /** Returns the number of the period's newest revision, or null if the period has nothing to send. */
+  async sendableRevision(period: number): Promise<number | null> {
+    const known = this.#sendable.get(period);
+    if (known !== undefined) return known;
+    return this.#mutex(async () => {
+      const closed = await this.get(period);
+      const revision = closed !== undefined && (await this.isIntact(closed)) ? (closed.revision ?? 0) : null;
+      this.#sendable.set(period, revision);
+      return revision;
+    });
+  }
+
+  /** Whether the period has a version that can be sent, and the owner has not deleted its dataset. */
+  async isIntact(closed: ClosedPeriod): Promise<boolean> {
+    const deletion = closed.datasetId && (await loadDeletion(this.#member.openHome.documents, closed.datasetId));
+    return isSendable(closed) && !deletion;
+  }
+
+  /** Marks the period's newest revision as sent, and describes it. Returns null if the period has nothing to send. */
+  async markSent(period: number): Promise<SentRevision | null> {
+    const closed = await this.get(period);
+    this.#sendable.delete(period);
+    if (closed === undefined || !(await this.isIntact(closed))) return null;
+    if (!closed.isSent) await this.save({ ...closed, isSent: true });
+    return describeRevision(this.#member.openHome.documents, closed);
+  }
+
+  /** Whether the period's dataset has never been sent or uploaded, and no job or offer is about to upload it. */
   async isUnsent(period: number): Promise<boolean> {
     const { openHome, agenda } = this.#member;
-    const datasetId = (await this.get(period))?.datasetId;
-    if (!datasetId || agenda.view({ kind: 'dataset', id: datasetId }) !== undefined) return false;
+    const { datasetId, isSent } = (await this.get(period)) ?? {};
+    if (!datasetId || isSent || agenda.view({ kind: 'dataset', id: datasetId }) !== undefined) return false;
     if ((await loadDeletion(openHome.documents, datasetId)) !== undefined) return false;
     if ((await unendedSales(openHome, datasetId)).length > 0) return false;
     return (await openHome.documents.load(datasetDocument(datasetId)))?.state === 'imported';
@@ -231,10 +262,11 @@ export class ClosedPeriods extends PeriodDocuments {
   }
 
   override async remove(period: number): Promise<void> {
-    const datasetId = (await this.get(period))?.datasetId;
-    if (datasetId) await deletePeriodDataset(this.#member, datasetId);
+    const closed = await this.get(period);
+    for (const datasetId of closed ? revisionDatasets(closed) : []) if (datasetId) await deletePeriodDataset(this.#member, datasetId);
     deleteSummaries(this.#member.openHome.folders.periodSummaries('own', this.#listingId), period, period);
     await this.#mutex(() => super.remove(period));
+    this.#sendable.delete(period);
     for (const unfit of this.#unfit.values()) unfit.delete(period);
   }
 }

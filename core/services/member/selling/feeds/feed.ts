@@ -26,7 +26,9 @@ import { closePeriod } from './close-period.ts';
 import { ClosedPeriods } from './closed-periods.ts';
 import { Recorder } from './deadline-recorder.ts';
 import { addChart, isChartable } from './later-chart.ts';
+import { lostColumnError } from './listing.ts';
 import { OpenPeriods } from './open-periods.ts';
+import type { PeriodRevision, SentRevision } from './period-versions.ts';
 import { feedDocument, type StoredFeed, soldColumns } from './records.ts';
 
 export interface FeedPorts {
@@ -57,6 +59,7 @@ export class Feed {
   readonly recorder: Recorder | undefined;
   readonly #clockWatch: ClockWatch;
   readonly #ports: FeedPorts;
+  readonly #listeners = new Set<() => void>();
   #stored: StoredFeed;
   #listing: StoredListing;
   #calendar: Calendar;
@@ -128,19 +131,61 @@ export class Feed {
         await this.#savePosition();
       });
     } finally {
-      this.#ports.member.changed('feeds');
-      this.#ports.selling.wake();
+      this.#announce();
       this.task.wake();
     }
+  }
+
+  /** Calls `listener` whenever the feed may have other periods to send. Returns a function that stops this. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Lists the newest revision of each period that a channel may send now, oldest period first. */
+  async sendable({ first, last }: Pick<Wanted, 'listing' | 'first' | 'last'>): Promise<PeriodRevision[]> {
+    const maySend = await this.#sendingRule();
+    const found: PeriodRevision[] = [];
+    for (const period of this.closed.numbers) {
+      const revision = period >= first && period <= last && maySend(period) ? await this.closed.sendableRevision(period) : null;
+      if (revision !== null) found.push({ period, revision });
+    }
+    return found;
+  }
+
+  /** Marks the newest revision of a period as sent, so it never changes. Returns null if the period must not be sent now. */
+  takeForSending(period: number): Promise<SentRevision | null> {
+    return this.task.mutex(async () => ((await this.#sendingRule())(period) ? this.closed.markSent(period) : null));
+  }
+
+  async #sendingRule(): Promise<(period: number) => boolean> {
+    const listing = await this.#reloadListing();
+    const skipping = skippingVersions(listing);
+    const isReady = this.#isRunning && lostColumnError(this.#stored, newestListing(listing)) === null;
+    return (period) => isReady && !this.open.has(period) && !isSkipped(skipping, period);
+  }
+
+  get #isRunning(): boolean {
+    return this.#stored.state === 'running' && this.#adoption !== undefined;
+  }
+
+  /** After a restored backup, a newer version that skips periods may have been downloaded since the feed's last step. */
+  async #reloadListing(): Promise<StoredListing> {
+    return (await loadListing(this.#ports.member.openHome, this.#stored.listingId)) ?? this.#listing;
+  }
+
+  #announce(): void {
+    this.#ports.selling.wake();
+    this.#ports.member.changed('feeds');
+    for (const listener of this.#listeners) listener();
   }
 
   /**
    * Returns the periods to offer to a subscriber. A period that was reopened for late readings is not offered until it has closed again.
    */
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
-    if (this.#stored.state !== 'running' || this.#adoption === undefined) return [];
-    // Reload the listing. After a restored backup, a newer version that skips periods may have been downloaded since the feed's last step.
-    const skipping = skippingVersions((await loadListing(this.#ports.member.openHome, this.#stored.listingId)) ?? this.#listing);
+    if (!this.#isRunning) return [];
+    const skipping = skippingVersions(await this.#reloadListing());
     const isDue = (period: number) => !this.open.has(period) && wanted.isDue(period) && !isSkipped(skipping, period);
     return this.closed.onSale(this.#stored, { ...wanted, isDue });
   }
@@ -206,14 +251,13 @@ export class Feed {
   }
 
   async #adopt(): Promise<void> {
-    const { member, selling } = this.#ports;
+    const { member } = this.#ports;
     const atMs = member.openHome.clock.nowMs();
     if (this.#adoption !== undefined && (this.#adoption.isComplete || Math.abs(atMs - this.#adoption.atMs) < SLOW_MS)) return;
     const context = { member, feed: this.#stored, closed: this.closed, onRestored: () => this.#suspendRetention() };
     this.#adoption = { atMs, isComplete: await adoptPeriods(context) };
     await this.#removeExpired();
-    selling.wake();
-    member.changed('feeds');
+    this.#announce();
   }
 
   async #closePeriod(period: number): Promise<void> {
@@ -233,8 +277,7 @@ export class Feed {
     }
     if (made !== null) this.recorder?.add(period);
     this.open.delete(period);
-    selling.wake();
-    member.changed('feeds');
+    this.#announce();
     await this.#savePosition();
 
     if (this.recorder === undefined && made !== null) await this.#recordForAbsent(period);

@@ -137,6 +137,14 @@ const periodSchema = z.strictObject({
   /** The dataset that the period had before it was rebuilt. If a crash has prevented its deletion, the next start deletes it. */
   replaced: hexOfLength(32).optional(),
   replacedAtMs: z.int().optional(),
+  /** A revision replaces a version of the period that was already sent or uploaded. The first version has the number 0, the default. */
+  revision: z.int().optional(),
+  /** The number of the latest revision that came from a correction of the machine. */
+  correction: z.int().optional(),
+  /** The datasets of the earlier revisions, by their numbers. Null stands for a revision without rows. */
+  superseded: z.array(hexOfLength(32).nullable()).optional(),
+  /** Set before this revision is sent through a channel. From then on, it never changes. */
+  isSent: z.literal(true).optional(),
 });
 export const periodDocument = documentFamily('period-', periodSchema);
 export type ClosedPeriod = z.infer<typeof periodSchema>;
