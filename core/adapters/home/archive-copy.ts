@@ -41,7 +41,8 @@ function withDatabase<Result>(path: string, work: (database: DatabaseSync) => Pr
  * As in the rest of a home, a damaged document prevents the backup, but one damaged table of readings does not.
  */
 async function check(copy: DatabaseSync, archive: string, { signal, loose }: CopyOptions): Promise<ArchivedCounts> {
-  for (const table of ['request', 'delivery'])
+  const tables = copy.prepare("SELECT name FROM sqlite_schema WHERE name IN ('feed', 'permission', 'message', 'run')").all();
+  for (const table of ['request', 'delivery', ...tables.map(({ name }) => name)])
     if (copy.prepare(`PRAGMA integrity_check(${table})`).get()?.integrity_check !== 'ok')
       throw archiveUnreadable(archive, 'its structure is damaged');
   const rowsAfter = copy.prepare(`SELECT rowid, path, checksum, iif(path GLOB '*.sealed', bytes, NULL) AS document,

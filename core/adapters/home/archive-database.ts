@@ -10,6 +10,8 @@ import { say, verbatim } from '../../base/sentence.ts';
 import { replacing, writeFailure } from '../system/atomic-file.ts';
 
 const FORMAT = 1;
+/** An archive gets this format with its first data message. Until then, Vouchsafe 0.4.0 can open it. */
+export const FORMAT_WITH_MESSAGES = 2;
 /**
  * How long to wait for the file's lock. A reader is blocked by one commit at most.
  * A writer could be blocked for a whole backup, so it gives up early.
@@ -33,6 +35,20 @@ CREATE INDEX delivery_seconds ON delivery (seconds);
 CREATE INDEX delivery_reopened ON delivery (offerId) WHERE current = 0;
 PRAGMA user_version = ${FORMAT}; COMMIT`;
 
+/** The statements that add the tables for data messages (archive-messages.ts). `bytes` is 0 if a message has no data in the home. */
+export const messageMigration = [
+  'CREATE TABLE feed (key INTEGER PRIMARY KEY, buyer TEXT, listingId TEXT, arrivedMs INT, UNIQUE (buyer, listingId)) STRICT',
+  'CREATE TABLE permission (key INTEGER PRIMARY KEY, keyOfferId TEXT UNIQUE, owner TEXT, terms TEXT) STRICT',
+  `CREATE TABLE message (
+    feed INT, period INT, revision INT, offerId TEXT UNIQUE, permission INT, datasetId BLOB, root BLOB, arrivedMs INT, bytes INT,
+    PRIMARY KEY (feed, period, revision)
+  ) STRICT, WITHOUT ROWID`,
+  `CREATE TABLE run (
+    feed INT, first INT, count INT, subscriptionId TEXT, version INT, revision INT, isEmpty INT, PRIMARY KEY (feed, first)
+  ) STRICT, WITHOUT ROWID`,
+  `PRAGMA user_version = ${FORMAT_WITH_MESSAGES}`,
+];
+
 /** @throws AppError `DISK_*` */
 export async function createDatabase(path: string): Promise<void> {
   await replacing(path, async (partial) => {
@@ -55,7 +71,7 @@ export function openDatabase(path: string): DatabaseSync {
   try {
     database.exec(`PRAGMA busy_timeout = ${BUSY_MS.read}; PRAGMA synchronous = EXTRA; PRAGMA fullfsync = ON; PRAGMA secure_delete = ON`);
     const format = database.prepare('PRAGMA user_version').get()?.user_version;
-    if (format !== FORMAT) throw archiveUnreadable(path, `unknown format ${format}`);
+    if (format !== FORMAT && format !== FORMAT_WITH_MESSAGES) throw archiveUnreadable(path, `unknown format ${format}`);
     return database;
   } catch (error) {
     database.close();

@@ -2,7 +2,7 @@
  * A buyer who subscribes to a machine's readings gets a "delivery" for each period, such as an hour.
  * Every delivery adds small files to the buyer's home, the folder with its keys and data.
  * The archive moves the files of finished deliveries into one SQLite file (docs/spec/formats-files.md, "The archive").
- * Each file keeps its path and stays encrypted. The other columns hold only what the blockchain already shows about the purchase.
+ * Each file keeps its path and stays encrypted. The other columns hold ids, hashes and times, but no reading and no name.
  * Invariant: a file is deleted from the home's folder only after it is committed here.
  * If it exists in both places, the copy in the folder counts.
  */
@@ -13,6 +13,7 @@ import { crc32 } from 'node:zlib';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { archiveFailure, archiveUnreadable, BUSY_MS, createDatabase, openDatabase } from './archive-database.ts';
+import { ArchivedMessages } from './archive-messages.ts';
 
 export const archiveFile = 'archive.sqlite';
 const DELIVERIES_WITH_REQUESTS = 'delivery JOIN request ON key = delivery.request';
@@ -58,6 +59,11 @@ export class Archive {
   readonly path: string;
   /** Grows with each change by this process. */
   revision = 0;
+  readonly messages = new ArchivedMessages({
+    rows: (sql, ...values) => this.#rows(sql, ...values),
+    run: (sql, ...values) => this.#run(sql, ...values),
+    write: (work) => this.#write(work),
+  });
   readonly #home: string;
   readonly #statements = new Map<string, StatementSync>();
   #database: DatabaseSync | undefined;
@@ -184,10 +190,11 @@ export class Archive {
   /** Deletes the data of purchases, and overwrites its bytes. Their documents stay. @throws AppError `HOME_BUSY`, `DISK_*` */
   removeData(offerIds: readonly string[]): void {
     const paths = offerIds.flatMap((offerId) => this.paths(`received/${offerId}/`));
-    if (paths.length === 0 && !offerIds.some((offerId) => this.has(offerId))) return;
+    if (paths.length === 0 && !offerIds.some((offerId) => this.has(offerId) || this.messages.find(offerId))) return;
     this.#write(() => {
       for (const path of paths) this.#run('DELETE FROM file WHERE path = ?', path);
       this.#run(`UPDATE delivery SET hasData = 0 WHERE offerId ${IN_JSON_ARRAY}`, JSON.stringify(offerIds));
+      if (this.messages.hasTables) this.#run(`UPDATE message SET bytes = 0 WHERE offerId ${IN_JSON_ARRAY}`, JSON.stringify(offerIds));
       this.#recount(offerIds);
     });
   }

@@ -12,6 +12,7 @@ import type { Proved } from './as-listed.ts';
 import type { Delivery } from './delivery.ts';
 import { chainPrice } from './order.ts';
 import { PeriodSet } from './period-set.ts';
+import { SentPeriods, type SentRevision } from './sent-periods.ts';
 
 /** The market's minimum price, which even a free period costs on the chain. */
 export const FREE_WEI = chainPrice(0n);
@@ -66,6 +67,12 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly isArchived?: true;
   /** Set for a {@link KeptPeriod}. The chain may lack its offer and its request. Its price is zero, because nothing is paid. */
   readonly kept?: 'free' | 'unpaid';
+  /** Set if the period came through a channel. Its price is zero, and `offerId` is the id of its message, which the chain lacks. */
+  readonly isSent?: true;
+  /** A sold period has none, which counts as 0. */
+  readonly revision?: number;
+  /** Whether a correction has left no rows. There is no data then. */
+  readonly isEmpty?: boolean;
 }
 
 /** A period whose data the buyer has kept, although its sale vanished from the chain when the network was restored from a backup. */
@@ -113,7 +120,35 @@ class ArchivedPeriod implements PaidPeriod {
   }
 }
 
+class SentPeriod implements PaidPeriod {
+  readonly isSent = true;
+  readonly price = 0n;
+  readonly period: number;
+  readonly subscriptionId: Hex;
+  readonly version: number;
+  readonly revision: number;
+  readonly isEmpty: boolean;
+  readonly #sent: SentPeriods;
+  #id: string | undefined;
+
+  constructor(sent: SentPeriods, period: number, { subscriptionId, version, revision, isEmpty }: SentRevision) {
+    this.period = period;
+    this.subscriptionId = subscriptionId;
+    this.version = version;
+    this.revision = revision;
+    this.isEmpty = isEmpty;
+    this.#sent = sent;
+  }
+
+  get offerId(): string {
+    this.#id ??= this.#sent.idOf(this.period, this.revision);
+    return this.#id;
+  }
+}
+
 export class FeedBooks {
+  /** The periods that came through a channel. They count as paid, and replace a sale of the same period. */
+  readonly sent: SentPeriods;
   /** The requests in the order of their publication. */
   readonly requests = new Map<Hex, FeedRequest>();
   /** The offers that are open or sold, and those that were bought and refunded. */
@@ -131,6 +166,11 @@ export class FeedBooks {
   readonly #byOrigin = new Map<string, Set<string>>();
   readonly #paidWei = new Map<Hex, bigint>();
   readonly #freeWei = new Map<Hex, bigint>();
+  readonly #sold = new PeriodSet();
+
+  constructor(sent = new SentPeriods([], String)) {
+    this.sent = sent;
+  }
 
   noteRequest(request: FeedRequest): void {
     this.requests.set(request.requestId, request);
@@ -142,6 +182,7 @@ export class FeedBooks {
    */
   noteArchived(request: FeedRequest, periods: readonly number[], offerOf: ArchivedRequest['offerOf']): void {
     this.#archived.push({ request, periods: PeriodSet.of(periods), offerOf });
+    for (const period of periods) this.#sold.add(period);
     this.#charge(request, periods.length);
   }
 
@@ -153,15 +194,27 @@ export class FeedBooks {
   }
 
   /**
-   * Lists each paid or kept period once, the archived ones first.
-   * Archived periods that the filters exclude are skipped without being visited.
+   * Lists each paid, kept or sent period once, the archived ones first.
+   * Archived and sent periods that the filters exclude are skipped without being visited.
    */
   payments(periodFilter = everything, except?: PeriodSet): PaidPeriod[] {
     const archived = this.#archived.flatMap((some) =>
       some.periods.list(periodFilter(some.request.subscriptionId), except).map((period) => new ArchivedPeriod(some, period)),
     );
     const kept = [...this.kept.values()].filter((each) => this.deliveryFor(each.period, periodFilter) === each);
-    return [...archived, ...[...this.unarchived, ...kept].filter((paid) => isWanted(paid, periodFilter) && !except?.has(paid.period))];
+    const others = [...this.unarchived, ...kept].filter((paid) => isWanted(paid, periodFilter) && !except?.has(paid.period));
+    const sent = this.sent.runs.flatMap(({ first, count, value }) => {
+      const periods = new PeriodSet([[first, count]]).list(periodFilter(value.subscriptionId), except);
+      return periods.map((period) => new SentPeriod(this.sent, period, value));
+    });
+    return [...archived, ...others].filter(({ period }) => this.sent.get(period) === undefined).concat(sent);
+  }
+
+  /** Lists at least the periods that have got a revision since `sent.changes` had this value. With 0, it lists all revised periods. */
+  revisedSince(changes: number): PaidPeriod[] {
+    const revised = this.sent.setSince(changes).filter(({ value }) => value.revision > 0);
+    const periods = new Set(revised.flatMap(({ first, count }) => new PeriodSet([[first, count]]).list()));
+    return [...periods].flatMap((period) => this.paidFor(period) ?? []);
   }
 
   paidRuns(subscriptionId: Hex): PaidRun[] {
@@ -170,6 +223,7 @@ export class FeedBooks {
     return [
       ...archived.flatMap(({ request, periods }) => periods.runs.map(([first, count]) => ({ first, count, price: request.price }))),
       ...others.map(({ period, price }) => ({ first: period, count: 1, price })),
+      ...this.#unsoldRuns(subscriptionId),
     ];
   }
 
@@ -177,7 +231,11 @@ export class FeedBooks {
   paidCount(only?: Hex): number {
     const counts = ({ subscriptionId }: { readonly subscriptionId: Hex }) => subscriptionId === (only ?? subscriptionId);
     const archived = this.#archived.filter(({ request }) => counts(request));
-    return archived.reduce((sum, { periods }) => sum + periods.size, [...this.unarchived, ...this.#freeKept()].filter(counts).length);
+    const sent = this.#unsoldRuns(only).reduce((sum, { count }) => sum + count, 0);
+    return archived.reduce(
+      (sum, { periods }) => sum + periods.size,
+      sent + [...this.unarchived, ...this.#freeKept()].filter(counts).length,
+    );
   }
 
   /** Counts the periods that one subscription has paid for or has kept. */
@@ -197,8 +255,7 @@ export class FeedBooks {
 
   /** The highest paid period, or -1. */
   get lastPaid(): number {
-    const archived = Math.max(-1, ...this.#archived.map(({ periods }) => periods.last));
-    return this.unarchived.reduce((highest, { period }) => Math.max(highest, period), archived);
+    return Math.max(this.#sold.last, this.sent.last);
   }
 
   /**
@@ -207,7 +264,7 @@ export class FeedBooks {
    */
   lastPayments(first: number): PaidPeriod[] {
     const highest = Math.max(...this.#archived.map(({ periods }) => periods.last));
-    const archived = highest >= first ? this.paidFor(highest) : undefined;
+    const archived = highest >= first ? this.soldFor(highest) : undefined;
     return [archived, this.unarchived.findLast(({ period }) => period >= first)].filter((paid) => paid !== undefined);
   }
 
@@ -218,11 +275,12 @@ export class FeedBooks {
     else this.unpaid.set(offerId, offer);
     if (state !== 'paid' || this.#paidOffers.has(offerId)) return;
     this.#paidOffers.add(offerId);
-    const earlier = delivery === null ? undefined : this.paidFor(delivery.period);
+    const earlier = delivery === null ? undefined : this.soldFor(delivery.period);
     if (earlier?.offerId !== offerId) this.#charge(offer, 1);
     if (delivery === null || earlier !== undefined) return;
     const paid = { offerId, subscriptionId, period: delivery.period, price, version: this.versionOf(offer) };
     this.#byPeriod.set(paid.period, paid);
+    this.#sold.add(paid.period);
     this.unarchived.push(paid);
     this.#noteOrigin(offer.owner, delivery.listing, offerId);
   }
@@ -251,6 +309,12 @@ export class FeedBooks {
   }
 
   paidFor(period: number): PaidPeriod | undefined {
+    const sent = this.sent.get(period);
+    return sent === undefined ? this.soldFor(period) : new SentPeriod(this.sent, period, sent);
+  }
+
+  /** Returns a period's payment on the chain, even if a revision has replaced its data. */
+  soldFor(period: number): PaidPeriod | undefined {
     const archived = this.#archived.findLast(({ periods }) => periods.has(period));
     return archived === undefined ? this.#byPeriod.get(period) : new ArchivedPeriod(archived, period);
   }
@@ -285,6 +349,12 @@ export class FeedBooks {
   chargedWei(subscriptionId: Hex): bigint {
     const sold = this.unpaidOf(subscriptionId).filter(({ state }) => state === 'sold');
     return sold.reduce((sum, { price }) => sum + price, this.paidWei(subscriptionId));
+  }
+
+  /** Returns the sent periods that replace no sale, of one subscription or of all. */
+  #unsoldRuns(only?: Hex): PaidRun[] {
+    const own = this.sent.runs.filter(({ value }) => only === undefined || value.subscriptionId === only);
+    return own.flatMap(({ first, count }) => this.#sold.absentRuns([first, count])).map(([first, count]) => ({ first, count, price: 0n }));
   }
 
   #freeKept(): PaidPeriod[] {

@@ -67,6 +67,17 @@ export class PeriodSet {
     return periods;
   }
 
+  /** Returns the parts of a run that the set lacks. */
+  absentRuns(run: PeriodRun): PeriodRun[] {
+    const absent: PeriodRun[] = [];
+    for (let first = this.#nextAbsent(run[0]); first < endOf(run); ) {
+      const end = Math.min(endOf(run), this.#runs[this.#placeOf(first) + 1]?.[0] ?? Infinity);
+      absent.push([first, end - first]);
+      first = this.#nextAbsent(end);
+    }
+    return absent;
+  }
+
   /** Returns the first period from this one on that the set lacks. */
   #nextAbsent(period: number): number {
     const index = this.#placeOf(period);

@@ -16,6 +16,7 @@ import type { Guard } from '../../../../sharing/workflows/outbox.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
+import { findMessage } from '../channels/stored-messages.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
@@ -96,6 +97,7 @@ async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberCont
   await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
 }
 
+export const emptiedByCorrection = say`The owner has corrected this period, and it has no rows now.`;
 export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged or larger than agreed. It is not used.`;
 
 /**
@@ -104,14 +106,18 @@ export const notFromOwner = say`The data fails its check: the owner has not seal
  * listing and period in `sealedFor`, because a forged chain could present any earlier purchase as this delivery.
  */
 export async function whyAbsent(openHome: ReadingHome, offerId: string, sealedFor: SealedFor | null): Promise<LocalizedText | null> {
-  const work = await loadPurchase(openHome, offerId);
+  const message = findMessage(openHome, offerId);
+  if (message?.datasetId === null) return emptiedByCorrection;
+  const work = message === undefined ? await loadPurchase(openHome, offerId) : undefined;
   // A purchase that is repeated after a restore starts its record again, but the earlier data stays usable.
-  if (hasPassedCheck(work) || (await isKept(openHome, offerId))) {
+  if (message !== undefined || hasPassedCheck(work) || (await isKept(openHome, offerId))) {
     if (!hasReceived(openHome, offerId)) return say`The data of this purchase is deleted from this computer.`;
     return sealedFor === null || (await isReceivedFor(openHome, offerId, sealedFor)) ? null : notFromOwner;
   }
   if (work?.state === 'ended') return sealedFor ? notFromOwner : say`The judges found the data correct, but it fails its check here.`;
-  return (await openHome.index.reading(() => isStillServed(openHome, offerId)))
+  // The chain has no offer for a data message, and the storage nodes do not keep it.
+  const isUnsoldOrServed = async () => (await openHome.trade.offer(BigInt(offerId))) === null || isStillServed(openHome, offerId);
+  return (await openHome.index.reading(isUnsoldOrServed))
     ? say`The data is not on this computer.`
     : say`The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.`;
 }

@@ -18,6 +18,7 @@ import { orderIn } from '../../../../sharing/listings/order.ts';
 import { describedHash } from '../../../../sharing/trade/messages.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import type { ReadingHome } from '../../home/ports.ts';
+import { sentPeriodsOf } from '../channels/stored-messages.ts';
 import { splitOffers } from '../purchases/archived-offers.ts';
 import { keptPeriods } from '../purchases/kept-deliveries.ts';
 
@@ -88,7 +89,7 @@ export class Bookkeeper {
       const known = this.#books;
       // Drop the cached books until this update has succeeded, so that a failure cannot leave them with half of a block applied.
       this.#books = undefined;
-      const books = known ?? new FeedBooks();
+      const books = known ?? new FeedBooks(sentPeriodsOf(this.#openHome, { buyer: this.#account.address, listingId: this.#listingId }));
       const { requests, offers } = this.#changed;
       if (known === undefined) {
         for (const requestId of requestsByListing(tables, hash, this.#account.address).get(this.#listingId) ?? [])

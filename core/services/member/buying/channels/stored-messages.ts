@@ -1,0 +1,33 @@
+/** Reads what a buyer's home has stored of data messages, the periods that came through a channel (docs/spec/channel-receiving.md). */
+import { archiveOf } from '../../../../adapters/home/archive.ts';
+import type { ArchivedMessage, ReceivedFeed } from '../../../../adapters/home/archive-messages.ts';
+import { assert } from '../../../../base/assert.ts';
+import { messageIdOf } from '../../../../sharing/channels/channel.ts';
+import { SentPeriods } from '../../../../sharing/listings/sent-periods.ts';
+import type { LocalHome } from '../../home/ports.ts';
+import { nameAtPayment } from '../purchases/owner-names.ts';
+
+const loaded = new WeakMap<LocalHome, Map<string, SentPeriods>>();
+
+/** Returns the periods that a feed has sent. All subscriptions of the feed share the result, so each sees what another receives. */
+export function sentPeriodsOf(openHome: LocalHome, feed: ReceivedFeed): SentPeriods {
+  const byFeed = loaded.get(openHome) ?? new Map<string, SentPeriods>();
+  const name = `${feed.buyer} ${feed.listingId}`;
+  const idOf = (period: number, revision: number) => messageIdOf(feed, period, revision);
+  const sent = byFeed.get(name) ?? new SentPeriods(archiveOf(openHome.home).messages.runs(feed), idOf);
+  loaded.set(openHome, byFeed.set(name, sent));
+  return sent;
+}
+
+/** Returns the message with this id, or undefined for any other id, such as an offer's. */
+export function findMessage({ home }: Pick<LocalHome, 'home'>, offerId: string): ArchivedMessage | undefined {
+  return archiveOf(home).messages.find(offerId);
+}
+
+/** Returns what the buyer's table records of a stored message. The owner's name is the one from the key trade. */
+export async function describeMessage(openHome: LocalHome, offerId: string) {
+  const message = findMessage(openHome, offerId);
+  assert(message !== undefined, 'only a stored message is written to a table');
+  const { root, terms, revision, datasetId, keyOfferId } = message;
+  return { root, terms, revision, isEmpty: datasetId === null, ownerName: (await nameAtPayment(openHome, keyOfferId))?.name };
+}
