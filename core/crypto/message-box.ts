@@ -14,7 +14,16 @@ import type { Random } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 
 type BoxPurpose =
-  'identity-key' | 'proxy-share' | 'key-part' | 'preview' | 'listing' | 'listing-preview' | 'sealed-listing' | 'inner-key' | 'fleet-letter';
+  | 'identity-key'
+  | 'proxy-share'
+  | 'key-part'
+  | 'preview'
+  | 'listing'
+  | 'listing-preview'
+  | 'sealed-listing'
+  | 'inner-key'
+  | 'channel-key'
+  | 'fleet-letter';
 
 export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;

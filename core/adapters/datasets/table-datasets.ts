@@ -401,6 +401,15 @@ export class TableDatasets extends HomeFolders {
     return addDeliveries(target, deliveries, (offerId, work) => withTable(this.receivedFiles(offerId), work), signal);
   }
 
+  /** Returns the first cell of a received table's column, or null if there is no such column of texts. */
+  firstReceivedText(offerId: string, position: number): Promise<string | null> {
+    return withTable(this.receivedFiles(offerId), async (table) => {
+      if (table.columns[position]?.kind !== 'text') return null;
+      for await (const block of table.texts(position)) return block[0] ?? null;
+      return null;
+    });
+  }
+
   receivedExtent(offerId: string): Promise<Extent> {
     return withTable(this.receivedFiles(offerId), extentOf);
   }

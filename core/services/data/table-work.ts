@@ -135,6 +135,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   receivedCoverage: { takes: [offerIdText, periodPromise, periodNumber] },
   isRoundedToFit: { takes: [offerIdText] },
   checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names] },
+  firstReceivedText: { takes: [offerIdText, z.int().min(0)] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
   deliveriesHeld: { takes: [growingTarget, periodList] },
   deliveryFiles: { takes: [growingTarget, periodNumber] },

@@ -58,6 +58,8 @@ export interface SubscriptionSnapshot {
   /** The time of the newest final block. A wrong clock of this computer cannot move it. */
   readonly blockSeconds: number;
   readonly nowSeconds: number;
+  /** Set if the subscription switches between periods and a channel, or must replace a failed key trade. */
+  readonly needsKeyRequest?: boolean;
 }
 
 /** An offer at the moment of its purchase. */
@@ -287,6 +289,7 @@ export function requestStep(snapshot: SubscriptionSnapshot, times: RequestTimes 
   if (newest?.version !== subscribed.version) return { kind: 'publish' };
   if (newest.limits?.revision !== limitsOf(snapshot).revision) return { kind: 'publish' };
   if (isOver(snapshot, times) || periodsLeft(snapshot) === 0) return null;
+  if (snapshot.needsKeyRequest) return { kind: 'publish' };
   const isLast = newest.deadline >= endSeconds(snapshot) + times.late;
   // Replace a request that a fast clock made too long, once that clock has been corrected.
   const isTooLong = isRefused(newest, times) && newest.deadline > nowSeconds + times.life;

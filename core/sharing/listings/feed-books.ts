@@ -39,6 +39,8 @@ export interface FeedRequest {
   readonly isClosed: boolean;
   /** The subscription's limits as this request states them, or null if this program cannot read them. */
   readonly limits: Limits | null;
+  /** Set if the request asks for the key of this share's channel. */
+  readonly channel?: { readonly shareId: Hex } | undefined;
 }
 
 export interface FeedOffer {
@@ -153,6 +155,8 @@ export class FeedBooks {
   readonly requests = new Map<Hex, FeedRequest>();
   /** The offers that are open or sold, and those that were bought and refunded. */
   readonly unpaid = new Map<string, FeedOffer>();
+  /** The offers of a channel's keys, except those that ended unsold. They are no deliveries, so no other list has them. */
+  readonly keyTrades = new Map<string, FeedOffer>();
   /** The paid periods that {@link noteOffer} has added, in the order of the calls. */
   readonly unarchived: PaidPeriod[] = [];
   /**
@@ -271,7 +275,10 @@ export class FeedBooks {
   /** Records an offer's current state. Recording the same state twice changes nothing. */
   noteOffer(offer: FeedOffer): void {
     const { offerId, subscriptionId, state, price, delivery } = offer;
-    if (state === 'paid' || state === 'unsold') this.unpaid.delete(offerId);
+    const isKeyTrade = delivery === null && this.requests.get(offer.requestId)?.channel !== undefined;
+    if (isKeyTrade && state !== 'unsold') this.keyTrades.set(offerId, offer);
+    else this.keyTrades.delete(offerId);
+    if (isKeyTrade || state === 'paid' || state === 'unsold') this.unpaid.delete(offerId);
     else this.unpaid.set(offerId, offer);
     if (state !== 'paid' || this.#paidOffers.has(offerId)) return;
     this.#paidOffers.add(offerId);

@@ -40,6 +40,8 @@ export const orderSchema = z.object({
   subscription: z.object({ id: hexOfLength(32), first: periodNumber, last: periodNumber }).exactOptional(),
   /** Set if the subscriber accepts periods that lack a column because it was added later. Older releases would refuse those offers. */
   narrower: z.literal(true).exactOptional(),
+  /** Set if the maker of an invited machine asks for a channel's key instead of periods. Version 0.4.0 ignores it, and sells periods. */
+  channel: z.literal(1).exactOptional(),
 });
 export type Order = z.infer<typeof orderSchema>;
 

@@ -58,6 +58,8 @@ const commonFields = z.strictObject({
       listingId: hexOfLength(32),
       terms: hexOfLength(32).nullable(),
       delivery: deliverySchema.exactOptional(),
+      /** Set if the offer sells the key of a feed's channel instead of a period. */
+      isKeyTrade: z.literal(true).exactOptional(),
       /**
        * Set if the owner has no exclusive trade.
        * The search for overlapping datasets is then skipped, because it could find no conflict, and would get slower with each delivery.

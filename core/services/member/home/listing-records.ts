@@ -4,6 +4,7 @@
  * Apart from a restore, only selling/listings/own-listings.ts writes these documents.
  */
 import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
 import { type Documents, documentFamily, recordReader } from '../../../sharing/documents/documents.ts';
 import { type Listing, listingSchema, signedListingSchema } from '../../../sharing/listings/listing.ts';
 import { shareSchema } from '../../../sharing/listings/share-rules.ts';
@@ -24,6 +25,8 @@ const storedSchema = z.strictObject({
   /** The dataset that the owner chose to list. Set only if the listing actually sells a copy of it that lacks the original file. */
   sourceId: hexOfLength(32).exactOptional(),
   shares: z.array(shareSchema).exactOptional(),
+  /** The shares that have had a channel, by id. `off` means that the owner has since agreed to sell that share's periods again. */
+  channels: z.record(z.string(), z.enum(['on', 'off'])).exactOptional(),
   /** The time of the backup from which a feed for partners was restored. The next confirmation of a partner removes it. */
   backupAtMs: z.int().exactOptional(),
 });
@@ -36,6 +39,9 @@ export function storedListings(openHome: LocalHome): Promise<StoredListing[]> {
 }
 
 export const newestListing = ({ versions }: StoredListing): Listing => (versions.at(-1) as Version).listing;
+
+/** Whether a share's periods travel only through its channel, and are never sold (docs/spec/key-trades.md). */
+export const hasChannel = ({ channels }: StoredListing, shareId: Hex): boolean => channels?.[shareId] === 'on';
 
 /** Notes the time of a restored backup in each feed for partners. A feed that is unconfirmed since an earlier restore keeps its time. */
 export async function noteRestoredFeeds(documents: Documents, backupAtMs: number): Promise<void> {

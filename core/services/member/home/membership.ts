@@ -134,6 +134,11 @@ export class Membership {
     if (!this.#identity.hasArchive) await this.#changeIdentity((identity) => ({ ...identity, hasArchive: true }));
   }
 
+  /** Marks the home so that version 0.4.0 refuses to open it. Call this before saving anything about a fleet's channels. */
+  async noteChannels(): Promise<void> {
+    if (!this.#identity.hasChannels) await this.#changeIdentity((identity) => ({ ...identity, hasChannels: true }));
+  }
+
   /** Stores how many coins this delegate keeps for itself when it pays out its earnings. */
   setWorkingBalance(wei: bigint): Promise<void> {
     return this.#changeIdentity((identity) => {

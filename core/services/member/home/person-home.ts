@@ -50,6 +50,11 @@ const holderSchema = z.strictObject({
    * An older program would miss the archived purchases, so this field makes it refuse the home too.
    */
   hasArchive: z.literal(true).exactOptional(),
+  /**
+   * Set once a fleet's periods travel through channels instead of sales.
+   * Version 0.4.0 would trade those periods again in public, so this field makes that version refuse the home.
+   */
+  hasChannels: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });

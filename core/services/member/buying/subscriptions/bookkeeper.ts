@@ -145,6 +145,7 @@ export class Bookkeeper {
       deadline: Number(deadline),
       isClosed: tables.named('Closed', requestId).length > 0,
       limits: limitsIn(words, this.#account.privateKey, order.subscription.last),
+      channel: order.channel && order.share && { shareId: order.share.id },
     });
   }
 }

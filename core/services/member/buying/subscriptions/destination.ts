@@ -29,6 +29,7 @@ export interface FleetMembership extends FleetRequirements {
   readonly machine: string;
   readonly tableId: Hex;
   readonly checkColumns?: true | undefined;
+  readonly recordsPeriods?: true | undefined;
   /** The first period (numbered time span) to buy from this feed. The machine's earlier feeds have supplied the periods before it. */
   readonly firstPeriod?: number | undefined;
 }

@@ -39,6 +39,8 @@ const fleetSchema = z.strictObject({
   template: templateSchema,
   /** If set, the table and exports have extra columns that say whether each period has met the template. */
   checkColumns: z.literal(true).optional(),
+  /** If set, each period of an invited machine is a sale on the chain, and no channel is used. */
+  recordsPeriods: z.literal(true).optional(),
   into: z.string(),
   ...storedDestination,
   machines: z.array(machineSchema),
@@ -101,11 +103,20 @@ export class FleetRecords {
   #set(records: readonly FleetRecord[]): void {
     this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs);
     this.#destinations.clear();
-    for (const { name, tableId, template, checkColumns, machines, into, compact, bucket, keepDays } of records)
+    for (const { name, tableId, template, checkColumns, recordsPeriods, machines, into, compact, bucket, keepDays } of records)
       for (const machine of machines)
         for (const listingId of listingsOf(machine)) {
           const firstPeriod = listingId === machine.listingId ? machine.firstPeriod : undefined;
-          const fleet = { name, tableId, template, checkColumns, machine: machine.name, customer: machine.customer, firstPeriod };
+          const fleet = {
+            name,
+            tableId,
+            template,
+            checkColumns,
+            recordsPeriods,
+            machine: machine.name,
+            customer: machine.customer,
+            firstPeriod,
+          };
           this.#destinations.set(listingId, { into, compact, bucket, keepDays, fleet });
         }
   }

@@ -12,6 +12,7 @@ import { english, type LocalizedText, type Sentence, say } from '../../../../bas
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import type { ChainChanges, IndexedEvent } from '../../../../sharing/chain/chain-index.ts';
+import { keyRules, keyTradesOf, openKeyOffers } from '../../../../sharing/channels/key-rules.ts';
 import {
   acceptedElsewhere,
   isStoppedOnChain,
@@ -19,6 +20,7 @@ import {
   nextDeadline,
   offerReplaced,
   openOffers,
+  purchaseRules,
   refusal,
   refusalOf,
   requestStep,
@@ -27,7 +29,7 @@ import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
 import { keepsVersion } from '../../../../sharing/listings/later-chart.ts';
 import { limitsField } from '../../../../sharing/listings/limits.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
-import { buildOrderRequirement } from '../../../../sharing/listings/order.ts';
+import { buildOrderRequirement, type Order } from '../../../../sharing/listings/order.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { transientErrors } from '../../../../sharing/messages/service-ports.ts';
 import { draftRequest } from '../../../../sharing/trade/request-workflow.ts';
@@ -37,6 +39,7 @@ import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
+import { ChannelKeys } from '../channels/keys.ts';
 import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
 import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../orders/automatic-purchase.ts';
 import { judgesKnowDeliveries } from '../purchases/delivery-check.ts';
@@ -70,6 +73,7 @@ export class Subscription {
   readonly task: Task;
   readonly collector: Collector;
   readonly versions: Versions;
+  readonly keys: ChannelKeys;
   readonly contents: Contents;
   readonly checks: TemplateChecks;
   /**
@@ -97,6 +101,7 @@ export class Subscription {
     this.#fleets = fleets;
     this.#account = member.openHome.keysOf(record.pseudonymIndex).account;
     this.versions = new Versions(member.openHome, record);
+    this.keys = new ChannelKeys(member, this);
     this.contents = new Contents(member.openHome, this.versions);
     this.#events = new DeliveryEvents(member, this);
     this.checks = new TemplateChecks(member, this);
@@ -189,7 +194,7 @@ export class Subscription {
         else if (work?.state === 'refused') refused.add(offerId);
       }
 
-      this.lastSnapshot = {
+      const snapshot = {
         subscribed: subscribedIn(this.record),
         books,
         cleared,
@@ -201,6 +206,7 @@ export class Subscription {
         isFeedEnded: this.versions.newest.ended,
         gaps: this.collector.gaps,
       };
+      this.lastSnapshot = { ...snapshot, needsKeyRequest: this.keys.update(snapshot) };
       return this.lastSnapshot;
     });
   }
@@ -248,6 +254,7 @@ export class Subscription {
   /** Publishes the next request if it is due, and closes those of a stopped subscription. The caller must hold the task's mutex. */
   async reconcileRequests(caller: Caller): Promise<void> {
     const { openHome } = this.#member;
+    if (this.keys.awaitsNodes && isActiveSubscription(await this.snapshot())) await this.keys.checkNodes();
     for (let hasPublished = false; ; ) {
       const snapshot = await this.#skipEarlierFeeds(await this.adoptVersion());
       const step = requestStep(snapshot);
@@ -309,16 +316,21 @@ export class Subscription {
 
     const claim = await claimFor(openHome, listing, this.#account);
     const order = buildOrderRequirement({ listing, secret }, address, { id, first, last: limits.last }, claim);
-    const description = { ...order, limits: limitsField(openHome.random, privateKey, limits) };
+    const asksForKey = this.keys.isWanted;
+    if (asksForKey) await openHome.membership.noteChannels();
+    const ordered: Order = asksForKey ? { ...order.for, channel: 1 } : order.for;
+    const description = { ...order, for: ordered, limits: limitsField(openHome.random, privateKey, limits) };
     const terms = termsFor(listing, nextDeadline(snapshot));
     const draft = draftRequest(tradeTools(openHome), openHome.keysOf(pseudonymIndex), description, terms);
 
     const guard = signingGuard(this.#member, address, signal, async () => {
       const now = await this.snapshot();
       const isDue = requestStep(now)?.kind === 'publish' && limitsOf(now).revision === limits.revision;
-      return isDue && now.subscribed.version === listing.version ? null : say`The subscription has changed.`;
+      const isSame = now.subscribed.version === listing.version && this.keys.isWanted === asksForKey;
+      return isDue && isSame ? null : say`The subscription has changed.`;
     });
     await publishDraft(openHome, draft, { signal, onState: (step) => onProgress({ step, fraction: null }) }, guard);
+    this.keys.notePublished(asksForKey);
   }
 
   /**
@@ -327,19 +339,22 @@ export class Subscription {
    */
   async #round(caller: Caller): Promise<number | null> {
     this.collector.watch(this.task);
+    for (const [offerId, { atMs }] of this.setAside)
+      if (Math.abs(this.#member.openHome.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
     const failures: unknown[] = [];
     const attempt = <Result>(step: Promise<Result>) => step.catch((error: unknown) => void failures.push(error));
     await attempt(this.reconcileRequests(caller));
+    const hasTriedKey = await attempt(this.#buyKey(caller));
     const hasTried = await attempt(this.#buyNext(caller));
     await attempt(this.fillTable(caller));
     const pauseMs = await attempt(this.#finishRound());
     if (failures.length > 0) throw failures[0];
-    return hasTried ? 0 : (pauseMs ?? null);
+    return hasTried || hasTriedKey ? 0 : (pauseMs ?? null);
   }
 
   /** Finishes the purchases in progress, and then tries to buy the oldest period that the rules allow. Returns whether there was one. */
   async #buyNext(caller: Caller): Promise<boolean> {
-    const { openHome, throttles } = this.#member;
+    const { throttles } = this.#member;
     let snapshot = await this.snapshot();
     await this.#events.begin(snapshot);
     for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
@@ -348,18 +363,34 @@ export class Subscription {
         snapshot = await this.snapshot();
       }
 
-    for (const [offerId, { atMs }] of this.setAside)
-      if (Math.abs(openHome.clock.nowMs() - atMs) >= PAUSE_MS.rest) this.setAside.delete(offerId);
     const offer = openOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot) === null);
     if (offer === undefined || snapshot.isOwnerRevoked) return false;
     await throttles.purchases(caller.signal, () => this.#buy(offer, snapshot, caller));
     return true;
   }
 
+  /** Finishes a key trade in progress, and then tries to buy the key for the newest request. Returns whether there was one. */
+  async #buyKey(caller: Caller): Promise<boolean> {
+    const { openHome, throttles } = this.#member;
+    const snapshot = await this.snapshot();
+    for (const { offerId, state } of keyTradesOf(snapshot))
+      if (state === 'sold' && (await loadPurchase(openHome, offerId))?.state !== 'refused')
+        await throttles.purchases(caller.signal, () => runPurchase(this.#member, offerId, caller));
+    if (!isActiveSubscription(snapshot)) return false;
+    await this.keys.checkNewest(caller);
+
+    const offer = openKeyOffers(snapshot).find((open) => !this.setAside.has(open.offerId) && refusalOf(open, snapshot, keyRules) === null);
+    if (offer === undefined) return false;
+    await openHome.membership.noteChannels();
+    await throttles.purchases(caller.signal, () => this.#buy(offer, snapshot, caller));
+    return true;
+  }
+
   async #buy(offer: FeedOffer, snapshot: Snapshot, caller: Caller): Promise<void> {
     const { offerId } = offer;
+    const rules = snapshot.books.keyTrades.has(offerId) ? keyRules : purchaseRules;
     const judgesKnow = await judgesKnowDeliveries(this.#member.openHome, offer.market);
-    const what = refusal({ offer, described: offer.described, judgesKnow }, snapshot);
+    const what = refusal({ offer, described: offer.described, judgesKnow }, snapshot, rules);
     if (what !== null && !judgesKnow)
       throw new AppError('JUDGES_CANNOT_CHECK', {
         what,
@@ -379,8 +410,8 @@ export class Subscription {
     const rule = (described: Hex) =>
       signingGuard(this.#member, this.#account.address, caller.signal, async () => {
         const now = await this.snapshot();
-        const current = openOffers(now).find((open) => open.offerId === offerId);
-        return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesKnow }, now);
+        const current = (rules === keyRules ? openKeyOffers(now) : openOffers(now)).find((open) => open.offerId === offerId);
+        return current === undefined ? offerReplaced : refusal({ offer: current, described, judgesKnow }, now, rules);
       })();
     try {
       await runPurchase(this.#member, offerId, caller, rule);
@@ -403,7 +434,7 @@ export class Subscription {
     const period = lastEndedPeriod(snapshot);
     const nowMs = openHome.clock.nowMs();
     const isOverdue = state === 'running' && period >= subscribed.first && books.paidFor(period) === undefined;
-    agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded);
+    agenda.expect(subscribed.subscriptionId, isOverdue && !snapshot.isFeedEnded && !this.keys.isActive);
 
     const { version } = this.versions.newest;
     const restMs = this.record.fleet === undefined || this.setAside.size > 0 ? PAUSE_MS.rest : PAUSE_MS.machine;

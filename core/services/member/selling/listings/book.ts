@@ -22,7 +22,7 @@ export type BookedRequest = ListingRequest & Pick<IndexedRequest, 'market' | 'bl
 
 /**
  * The items of a listing that a buyer has bought. For a feed, an item is the number of a period (one time slice).
- * For a dataset, it is the id of the request that bought it.
+ * For a dataset or a channel's key, it is the id of the request that bought it.
  */
 class ItemSet {
   readonly #periods = new PeriodSet();
@@ -76,6 +76,8 @@ interface ListingState {
   readonly shared: Map<Hex, Set<number | Hex>>;
   /** The periods sold under each share that may not be saved to disk yet (see delivered.ts). */
   readonly unrecorded: Map<Hex, PeriodSet>;
+  /** The shares under which a channel's key was bought. */
+  readonly keyed: Set<Hex>;
 }
 
 export interface BookState {
@@ -164,7 +166,8 @@ export class Book {
 }
 
 function emptyBook(listingIds: readonly Hex[]): BookState {
-  const listings = new Map(listingIds.map((listingId) => [listingId, { accounts: new Map(), shared: new Map(), unrecorded: new Map() }]));
+  const emptyListing = (): ListingState => ({ accounts: new Map(), shared: new Map(), unrecorded: new Map(), keyed: new Set() });
+  const listings = new Map(listingIds.map((listingId) => [listingId, emptyListing()]));
   return { listings, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
 
@@ -220,21 +223,23 @@ function noteSales(book: BookState, { request, state, periods }: SaleGroup): voi
   if (state === 'paid' && price > (book.highestPaid.get(buyer) ?? 0n)) book.highestPaid.set(buyer, price);
   book.hasExclusive ||= request.exclusiveUntil !== 0n;
 
-  const { listing: listingId, share } = orderIn(request.words) ?? {};
+  const { listing: listingId, share, subscription } = orderIn(request.words) ?? {};
   const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
-  const { shared, unrecorded } = book.listings.get(listingId) as ListingState;
+  const { shared, unrecorded, keyed } = book.listings.get(listingId) as ListingState;
   if (share) {
     const sold = unrecorded.get(share.id) ?? new PeriodSet();
     for (const period of periods) if (period !== null) sold.add(period);
     unrecorded.set(share.id, sold);
   }
   for (const item of periods.map((period) => period ?? requestId)) {
-    if (share) shared.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(item));
+    const isKeyTrade = share !== undefined && subscription !== undefined && item === requestId;
+    if (isKeyTrade) keyed.add(share.id);
+    else if (share) shared.set(share.id, (shared.get(share.id) ?? new Set<number | Hex>()).add(item));
     account.bought.add(item);
     if (state !== 'paid' || account.paidFor.has(item)) continue;
     account.paidFor.add(item);
-    account.paid++;
+    if (!isKeyTrade) account.paid++;
     account.earned += price;
   }
 }

@@ -72,6 +72,16 @@ export async function listBuyers(openHome: LocalHome, stored: StoredListing, boo
   });
 }
 
+/**
+ * Whether the buyer, and the partner for whom it acts in a share, are still enrolled.
+ * If the partner is revoked, nobody may receive data on its behalf (rule S7).
+ */
+export async function isLive({ chain }: ReadingHome, { buyer, claimed }: Buyer, now: bigint): Promise<boolean> {
+  const addresses = new Set([buyer, claimed?.claimant ?? buyer]);
+  const entities = await Promise.all([...addresses].map((address) => chain.entity(address)));
+  return entities.every((entity) => entity !== null && !entity.revoked && entity.expiry >= now);
+}
+
 /** Returns the later of the clock's time and that of the newest known block. Works offline. */
 export const latestSeconds = ({ index, clock }: ReadingHome): bigint =>
   BigInt(Math.max(index.status().blockSeconds ?? 0, Math.floor(clock.nowMs() / 1000)));

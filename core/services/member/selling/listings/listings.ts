@@ -18,7 +18,7 @@ import { type NextRun, RECHECK_MS, type Task } from '../../../scheduler/task.ts'
 import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { Feature, OnFault } from '../../work/feature.ts';
 import { type MemberContext, whileOnline } from '../../work/member-context.ts';
-import { Book, type BookState } from './book.ts';
+import { Book, type BookState, type RunningOffer } from './book.ts';
 import { latestSeconds, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
 import { listingHandlers } from './handlers.ts';
@@ -134,6 +134,11 @@ export class Selling implements Feature<'listing.'> {
     return this.#unsent.get(listingId);
   }
 
+  /** Whether the listing was compared with the storage nodes' copies since the program started (rule S7). */
+  isCompared(listingId: Hex): boolean {
+    return this.#compared.has(listingId);
+  }
+
   supply(listingId: Hex, stock: Stock): void {
     this.#responder.stocks.set(listingId, stock);
     this.wake();
@@ -156,8 +161,10 @@ export class Selling implements Feature<'listing.'> {
     const book = await this.readBook();
     if (stored === undefined || book === undefined) return [];
     const now = latestSeconds(openHome);
-    const open = [...book.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold);
     const newest = newestListing(stored);
+    // An open offer of a channel's key does not count, because a feed records its periods in public while its buyers leave offers open.
+    const holdsData = ({ period }: RunningOffer) => newest.feed === null || period !== null;
+    const open = [...book.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold && holdsData(offer));
 
     return (await listBuyers(openHome, stored, book, now))
       .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in stored.buyers)

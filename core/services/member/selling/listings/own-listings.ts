@@ -279,6 +279,12 @@ export function storeShare(openHome: LocalHome, listingId: Hex, share: Share): P
   return change(openHome, listingId, async (stored) => withShare(stored, share));
 }
 
+/** Stores whether a share's periods travel through a channel. */
+export async function storeChannel(openHome: OpenHome, listingId: Hex, shareId: Hex, state: 'on' | 'off'): Promise<StoredListing> {
+  await openHome.membership.noteChannels();
+  return change(openHome, listingId, async (stored) => ({ ...stored, channels: { ...stored.channels, [shareId]: state } }));
+}
+
 function withShare(stored: StoredListing, share: Share): StoredListing {
   const others = (stored.shares ?? []).filter(({ shareId }) => shareId !== share.shareId);
   return { ...stored, shares: [...others, share] };

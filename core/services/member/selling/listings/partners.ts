@@ -22,7 +22,7 @@ import {
   shareKey,
 } from '../../../../sharing/listings/share-rules.ts';
 import type { SaleWork } from '../../../../sharing/trade/offer-workflow.ts';
-import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
+import { hasChannel, newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 
 /**
@@ -127,8 +127,10 @@ export async function breaksShare(openHome: ReadingHome, sale: SaleWork): Promis
   // share.
   if (claimed.partnerKey !== sale.listed?.seal?.partnerKey) return true;
   if (listing.feed === null) return false;
+  const usesChannel = hasChannel(stored, claimed.share.shareId);
+  if (sale.listed?.isKeyTrade) return !usesChannel;
   const period = sale.listed?.delivery?.period;
-  if (period === undefined) return true;
+  if (period === undefined || usesChannel) return true;
   const { first, last } = sharedPeriods(listing.feed.cadence, claimed.share, { first: period, last: period });
   return first > last;
 }

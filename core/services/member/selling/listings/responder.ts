@@ -34,10 +34,11 @@ import { fundShare } from '../../market/shares/coins.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { KeyOffers } from '../channels/key-offers.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
 import { type Book, type BookState, DAY_SECONDS, type RunningOffer, shareAccount } from './book.ts';
-import { type Buyer, listBuyers } from './buyers.ts';
+import { type Buyer, isLive, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
 import type { Stock, StockItem } from './stock.ts';
 
@@ -82,6 +83,7 @@ export class Responder {
   readonly stocks = new Map<Hex, Stock>();
   readonly #member: MemberContext;
   readonly #book: Book;
+  readonly #keys: KeyOffers;
   readonly #requestRound: () => void;
   /** The recent failures, by request and period. */
   readonly #failed = new Map<string, { readonly atMs: number; readonly error: unknown }>();
@@ -91,6 +93,7 @@ export class Responder {
   constructor(member: MemberContext, book: Book, requestRound: () => void) {
     this.#member = member;
     this.#book = book;
+    this.#keys = new KeyOffers(member);
     this.#requestRound = requestRound;
   }
 
@@ -120,6 +123,7 @@ export class Responder {
         });
       }
     }
+    await this.#keys.deleteExpired(listings);
     return all;
   }
 
@@ -147,10 +151,11 @@ export class Responder {
     return { listings, displaced: new Set(), book, running, storedSales, limit: await depositLimit(openHome), now };
   }
 
-  /** Removes the document of a delivery or an unsold offer, because the chain has its history. A sold dataset keeps its document. */
+  /** Removes the document of a delivery, a key trade or an unsold offer, because the chain has its history. A sold dataset keeps its document. */
   async #removeEndedSale(work: SaleWork): Promise<void> {
     const isUnsold = work.state === 'ended' && work.outcome === 'unsold';
-    if (isUnsold || work.listed?.delivery) await this.#member.openHome.documents.remove(saleDocument(work.offerId));
+    if (isUnsold || work.listed?.delivery || work.listed?.isKeyTrade)
+      await this.#member.openHome.documents.remove(saleDocument(work.offerId));
   }
 
   async #serve(round: Round, stored: StoredListing, buyer: Buyer, mayOffer: boolean): Promise<void> {
@@ -161,7 +166,10 @@ export class Responder {
     const isAutomatic = (offer: RunningOffer) => partnersOnly || isAutomaticIn(round, offer);
     const open = () => [...round.running.values()].filter((offer) => offer.buyer === buyer.buyer && !offer.isSold);
     const listingOffers = () => open().filter((offer) => offer.listingId === listingId);
-    const stale = staleOffers(listingOffers().filter(isAutomatic), asks?.request.requestId);
+    const usesChannel = asks !== undefined && (await this.#keys.reconcile(stored, round.book, buyer));
+    const automatic = listingOffers().filter(isAutomatic);
+    const unwantedPeriods = automatic.filter(({ period }) => usesChannel && period !== null);
+    const stale = [...new Set([...staleOffers(automatic, asks?.request.requestId), ...unwantedPeriods])];
     for (const offer of stale) await this.#takeBack(round, stored, offer);
     // After withdrawing an offer, wait for the next round, which will know whether the buyer bought it at the last moment.
     if (stale.length > 0 || asks === undefined || !mayOffer) return;
@@ -179,8 +187,12 @@ export class Responder {
       errors.push(failure?.error);
       return failure !== undefined;
     };
-    const items = room === 0 ? [] : await this.#dueItems(asks, buyer, listingOffers(), room, isPaused);
-    for (const item of items.length > 0 && (await this.#isLive(buyer, round.now)) ? items : []) {
+    const dueItems = async () => {
+      if (!usesChannel) return this.#dueItems(asks, buyer, listingOffers(), room, isPaused);
+      return listingOffers().length > 0 || isPaused(null) ? [] : this.#keys.dueItems(stored, buyer);
+    };
+    const items = room === 0 ? [] : await dueItems();
+    for (const item of items.length > 0 && (await isLive(this.#member.openHome, buyer, round.now)) ? items : []) {
       if (asks.listing.sealedData) await this.#requireJudges(asks.request.market);
       await this.#makeRoom(round, buyer, deposit);
       if (partnersOnly && item === items[0]) await fundShare(this.#member.openHome, stored, buyer.buyer, asks.listing.price);
@@ -246,16 +258,6 @@ export class Responder {
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
   }
 
-  /**
-   * Whether the buyer, and the partner for whom it acts in a share, are still enrolled.
-   * If the partner is revoked, nobody may receive data on its behalf (rule S7).
-   */
-  async #isLive({ buyer, claimed }: Buyer, now: bigint): Promise<boolean> {
-    const addresses = new Set([buyer, claimed?.claimant ?? buyer]);
-    const entities = await Promise.all([...addresses].map((address) => this.#member.openHome.chain.entity(address)));
-    return entities.every((entity) => entity !== null && !entity.revoked && entity.expiry >= now);
-  }
-
   /** Checks that the market's judges support sealed sales. An outdated judge would rule such a sale against the owner. */
   async #requireJudges(market: Hex): Promise<void> {
     if (this.#sealingMarkets.has(market)) return;
@@ -276,7 +278,8 @@ export class Responder {
     const partnerKey = claimed?.partnerKey;
     const seal = partnerKey && { partnerKey, requirementHash: String(request.requirementHash), everyReading: listing.everyReading };
     assert((seal !== undefined) === (listing.sealedData === true), 'the admitted partner of a sealed share has signed a key');
-    const listed = { listingId, terms, ...(delivery && { delivery, skipsOverlaps: !round.book.hasExclusive }), ...(seal && { seal }) };
+    const ofFeed = delivery ? { delivery, skipsOverlaps: !round.book.hasExclusive } : ({ isKeyTrade: true, skipsOverlaps: true } as const);
+    const listed = { listingId, terms, ...(listing.feed && ofFeed), ...(seal && { seal }) };
     await requireVersion2Dataset(openHome, datasetId);
     const columns = promisedColumns(listing, (await (await openHome.tables).document(datasetId)).columns);
     if (columns === null) throw notMetError();

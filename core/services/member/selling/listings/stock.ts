@@ -12,7 +12,7 @@ export interface StockItem {
    * Its columns are matched to the listing's conditions by their titles.
    */
   readonly datasetId: Hex;
-  /** Describes the feed's period that the dataset holds. Null for the listing of a dataset. */
+  /** Describes the feed's period that the dataset holds. Null for the listing of a dataset, and for a channel's key. */
   readonly delivery: Delivery | null;
 }
 

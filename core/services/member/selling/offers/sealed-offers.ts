@@ -8,6 +8,7 @@ import { assert } from '../../../../base/assert.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { ColumnMapping } from '../../../../proofs/conditions/column-mapping.ts';
 import { serializeForPublishing } from '../../../../proofs/conditions/requirement.ts';
+import { isKeySalt, isKeySaltFor } from '../../../../sharing/channels/key-trade.ts';
 import type { DatasetWork } from '../../../../sharing/datasets/dataset-record.ts';
 import { listingIdOf } from '../../../../sharing/listings/listing.ts';
 import { innerKeyOf, offerInnerKey } from '../../../../sharing/seal/keys.ts';
@@ -20,6 +21,7 @@ import type { LocalHome } from '../../home/ports.ts';
 
 /**
  * Refuses an offer unless its dataset and its listing are both unsealed, or the dataset was sealed for this listing.
+ * The dataset of a channel's key must also have been made for this request and this partner.
  * A forged chain can change a request at any time, so the caller must use this same `request` object for the proof.
  * @throws AppError `DATASET_SEALED`, `OFFER_NOT_SEALED`
  */
@@ -28,9 +30,12 @@ export function requireSealKept(dataset: DatasetWork, request: TradeRequest, lis
     requireUnsealed(dataset);
     return;
   }
-  const { sealed, owner } = dataset;
+  const { sealed, owner, salt } = dataset;
   const purpose = sealed && { listingId: listingIdOf(owner, sealed.listingSalt), period: sealed.period };
-  if (!isSealedFor(purpose, { listingId: listed.listingId, period: listed.delivery?.period ?? null }))
+  const { listingId } = listed;
+  const keyRequest = { listingId, requestId: request.requestId, partnerKey: listed.seal.partnerKey };
+  const isForOtherRequest = isKeySalt(listingId, salt) && !isKeySaltFor(keyRequest, salt);
+  if (isForOtherRequest || !isSealedFor(purpose, { listingId, period: listed.delivery?.period ?? null }))
     throw notSealed(say`The dataset "${dataset.name}" was not sealed for this share.`);
   // Prove only the agreed conditions. By varying them, the operator could find a statistic of a column by bisection.
   if (String(request.requirementHash) !== listed.seal.requirementHash || request.everyReading !== listed.seal.everyReading)

@@ -124,7 +124,7 @@ async function countOpenOffers(openHome: ReadingHome, own: OwnShare, book: BookS
   let count = running.filter(({ shareId, isSold }) => shareId === share.shareId && !isSold).length;
   for (const sale of await sales(openHome)) {
     if (sale.listed?.listingId !== listingId || sale.state === 'ended' || book.running.has(sale.offerId)) continue;
-    if (sold.has(sale.listed.delivery?.period ?? sale.requestId)) continue;
+    if (sale.listed.isKeyTrade || sold.has(sale.listed.delivery?.period ?? sale.requestId)) continue;
     if ((await orderOfSale(openHome, sale))?.order.share?.id === share.shareId) count++;
   }
   return count;
