@@ -32,6 +32,7 @@ export const storageCodes = {
   PROXY_SHARE_DELETED: 'The storage node has deleted its key share for this offer, and does not accept it again.',
   PROXY_SHARE_REFUSED: 'The key share does not match what the offer states for this storage node.',
   PROXY_SIGNATURE_INVALID: "A storage node's answer has an invalid signature, or does not match what was requested.",
+  PROXY_SLOT_REFUSED: "A storage node passes a machine's messages only between its customer and its maker, after their trade is recorded.",
   PROXY_STORAGE_FULL: 'The storage node has no space left for the file.',
   PROXY_STORAGE_UNUSABLE: 'The storage node cannot keep its files in the chosen location, or cannot move them there.',
   PROXY_TERMS_UNKNOWN: 'The storage node does not have these terms of use.',
@@ -41,4 +42,5 @@ export const storageCodes = {
   PROXY_UPLOAD_UNKNOWN: 'The storage node has no such upload or file from you.',
   PROXY_WRITE_FAILED: 'The storage node could not store a piece of the upload.',
   STORAGE_NODES_TOO_FEW: 'Too few storage nodes accepted the change, for example because they need an update.',
+  SLOTS_FULL: 'The storage nodes have no room for further messages from you, so your data waits on this computer.',
 };

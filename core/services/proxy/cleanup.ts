@@ -14,6 +14,7 @@ import { unrecordedLifetimeMs } from '../../sharing/messages/proxy-messages.ts';
 import type { Freshness } from '../hosting/service-chain.ts';
 import type { ProxyDeletions } from './deletions.ts';
 import type { SaleMarket } from './sales.ts';
+import type { SlotStore } from './slot-store.ts';
 import type { ProxyUploads } from './uploads.ts';
 
 interface CleanupOptions {
@@ -23,6 +24,7 @@ interface CleanupOptions {
   readonly index: SaleMarket['index'] | undefined;
   readonly freshness?: Freshness | undefined;
   readonly uploads: ProxyUploads;
+  readonly slots: SlotStore;
   readonly deletions: ProxyDeletions;
   readonly log: ServiceLog;
   readonly signal: AbortSignal;
@@ -73,10 +75,11 @@ export class ProxyCleanup {
   }
 
   async #freeOwner(owner: Hex): Promise<void> {
-    const { database, deletions, uploads } = this.#options;
+    const { database, deletions, uploads, slots, signal } = this.#options;
     database.prepare('DELETE FROM catalogue WHERE owner = ?').run(owner);
     database.prepare('DELETE FROM mailbox WHERE opener = ?').run(owner);
     database.prepare("DELETE FROM preview WHERE owner = ? AND name LIKE 'listing %'").run(owner);
+    await slots.removeSentBy(owner, signal);
     await this.#forEach('upload', 'owner = ?', [owner], ({ sha256 }) => uploads.cancel(owner, sha256));
     await this.#forEach('header', 'owner = ?', [owner], async (header) => {
       const record = await this.#recordOf(header);

@@ -6,10 +6,12 @@ import { statfsSync, statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import { fairRoom, fairShareExceeded } from './fair-share.ts';
+import type { SlotStore } from './slot-store.ts';
 
 interface DiskOptions {
   readonly home: string;
   readonly database: DatabaseSync;
+  readonly slots: Pick<SlotStore, 'usageOf' | 'fileBytes'>;
   readonly hasBucket: boolean;
   readonly limits: { readonly freeBytesMin: number; readonly overheadBytes: number };
 }
@@ -86,18 +88,18 @@ export class DiskSpace {
   }
 
   #storedBytes(): number {
-    const { database, hasBucket, limits } = this.#options;
+    const { database, slots, hasBucket, limits } = this.#options;
     const sum = database.prepare(
       `SELECT IIF(?, 0, bytes + files * ?) + (SELECT TOTAL(received) FROM upload) + page_count * page_size AS used
        FROM total_usage, pragma_page_count, pragma_page_size`,
     );
-    return Number(sum.get(Number(hasBucket), limits.overheadBytes)?.used);
+    return Number(sum.get(Number(hasBucket), limits.overheadBytes)?.used) + slots.fileBytes();
   }
 
   #bytesOf(owner: string): number {
-    const { database, hasBucket, limits } = this.#options;
+    const { database, slots, hasBucket, limits } = this.#options;
     const sum = database.prepare('SELECT TOTAL(IIF(?, 0, file_bytes) + other_bytes + items * ?) AS used FROM footprint WHERE owner = ?');
-    return Number(sum.get(Number(hasBucket), limits.overheadBytes, owner)?.used);
+    return Number(sum.get(Number(hasBucket), limits.overheadBytes, owner)?.used) + slots.usageOf(owner).bytes;
   }
 }
 

@@ -35,7 +35,9 @@ import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import { defaultQuotas, type QuotaSettings } from '../../operations/unattended.ts';
 import type { RecordAddresses } from '../../sharing/chain/chain.ts';
 import { type ChainReader, entityRoles } from '../../sharing/chain/chain-reader.ts';
+import { NODE_SLOTS_MAX, WAITING_MESSAGES_MAX } from '../../sharing/channels/slots.ts';
 import type { Documents } from '../../sharing/documents/documents.ts';
+import { CUSTOMER_MACHINES_MAX } from '../../sharing/fleets/limits.ts';
 import { MAILBOXES_MAX } from '../../sharing/mailboxes/limits.ts';
 import type { CopyStatus } from '../../sharing/messages/copies.ts';
 import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../../sharing/messages/proxy-messages.ts';
@@ -68,12 +70,15 @@ import { quotaWatch } from './quota-watch.ts';
 import { addProxyReadiness } from './readiness.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
 import { ProxyShares } from './shares.ts';
+import type { SlotLimits } from './slot-room.ts';
+import { SlotStore } from './slot-store.ts';
+import { addSlotRoutes } from './slots.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
 import { bucketOf, openBlobs } from './storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
 import { StorageUsage, type UsageLimits, usageSchema } from './usage.ts';
 
-interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits, MailboxLimits {
+interface ProxyLimits extends UploadLimits, UsageLimits, CatalogueLimits, PreviewLimits, MailboxLimits, SlotLimits {
   readonly signerRate: RateLimit;
   /**
    * Limits the rate at which each signer may send key shares and ask for fragments.
@@ -98,6 +103,8 @@ const defaultProxyLimits: ProxyLimits = {
   totalMailboxesMax: 20 * MAILBOXES_MAX,
   openerLetterBytesMax: 128 * 2 ** 20,
   totalLetterBytesMax: 20 * 128 * 2 ** 20,
+  totalSlotsMax: NODE_SLOTS_MAX,
+  pairSlotsMax: CUSTOMER_MACHINES_MAX * WAITING_MESSAGES_MAX,
   signerRate: { burst: 200, perSecond: 50 },
   heavyRate: { burst: 50, perSecond: 2 },
 };
@@ -144,6 +151,7 @@ export interface ProxyConfig {
 const deletionMs = 24 * 3600 * 1000;
 
 const quotaPollMs = 10_000;
+const slotExpiryMs = 600_000;
 
 const statuses: Partial<Record<ErrorCode, number>> = {
   PROXY_UPLOAD_UNKNOWN: 404,
@@ -182,6 +190,8 @@ const statuses: Partial<Record<ErrorCode, number>> = {
   PROXY_LISTING_UNKNOWN: 404,
   PROXY_PREVIEW_UNKNOWN: 404,
   PROXY_MAILBOX_REFUSED: 403,
+  PROXY_SLOT_REFUSED: 403,
+  SLOTS_FULL: 403,
   MAILBOX_NOT_ADMITTED: 403,
   MAILBOX_CLOSED: 410,
   REQUEST_RANGE_REFUSED: 416,
@@ -213,7 +223,13 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     footprintSchema,
   ]);
   const scheduler = new ServiceScheduler(config.log, config.world);
+  let slots: SlotStore | undefined;
+  const closeDatabases = async () => {
+    database.close();
+    slots?.close();
+  };
   try {
+    slots = new SlotStore(config.home, config.random);
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY');
     const options = {
@@ -226,15 +242,15 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
       statuses,
     };
     const app = createHttpServer(options);
-    const reports = await addProxy(config, database, app, scheduler);
+    const reports = await addProxy(config, database, slots, app, scheduler);
     // Fastify runs `onClose` hooks in reverse order, so the scheduler closes before the resources that its tasks use.
     app.addHook('onClose', () => scheduler.close());
-    const running = await startHttpService(app, options, async () => database.close());
+    const running = await startHttpService(app, options, closeDatabases);
     scheduler.start();
     return { ...running, ...reports };
   } catch (error) {
     await scheduler.close();
-    database.close();
+    await closeDatabases();
     throwIfDiskFull(config.home, error);
     throw error;
   }
@@ -261,6 +277,7 @@ function deleteEndedDaily(
 async function addProxy(
   config: ProxyConfig,
   database: DatabaseSync,
+  slots: SlotStore,
   app: FastifyInstance,
   scheduler: ServiceScheduler,
 ): Promise<ProxyReports> {
@@ -294,8 +311,8 @@ async function addProxy(
   const damaged = new DamagedFiles(database);
   const orders = new DeletionOrders(database);
   const { requireKept, requireFileKept } = orders;
-  const usage = new StorageUsage(database, limits);
-  const disk = new DiskSpace({ home: config.home, database, limits, hasBucket: bucket !== null });
+  const usage = new StorageUsage(database, limits, slots);
+  const disk = new DiskSpace({ home: config.home, database, limits, slots, hasBucket: bucket !== null });
   const common = {
     database,
     disk,
@@ -367,7 +384,14 @@ async function addProxy(
     sales.addRoutes(app);
   }
   deletions.addRoutes(app);
-  const cleanup = new ProxyCleanup({ ...saleDependencies, index: config.sales?.index, uploads, deletions, signal: scheduler.signal });
+  const cleanup = new ProxyCleanup({
+    ...saleDependencies,
+    index: config.sales?.index,
+    uploads,
+    slots,
+    deletions,
+    signal: scheduler.signal,
+  });
   scheduler.repeat('storage-not-freed', quotaPollMs, () => cleanup.freeOrdered(), { isInterruptible: true });
   deleteEndedDaily(scheduler, [grants, ...(sales === undefined ? [] : [sales]), deletions, cleanup], log);
 
@@ -409,6 +433,8 @@ async function addProxy(
   addListingRoutes(app, { ...common, network, authenticateParty });
   const authenticateAuthor = authenticated({ roles: 0, expiredAllowed: true, bodyFollows: true });
   addMailboxRoutes(app, { ...common, chain, network, authenticateAuthor, authenticateParty, authenticatePeer });
+  if (config.sales !== undefined) addSlotRoutes(app, { ...common, ...config.sales, slots, watch, authenticateAuthor, authenticateParty });
+  scheduler.repeat('deletion-failed', slotExpiryMs, () => slots.removeExpired(watch.trustedMs(), scheduler.signal));
   if (config.copying !== undefined) {
     const authenticateMember = authenticated({ roles: 0, expiredAllowed: true });
     const readers = peerAuthentication(authentication, config.copying, authenticateMember);

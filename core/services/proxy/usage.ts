@@ -8,6 +8,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { fairRoom, fairShareExceeded } from './fair-share.ts';
+import type { SlotStore } from './slot-store.ts';
 
 export interface UsageLimits {
   /** The storage quota of one pseudonym. An unfinished upload counts with the size of the complete file. */
@@ -54,10 +55,12 @@ type Totals = Readonly<Record<'files' | 'bytes' | 'headers', number>>;
 export class StorageUsage {
   readonly #database: DatabaseSync;
   readonly #limits: UsageLimits;
+  readonly #slots: SlotStore;
 
-  constructor(database: DatabaseSync, limits: UsageLimits) {
+  constructor(database: DatabaseSync, limits: UsageLimits, slots: SlotStore) {
     this.#database = database;
     this.#limits = limits;
+    this.#slots = slots;
   }
 
   totals(): Totals {
@@ -74,7 +77,7 @@ export class StorageUsage {
   /** Returns how much of its quota a pseudonym uses. */
   bytesOf(owner: Hex, exceptUpload = ''): number {
     const sum = this.#database.prepare('SELECT TOTAL(bytes + items * ?) AS used FROM charge WHERE owner = ? AND upload IS NOT ?');
-    return Number(sum.get(this.#limits.overheadBytes, owner, exceptUpload)?.used);
+    return Number(sum.get(this.#limits.overheadBytes, owner, exceptUpload)?.used) + this.#slots.usageOf(owner).bytes;
   }
 
   /** Returns the pseudonym that uses the most of its quota. */
@@ -116,6 +119,18 @@ export class StorageUsage {
   requireRoom(owner: Hex, size: number): void {
     if (this.totals().bytes + size > this.#limits.totalBytesMax) throw nodeFull();
     if (size > this.roomOf(owner)) throw fairShareExceeded();
+  }
+
+  /**
+   * Checks the quotas for `size` more bytes of waiting messages.
+   * Only this check counts messages towards the total, because every member can read the room that is left for files.
+   */
+  requireRoomForMessage(sender: Hex, size: number): void {
+    this.requireQuota(sender, size);
+    const { totalBytesMax } = this.#limits;
+    const free = totalBytesMax - this.totals().bytes - this.#slots.totals().bytes;
+    if (size > free) throw nodeFull();
+    if (size > fairRoom(totalBytesMax, free, this.#held(sender, 'bytes') + this.#slots.usageOf(sender).bytes)) throw fairShareExceeded();
   }
 
   /**

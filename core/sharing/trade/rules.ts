@@ -4,6 +4,7 @@
  * A service without that route supports none of them.
  */
 import { z } from 'zod';
+import { CHANNEL_RULE } from '../channels/channel.ts';
 import { DELIVERY_RULE } from '../listings/delivery.ts';
 import { tradeMessagesVersion } from './messages.ts';
 
@@ -19,5 +20,5 @@ export const SEALED_RULE = 'sealed:1';
 export const rulesSchema = z.object({ version: z.literal(tradeMessagesVersion), rules: z.array(z.string().max(100)).max(1000) });
 type Rules = z.infer<typeof rulesSchema>;
 
-export const nodeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, LISTING_RULE, NAME_RULE] };
+export const nodeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, LISTING_RULE, NAME_RULE, CHANNEL_RULE] };
 export const judgeRules: Rules = { version: tradeMessagesVersion, rules: [PREVIEW_RULE, DELIVERY_RULE, SEALED_RULE] };

@@ -10,6 +10,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
+import type { Slot, SlotPage } from '../../../sharing/channels/slots.ts';
 import type { ListingPage, SignedListing } from '../../../sharing/listings/listing.ts';
 import type { Letter, MailboxAddress, MailboxState } from '../../../sharing/mailboxes/letter.ts';
 import { MAILBOX_JSON_BYTES_MAX } from '../../../sharing/mailboxes/limits.ts';
@@ -79,6 +80,7 @@ interface FileRequest {
 
 /** These modules are loaded on demand, because few commands need them, and they would slow the start of every command. */
 const listingFormat = () => import('../../../sharing/listings/listing.ts');
+const slotFormat = () => import('../../../sharing/channels/slots.ts');
 const letterFormat = () => import('../../../sharing/mailboxes/letter.ts');
 
 /** Turns "not found" into null. Proxies of older releases lack the routes for listings, limits, copies and names. */
@@ -437,6 +439,29 @@ export class ProxyClient {
     return (await this.#connection.requestJson(request, mailboxStatesSchema)).mailboxes;
   }
 
+  async putSlotPiece(slot: Slot, index: number, piece: Uint8Array): Promise<void> {
+    const path = `${await messagePath(slot)}/${index}/${slot.bytes}/${slot.offerId}`;
+    const headers = { 'content-type': 'application/offset+octet-stream' };
+    await this.#connection.request({ method: 'PUT', path, headers, body: piece, signer: this.#signer() });
+  }
+
+  async slotPage(cursor: string, signal?: AbortSignal): Promise<SlotPage> {
+    const { slotPageSchema } = await slotFormat();
+    return this.#connection.requestJson(
+      { method: 'GET', path: `/v2/slot-changes/${cursor}`, signer: this.#signer(), signal },
+      slotPageSchema,
+    );
+  }
+
+  async slotPiece(slot: Slot, index: number): Promise<Uint8Array | null> {
+    const response = await this.#connection.request({ method: 'GET', path: `${await messagePath(slot)}/${index}`, signer: this.#signer() });
+    return response.status === 204 ? null : response.body;
+  }
+
+  async deleteSlot(slot: Slot): Promise<void> {
+    await this.#connection.request({ method: 'DELETE', path: await messagePath(slot), signer: this.#signer() });
+  }
+
   async putTerms(text: string): Promise<void> {
     await this.#connection.sendJson({
       method: 'PUT',
@@ -472,6 +497,11 @@ export class ProxyClient {
       { data: { service: english(this.#connection.serviceName) } },
     );
   }
+}
+
+async function messagePath(slot: Slot): Promise<string> {
+  const { slotKey } = await slotFormat();
+  return `/v2/slots/${slotKey(slot)}/${slot.tag}`;
 }
 
 function ciphertextPath(sha256: Hex): string {

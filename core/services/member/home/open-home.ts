@@ -50,6 +50,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { FinalTransaction } from '../../../sharing/chain/chain.ts';
 import type { ChainReader } from '../../../sharing/chain/chain-reader.ts';
+import type { SlotProxy } from '../../../sharing/channels/slots.ts';
 import { type Documents, type RecordReader, recordReader, type StoredDocument } from '../../../sharing/documents/documents.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/messages/service-ports.ts';
 import type { CeremonyWatch } from '../../../sharing/network/ceremony.ts';
@@ -131,7 +132,10 @@ export class OpenHome {
   readonly outbox: Outbox;
   readonly prover: Prover;
   /** Creates a client for each proxy in `listed`. By default, `listed` is the proxies of the newest market. */
-  readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
+  readonly proxies: (
+    keys: PseudonymKeys,
+    listed?: readonly NetworkProxy[],
+  ) => readonly (ProxyPort & SaleProxy & CatalogueProxy & SlotProxy)[];
   readonly pkg: MemberAuthorities;
   readonly membership: Membership;
   readonly connection: Connection;
