@@ -20,7 +20,8 @@ import { exportedView, exportFields, periodFinding, subscriptionView } from './s
 
 export const MACHINES_MAX = 1000;
 
-export const fleetOnChain = say`Every member can see on the chain how many feeds you receive, from which member addresses, and in which periods each has data. This reveals the size of the fleet, and when its machines run. Your names for the machines stay private.`;
+export const fleetOnChain = say`Every member can see on the chain how many feeds you receive, and from which member addresses. Periods that are recorded there also show when a machine runs. An invited machine's periods are not recorded, unless you ask for that, or the customer or the network needs an update. Your names for the machines stay private.`;
+export const recordedPeriodsNote = say`Each period of an invited machine is recorded on the chain, with its own proof. Every member can then see when the machine runs, and you get neither corrected periods nor live values. A machine whose periods were not recorded sends nothing until its customer agrees.`;
 
 const name = shortName.overwrite(visibleLine);
 const fleetRef = z.strictObject({ name });
@@ -102,6 +103,8 @@ export const fleetView = fleetSummaryView.extend({
   template: templateSchema,
   /** Whether the table and the export say of each row if its period has met the template. */
   checkColumns: z.boolean(),
+  /** Whether each period of an invited machine is a sale on the chain. */
+  recordsPeriods: z.boolean(),
   /** The total budget of the machines whose subscriptions can still buy. */
   budget: wei,
   budgetLeft: wei,
@@ -129,6 +132,9 @@ export type AddedColumn = z.infer<typeof addedColumn>;
  */
 const checkColumns = z.literal(true).optional();
 
+/** Makes each period of an invited machine a sale on the chain, instead of a message under a traded key (docs/spec/key-trades.md). */
+const recordsPeriods = z.boolean().optional();
+
 export const fleetOperations = {
   /**
    * Creates a fleet. The template is derived from the feed `like`, or is read from the text of a template file.
@@ -139,6 +145,7 @@ export const fleetOperations = {
       like: listing.optional(),
       template: z.string().max(TEMPLATE_LENGTH_MAX).optional(),
       checkColumns,
+      recordsPeriods,
       path,
       ...destinationFields,
     }),
@@ -177,7 +184,7 @@ export const fleetOperations = {
    * `addColumn` appends an optional column to the template. Repeating it is harmless.
    */
   'fleet.into': delegate.task(
-    fleetRef.extend({ path: path.optional(), ...destinationFields, addColumn: addedColumn.optional(), checkColumns }),
+    fleetRef.extend({ path: path.optional(), ...destinationFields, addColumn: addedColumn.optional(), checkColumns, recordsPeriods }),
     fleetView,
     {
       windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),

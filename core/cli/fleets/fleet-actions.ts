@@ -11,7 +11,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
-import { type AddedColumn, fleetOnChain } from '../../operations/fleets.ts';
+import { type AddedColumn, fleetOnChain, recordedPeriodsNote } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { isTemplateFormat, readTemplate, templateText } from '../../sharing/listings/template.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
@@ -26,7 +26,7 @@ import { type ExportOptions, parseExport, reportExport } from '../subscriptions/
 import { feedArgument } from './adding.ts';
 import { describeMachineCount, reportFleet } from './fleet-output.ts';
 
-type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true };
+type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true; recordPeriods?: boolean };
 type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: string };
 type CreateOptions = TableOptions & { into: string; like?: string; template?: string; out?: string };
 
@@ -40,6 +40,7 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
         name,
         ...shape,
         checkColumns: options.checkColumns,
+        recordsPeriods: options.recordPeriods,
         path: options.into,
         ...(await parseDestination(options)),
       }),
@@ -95,13 +96,14 @@ export function show(name: string, options: HomeOptions): Promise<void> {
 export function change(typed: string, options: ChangeOptions): Promise<void> {
   const name = nameArgument(typed);
   const addColumn = parseColumn(options);
-  const { checkColumns } = options;
+  const { checkColumns, recordPeriods: recordsPeriods } = options;
   return withMember(options, async (call) => {
     const destination = await parseDestination(options);
-    if (Object.keys(destination).length === 0 && (addColumn ?? checkColumns) === undefined)
-      throw argumentInvalid('give --into, --compact, --keep-days, --add-column or --check-columns');
-    const fleet = await call('fleet.into', { name, ...destination, addColumn, checkColumns });
+    if (Object.keys(destination).length === 0 && (addColumn ?? checkColumns ?? recordsPeriods) === undefined)
+      throw argumentInvalid('give --into, --compact, --keep-days, --record-periods, --add-column or --check-columns');
+    const fleet = await call('fleet.into', { name, ...destination, addColumn, checkColumns, recordsPeriods });
     reportFleet(fleet);
+    if (recordsPeriods) printMessage('', english(recordedPeriodsNote));
     if (addColumn === undefined || fleet.machines.every(({ customer }) => customer !== null)) return;
     const saving = command(`fleet template ${shellWord(name)} --out FILE`, options.home);
     print('', `Send the new template to the owners whom you have not invited: ${saving}`);

@@ -18,6 +18,10 @@ const checkColumns = [
   '--check-columns',
   'add the columns template_check and template_reason, which say whether a period has met the template; they cannot be removed later',
 ] as const;
+const recordPeriods = [
+  '--record-periods',
+  'record each period of an invited machine on the chain; this is much more work, and shows every member when the machine runs',
+] as const;
 
 export function fleetCommand(): Command {
   const fleet = new Command('fleet').description('collect the feeds of many machines in one table');
@@ -33,6 +37,7 @@ export function fleetCommand(): Command {
     .requiredOption(...into)
     .option(...out)
     .option(...checkColumns)
+    .option(...recordPeriods)
     .action(async (name, options) => (await actions()).create(name, options));
   const add = about(
     'add',
@@ -67,6 +72,8 @@ export function fleetCommand(): Command {
       'how the added column combines the readings of each interval: mean, min, max or last (default: as in the rest of the fleet)',
     )
     .option(...checkColumns)
+    .option(...recordPeriods)
+    .option('--no-record-periods', 'stop recording each period of an invited machine on the chain')
     .action(async (name, options) => (await actions()).change(name, options));
   for (const command of [create, change]) destinationOptions(command);
   exportOptions(about('export', 'write the received data to one file, with a column for the machine'))

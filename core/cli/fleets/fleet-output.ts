@@ -35,6 +35,7 @@ export function reportFleet(fleet: FleetView): void {
     compact: fleet.compact ? 'yes' : 'no',
     ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
     ...(fleet.checkColumns && { 'check columns': 'template_check, template_reason' }),
+    ...(fleet.recordsPeriods && { 'periods of invited machines': 'recorded on the chain' }),
     machines: describeMachineCount(fleet),
     'delivered periods': fleet.paid,
     ...(!roundsToZero(fleet.spent) && { spent: describeSum(fleet.spent) }),

@@ -41,6 +41,7 @@ import { AddColumnDialog, CheckColumnsDialog } from './add-column.tsx';
 import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { MachineList } from './machine-list.tsx';
+import { RecordedPeriods } from './recorded-periods.tsx';
 
 interface FleetProps {
   readonly fleet: FleetView;
@@ -156,7 +157,10 @@ function Details({ fleet }: { readonly fleet: FleetView }) {
       <KeepRunning />
       <TemplateSection fleet={fleet} />
       <Section title={t('onChain')}>
-        <Text>{localize(fleetOnChain)}</Text>
+        <Stack gap={3}>
+          <Text>{localize(fleetOnChain)}</Text>
+          <RecordedPeriods fleet={fleet} />
+        </Stack>
       </Section>
     </Stack>
   );

@@ -128,7 +128,11 @@ export class Fleets implements Feature<'fleet.'> {
     }
     const shape = { template, tableId: tableIdOf(template), ...(request.checkColumns && { checkColumns: request.checkColumns }) };
     const destination = await this.#chooseTable(shape, { ...request, compact: request.compact ?? 'if-new' });
-    await this.#save({ version: 1, name, sinceMs: this.#member.openHome.clock.nowMs(), ...shape, ...destination, machines: [] }, []);
+    const recordsPeriods = request.recordsPeriods || undefined;
+    await this.#save(
+      { version: 1, name, recordsPeriods, sinceMs: this.#member.openHome.clock.nowMs(), ...shape, ...destination, machines: [] },
+      [],
+    );
   }
 
   async #templateOf({ name, like, template }: RequestOf<'fleet.create'>): Promise<Template> {
@@ -143,7 +147,8 @@ export class Fleets implements Feature<'fleet.'> {
     const known = this.#require(name);
     const template = addColumn === undefined ? known.template : withColumn(known.template, addColumn);
     requireStillFitting(this.#subscriptions, known, template);
-    const fleet = { ...known, template, ...(checkColumns && { checkColumns }) };
+    const recordsPeriods = (request.recordsPeriods ?? known.recordsPeriods) || undefined;
+    const fleet = { ...known, template, recordsPeriods, ...(checkColumns && { checkColumns }) };
     const compact = request.compact ?? (fleet.compact ? 'if-new' : undefined);
     await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...request, compact }, fleet)) }, fleet.machines);
     this.#subscriptions.cleanup.wake();
@@ -168,7 +173,7 @@ export class Fleets implements Feature<'fleet.'> {
       const { subscriptionId } = subscription;
       await this.#subscriptions.handlers['subscription.stop']({ subscriptionId }, caller);
       const { books } = await subscription.snapshot();
-      hasDeliveries ||= books.lastDelivered >= 0 || books.chargedWei(subscriptionId) > 0n;
+      hasDeliveries ||= books.lastDelivered >= 0 || books.chargedWei(subscriptionId) > books.freeWei(subscriptionId);
     }
     // A machine with deliveries stays in the fleet, because a repair of the table needs its subscriptions.
     if (!hasDeliveries) await this.#save({ ...fleet, machines: fleet.machines.filter((other) => other !== machine) }, [machine]);
@@ -176,6 +181,7 @@ export class Fleets implements Feature<'fleet.'> {
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
     if (isNewFormat(fleet)) await this.#member.openHome.membership.noteAdaptedFeeds();
+    if (fleet.recordsPeriods) await this.#member.openHome.membership.noteChannels();
     await this.#subscriptions.fleets.save(fleet);
     this.#refill(changed);
   }
