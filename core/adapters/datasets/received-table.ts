@@ -54,10 +54,21 @@ export type PayloadVerdict =
  * If the file cannot be decrypted, the result reports a failure of step 2.
  * Deletes the folder if the payload fails the check, or if an error occurs.
  */
-export async function openTable(
+export function openTable(
   ciphertext: string,
   folder: KeyedFolder,
   key: TableKey,
+  expected: ExpectedTable,
+  hash: FieldHash,
+  options: TransferOptions,
+): Promise<PayloadVerdict> {
+  return checkPayload((read) => readPayload(ciphertext, key, options.signal, read), folder, expected, hash, options);
+}
+
+/** Like {@link openTable}, for a payload that `withPayload` decrypts. */
+export async function checkPayload(
+  withPayload: <Result>(read: (payload: Payload) => Promise<Result>) => Promise<Result>,
+  folder: KeyedFolder,
   expected: ExpectedTable,
   hash: FieldHash,
   { signal, onProgress }: TransferOptions,
@@ -66,7 +77,7 @@ export async function openTable(
   let kept = false;
   try {
     await mkdir(folder.path, { recursive: true, mode: 0o700 });
-    const manifest = await readPayload(ciphertext, key, signal, (payload) => unpack(payload, folder, expected));
+    const manifest = await withPayload((payload) => unpack(payload, folder, expected));
     const { document, original } = manifest;
     const table = await openCells(folder, document);
     try {

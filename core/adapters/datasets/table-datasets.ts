@@ -69,6 +69,7 @@ import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
 import { type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
+import { type ExpectedPeriod, openMessageTable, type SealedTable } from './message-table.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
@@ -568,6 +569,11 @@ export class TableDatasets extends HomeFolders {
       await renameDurably(checkingFolderOf(folder).path, folder.path);
     }
     return verdict;
+  }
+
+  /** Decrypts and checks the table of a data message. The caller stores the result in the archive. */
+  async openMessage(offerId: string, sealed: SealedTable, expected: ExpectedPeriod, options: TransferOptions) {
+    return openMessageTable(this.receivedFiles(offerId), sealed, expected, await this.#hash(), options);
   }
 
   /** Restores the owner's lost dataset folder from the encrypted file. */

@@ -63,15 +63,21 @@ export class ArchivedMessages {
     return row && { ...row, datasetId: row.datasetId && toHex(row.datasetId), root: toHex(row.root) };
   }
 
-  /** Lists all stored revisions of the periods from `first` to `last`, in ascending order. */
-  list({ buyer, listingId }: ReceivedFeed, first: number, last: number): MessageCopy[] {
-    const sql = `SELECT offerId, period, revision, bytes FROM message WHERE feed = ${FEED} AND period BETWEEN ? AND ? ORDER BY period, revision`;
-    return this.#rows(sql, buyer, listingId, first, last);
+  /** Lists the stored revisions of a period, oldest first. */
+  revisions({ buyer, listingId }: ReceivedFeed, period: number): MessageCopy[] {
+    const sql = `SELECT offerId, period, revision, bytes FROM message WHERE feed = ${FEED} AND period = ? ORDER BY revision`;
+    return this.#rows(sql, buyer, listingId, period);
   }
 
   withData({ buyer, listingId }: ReceivedFeed, beforePeriod = Number.MAX_SAFE_INTEGER): MessageCopy[] {
     const sql = `SELECT offerId, period, revision, bytes FROM message WHERE feed = ${FEED} AND period < ? AND bytes > 0`;
     return this.#rows(sql, buyer, listingId, beforePeriod);
+  }
+
+  /** Returns the ids of the messages whose data was deleted. */
+  deleted({ buyer, listingId }: ReceivedFeed, beforePeriod: number): string[] {
+    const sql = `SELECT offerId FROM message WHERE feed = ${FEED} AND period < ? AND bytes = 0 AND datasetId NOT NULL`;
+    return this.#rows<{ offerId: string }>(sql, buyer, listingId, beforePeriod).map(({ offerId }) => offerId);
   }
 
   /** Returns the runs that begin from `first` to `last`. */

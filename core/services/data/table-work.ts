@@ -21,7 +21,7 @@ import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
 import { cadenceSchema } from '../../sharing/listings/periods.ts';
-import { sizeBoundSchema } from '../../sharing/listings/size-bound.ts';
+import { fileBytesMax, largestDelivery, sizeBoundSchema } from '../../sharing/listings/size-bound.ts';
 import { templateSchema } from '../../sharing/listings/template.ts';
 import { hexOfLength } from '../../sharing/membership/enrolment.ts';
 import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
@@ -50,6 +50,14 @@ const expected = z.object({
   bound: sizeBoundSchema.optional(),
 });
 const key = bytes(32, 32);
+const sealedTable = z.object({ payload: bytes(0, fileBytesMax(largestDelivery)), innerKey: key });
+const expectedPeriod = expected.extend({
+  listingId: hash,
+  columns,
+  period: periodNumber,
+  range: z.object({ fromMs: z.int(), toMs: z.int() }),
+  supplied: z.array(growingTarget.shape.columns.element),
+});
 const tableKey = z.object({ key, label, innerKey: key.optional() });
 const sealing = z.object({ innerKey: key, salt: key, origin: z.string().max(1024), owner: hexOfLength(20) });
 const datasetToEncrypt = datasetWithSeed.extend({ seal: sealing.optional() });
@@ -153,6 +161,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   cells: { takes: [id, position] },
   encrypt: { takes: [datasetToEncrypt, key, label], writes: ({ datasetId }) => datasetId },
   receive: { takes: [offerIdText, hash, tableKey, expected.extend({ ciphertextHash: hash })], writes: (offerId) => offerId },
+  openMessage: { takes: [offerIdText, sealedTable, expectedPeriod], writes: (offerId) => offerId },
   bringBack: { takes: [id, tableKey, expected], writes: (datasetId) => datasetId },
   provedReadings: { takes: [hash, hash, position, segment] },
   keepReadings: { takes: [hash, hash, position, segment, proved] },

@@ -11,7 +11,7 @@ import type { SaleState } from '../trade/market.ts';
 import type { Proved } from './as-listed.ts';
 import type { Delivery } from './delivery.ts';
 import { chainPrice } from './order.ts';
-import { PeriodSet } from './period-set.ts';
+import { type PeriodRun, PeriodSet } from './period-set.ts';
 import { SentPeriods, type SentRevision } from './sent-periods.ts';
 
 /** The market's minimum price, which even a free period costs on the chain. */
@@ -252,6 +252,11 @@ export class FeedBooks {
     return this.paidCount(subscriptionId) + own.filter(isUncounted).length;
   }
 
+  /** The periods that came by a sale, including the kept ones. The runs can overlap. */
+  get soldRuns(): PeriodRun[] {
+    return [...this.#sold.runs, ...PeriodSet.of(this.kept.keys()).runs];
+  }
+
   /** The highest period that is paid or kept, or -1. */
   get lastDelivered(): number {
     return [...this.kept.keys()].reduce((highest, period) => Math.max(highest, period), this.lastPaid);
@@ -349,7 +354,7 @@ export class FeedBooks {
   /** Whether an offer for this period is sold or paid, under any subscription. */
   isCharged(period: number): boolean {
     const isSold = ({ state, delivery }: FeedOffer) => state === 'sold' && delivery?.period === period;
-    return this.paidFor(period) !== undefined || [...this.unpaid.values()].some(isSold);
+    return this.soldFor(period) !== undefined || [...this.unpaid.values()].some(isSold);
   }
 
   /** Returns what a subscription has paid, plus the prices that are locked in its unfinished purchases. */

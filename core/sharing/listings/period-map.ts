@@ -33,6 +33,11 @@ export class PeriodMap<Value extends object> {
     return run !== undefined && run.first <= period ? run.value : undefined;
   }
 
+  /** Returns the runs from the period `from` to just before `end`. */
+  within(from: number, end: number): ValueRun<Value>[] {
+    return this.#runs.slice(this.#countBefore(from), this.#countBefore(end) + 1).flatMap((run) => partOf(run, from, end));
+  }
+
   set(run: ValueRun<Value>): void {
     this.#replace(run.first, endOf(run), [run]);
   }

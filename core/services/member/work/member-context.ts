@@ -58,7 +58,11 @@ export interface MemberEvents {
     readonly files: readonly string[];
     readonly fleet?: string;
     readonly machine?: string;
+    /** Set for a period that came through a channel. Its first version has the number 0. */
+    readonly revision?: number;
   };
+  /** A newer version has replaced all rows of a period that had a `delivery` event. */
+  readonly revision: MemberEvents['delivery'];
   /** The roles that the member has on the chain. */
   readonly roles: readonly RoleName[];
   /** Whether the member watches a folder for new files to import. */

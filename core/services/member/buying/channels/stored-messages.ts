@@ -3,11 +3,26 @@ import { archiveOf } from '../../../../adapters/home/archive.ts';
 import type { ArchivedMessage, ReceivedFeed } from '../../../../adapters/home/archive-messages.ts';
 import { assert } from '../../../../base/assert.ts';
 import { messageIdOf } from '../../../../sharing/channels/channel.ts';
+import type { SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { SentPeriods } from '../../../../sharing/listings/sent-periods.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { nameAtPayment } from '../purchases/owner-names.ts';
+import type { StoredSubscription } from '../subscriptions/record.ts';
 
 const loaded = new WeakMap<LocalHome, Map<string, SentPeriods>>();
+
+export function receivedFeedOf({ keysOf }: LocalHome, { pseudonymIndex, listing }: StoredSubscription): ReceivedFeed {
+  return { buyer: keysOf(pseudonymIndex).account.address, listingId: listing.listingId };
+}
+
+/** Returns when a machine's highest period arrived through its channel, or null. */
+export function lastMessageMs(openHome: LocalHome, record: StoredSubscription, { books, subscribed }: SubscriptionSnapshot): number | null {
+  if (books.sent.last < subscribed.first) return null;
+  const storedMs = archiveOf(openHome.home).messages.lastArrivalMs(receivedFeedOf(openHome, record));
+  // A restored home can know the period only from its table. It cannot have arrived before its end.
+  return Math.max(storedMs ?? 0, periodRange(subscribed.cadence, books.sent.last).toMs);
+}
 
 /** Returns the periods that a feed has sent. All subscriptions of the feed share the result, so each sees what another receives. */
 export function sentPeriodsOf(openHome: LocalHome, feed: ReceivedFeed): SentPeriods {

@@ -11,6 +11,7 @@ import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { lastMessageMs } from '../channels/stored-messages.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import { ATTENTION_MS } from '../subscriptions/template-checks.ts';
@@ -61,6 +62,7 @@ function cacheKeyOf({ subscription: { versions, checks }, snapshot: { subscribed
     calendar.length,
     calendar.at(-1)?.fromMs,
     books.paidCount(),
+    books.sent.changes,
     books.unpaid.size,
     books.kept.size,
     checked,
@@ -113,10 +115,12 @@ function deliveredPercent(
 
 /**
  * Returns when the newest delivery arrived.
- * The time of its payment on the chain is used, because the program pays as soon as it has checked a delivery.
+ * For a sale, the time of its payment on the chain is used, because the program pays as soon as it has checked a delivery.
  */
 async function lastArrivalMs({ openHome }: MemberContext, subscriptions: readonly SubscriptionWithSnapshot[]): Promise<number | null> {
   const latest = subscriptions.flatMap(({ snapshot }) => snapshot.books.lastPayments(0));
   const paidSeconds = await openHome.index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.dueAt ?? []));
-  return paidSeconds.length === 0 ? null : 1000 * Math.max(...paidSeconds.map(Number));
+  const sentMs = subscriptions.flatMap(({ subscription, snapshot }) => lastMessageMs(openHome, subscription.record, snapshot) ?? []);
+  const timesMs = [...paidSeconds.map((seconds) => 1000 * Number(seconds)), ...sentMs];
+  return timesMs.length === 0 ? null : Math.max(...timesMs);
 }

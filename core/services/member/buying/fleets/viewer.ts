@@ -31,7 +31,7 @@ export function machineViewer(
     listings.push(listing);
     const summaries = folders.periodSummaries('received', listing.listingId);
     // Omit the periods that the fleet's table refuses, such as those bought under weaker conditions than the template's.
-    const accepted = deliveredChunks(openHome, snapshot).filter(({ number }) => !snapshot.gaps.get(number));
+    const accepted = deliveredChunks(openHome, { subscription, snapshot }).filter(({ number }) => !snapshot.gaps.get(number));
     for (const chunk of accepted) byPeriod.set(chunk.number, { ...chunk, summaries });
   }
 

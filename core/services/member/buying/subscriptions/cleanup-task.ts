@@ -7,6 +7,7 @@
 import { ClockWatch } from '../../../../adapters/system/clock-watch.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
+import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { MemberContext } from '../../work/member-context.ts';
@@ -15,6 +16,13 @@ import { dropExpired } from './retention.ts';
 import type { Subscription } from './subscription.ts';
 
 const PAUSE_MS = 3_600_000;
+
+/** Returns the end of the newest period that came through a channel, or 0. Such periods make no blocks, so the chain's time can be weeks old. */
+function sentUntilMs({ lastSnapshot: snapshot }: Subscription): number {
+  return snapshot === undefined || snapshot.books.sent.last < 0
+    ? 0
+    : periodRange(snapshot.subscribed.cadence, snapshot.books.sent.last).toMs;
+}
 
 export function cleanupTask(member: MemberContext, all: readonly Subscription[]): Task {
   const { home, clock, index } = member.openHome;
@@ -25,9 +33,12 @@ export function cleanupTask(member: MemberContext, all: readonly Subscription[])
     const attempt = (step: Promise<void>) => step.catch((error: unknown) => void failures.push(error));
     await attempt(archiveFinished(member, all, signal));
     // A clock that is ahead would delete data too early.
-    // `ClockWatch` can miss a jump forwards, so also cap the time at that of the newest block.
-    const nowMs = Math.min(clockWatch.trustedMs(), 1000 * (index.status().blockSeconds ?? 0));
-    for (const subscription of [...all]) await attempt(dropExpired(member, subscription, all, nowMs, signal));
+    // `ClockWatch` can miss a jump forwards, so also cap the time at that of the newest block or data message.
+    const blockMs = 1000 * (index.status().blockSeconds ?? 0);
+    for (const subscription of [...all]) {
+      const nowMs = Math.min(clockWatch.trustedMs(), Math.max(blockMs, sentUntilMs(subscription)));
+      await attempt(dropExpired(member, subscription, all, nowMs, signal));
+    }
     // `HOME_BUSY` only means that a backup is copying the archive.
     const failure = failures.find((error) => !isAppError(error, 'HOME_BUSY'));
     if (failure !== undefined) throw failure;

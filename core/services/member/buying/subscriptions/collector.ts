@@ -13,6 +13,8 @@ import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
 import { isCsvPath } from '../../../../operations/destination.ts';
+import type { RevisionRun } from '../../../../sharing/channels/acknowledgement.ts';
+import type { HeldRevision } from '../../../../sharing/channels/receiver-rules.ts';
 import { coveredRange, paymentsCovered, refusalOfPaid, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
@@ -123,6 +125,20 @@ export class Collector implements TableWriter {
     };
   }
 
+  /** Whether the table replaces the rows of a revised period. */
+  async takesRevisions(): Promise<boolean> {
+    return false;
+  }
+
+  /** Returns this feed's periods in the table, from the period `from` on. */
+  async heldRuns(from: number): Promise<RevisionRun[]> {
+    return PeriodSet.of(this.#held.list([from, Infinity])).runs.map(([first, count]) => [first, count, 0]);
+  }
+
+  async heldOrigin(period: number): Promise<HeldRevision | undefined> {
+    return this.#held.has(period) ? { revision: 0, root: undefined } : undefined;
+  }
+
   isBehind(books: FeedBooks): boolean {
     return this.#filledCount < books.paidCount();
   }
@@ -202,7 +218,7 @@ export class Collector implements TableWriter {
   }
 
   #isFetched(payment: PaidPeriod): boolean {
-    return payment.isArchived || payment.kept !== undefined || this.#fetched.has(payment.offerId);
+    return payment.isArchived || payment.isSent || payment.kept !== undefined || this.#fetched.has(payment.offerId);
   }
 
   /**
@@ -310,6 +326,8 @@ export class Collector implements TableWriter {
     const supplied = fleet && suppliedColumns(fleet.template, record.listing);
     const title = supplied === undefined ? null : await (await openHome.tables).misfitColumn(offerId, supplied);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
+    // A data message was checked against the accepted version when it arrived.
+    if (payment.isSent) return fleet ? misfitIn(fleet, record.listing) : null;
 
     const refusalUnder = async (listing: Listing) =>
       (await (payment.kept ? refusalOfKept : refusalOfSale)(openHome, payment, snapshot, listing)) ??

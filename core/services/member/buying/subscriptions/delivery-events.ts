@@ -1,5 +1,6 @@
 /**
  * Sends a `delivery` event to the hosting app or command whenever a bought period of a subscribed feed is ready to use.
+ * If a revision replaces an announced period, the event is `revision`, so a script that appends each delivery doubles no rows.
  * `vouchsafe run` writes these events to its log, so that scripts can react to new data (docs/manual/scripts.md).
  * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
  */
@@ -43,7 +44,16 @@ export class DeliveryEvents {
     if (this.#subscription.record.announced === undefined) await this.#save(PeriodSet.of(books.payments().map(({ period }) => period)));
   }
 
-  /** Announces the new deliveries that have arrived, and those that were written again. */
+  /** Records durably that a period needs a `revision` event, unless even its first version has had no event yet. */
+  async expectRevision(period: number): Promise<void> {
+    const { record } = this.#subscription;
+    if (!new PeriodSet(record.announced).has(period)) return;
+    const revised = new PeriodSet(record.revised);
+    revised.add(period);
+    await this.#subscription.save({ revised: revised.runs });
+  }
+
+  /** Announces the new deliveries and revisions that have arrived, and those that were written again. */
   async send(snapshot: SubscriptionSnapshot): Promise<void> {
     const { task, collector } = this.#subscription;
     // A one-off command has no event log, so new deliveries are announced by the next `vouchsafe run`.
@@ -54,35 +64,45 @@ export class DeliveryEvents {
     const announced = new PeriodSet(record.announced);
     const countBefore = announced.size;
     const unchanged = new PeriodSet(record.announced);
-    for (const period of collector.written) unchanged.delete(period);
+    const revised = new PeriodSet(record.revised);
+    const revisedBefore = revised.size;
+    for (const period of [...collector.written, ...revised.list()]) unchanged.delete(period);
     const due = paymentsCovered(snapshot, unchanged);
 
     for (const payment of due.sort((left, right) => left.period - right.period)) {
       const files = await collector.filesOf(payment, record);
       if (files === null) continue;
       const absence = await whyAbsent(this.#member.openHome, payment.offerId, sealedForOf(record.listing, payment.period));
-      if (absence === null) await this.#notify(record, snapshot.subscribed.cadence, payment, files);
+      const event = revised.has(payment.period) ? 'revision' : 'delivery';
+      // A period is marked before its revision is stored, and storing can fail.
+      const isStored = event === 'delivery' || (payment.revision ?? 0) > 0;
+      if (isStored && (absence === null || payment.isEmpty)) await this.#notify(event, snapshot.subscribed.cadence, payment, files);
+      revised.delete(payment.period);
       announced.add(payment.period);
       collector.written.delete(payment.period);
     }
     if (announced.size > countBefore) await this.#save(announced);
+    if (revised.size < revisedBefore) await this.#subscription.save({ revised: revised.runs });
   }
 
   #save(periods: PeriodSet): Promise<void> {
     return this.#subscription.save({ announced: periods.runs });
   }
 
-  async #notify(record: SubscriptionRecord, cadence: Cadence, { offerId, period }: PaidPeriod, files: string[]): Promise<void> {
-    const { rows, rounding } = await this.#subscription.contents.outline(offerId);
+  async #notify(event: 'delivery' | 'revision', cadence: Cadence, payment: PaidPeriod, files: string[]): Promise<void> {
+    const { record, contents } = this.#subscription;
+    const { offerId, period, revision, isEmpty } = payment;
+    const { rows, rounding } = isEmpty ? { rows: 0, rounding: [] } : await contents.outline(offerId);
     const { fromMs, toMs } = periodRange(cadence, period);
-    this.isLatestRounded = rounding.length > 0 && (await this.#subscription.contents.isRoundedToFit(offerId));
-    this.#member.host.notify('delivery', {
+    this.isLatestRounded = rounding.length > 0 && (await contents.isRoundedToFit(offerId));
+    this.#member.host.notify(event, {
       subscriptionId: record.subscriptionId,
       listingId: record.listing.listingId,
       title: record.listing.title,
       ...(record.fleet && { fleet: record.fleet.name, machine: record.fleet.machine }),
       offerId,
       period,
+      ...(revision !== undefined && { revision }),
       start: new Date(fromMs).toISOString(),
       end: new Date(toMs).toISOString(),
       rows,

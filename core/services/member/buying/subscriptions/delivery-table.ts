@@ -12,6 +12,7 @@ import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { TransferOptions } from '../../../../sharing/messages/service-ports.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { describeMessage } from '../channels/stored-messages.ts';
 import { describeKept } from '../purchases/kept-deliveries.ts';
 import { nameAtPayment } from '../purchases/owner-names.ts';
 
@@ -45,17 +46,19 @@ export function withTableLock<Result>(
 export async function writeDeliveries(
   openHome: ReadingHome,
   target: GrowingTarget,
-  paid: readonly Pick<PaidPeriod, 'offerId' | 'period' | 'kept'>[],
+  paid: readonly Pick<PaidPeriod, 'offerId' | 'period' | 'kept' | 'isSent'>[],
   { signal, onProgress, checkOf }: WriteOptions = {},
 ): Promise<void> {
   const sorted = paid.toSorted((left, right) => left.period - right.period);
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
-    for (const { offerId, period, kept } of sorted.slice(done, done + BATCH)) {
-      const ownerName = (await nameAtPayment(openHome, offerId))?.name;
+    for (const { offerId, period, kept, isSent } of sorted.slice(done, done + BATCH)) {
+      const message = isSent && (await describeMessage(openHome, offerId));
+      const ownerName = message ? message.ownerName : (await nameAtPayment(openHome, offerId))?.name;
+      const { root, terms } = message ?? (await (kept ? describeKept : describeSale)(openHome, offerId));
       const check = await checkOf?.({ offerId, period });
-      batch.push({ offerId, period, ownerName, check, ...(await (kept ? describeKept : describeSale)(openHome, offerId)) });
+      batch.push({ offerId, period, ownerName, check, root, terms });
     }
     await withTableLock(openHome, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }

@@ -98,7 +98,7 @@ async function selectDeliveries(
     for (const payment of paymentsCovered(snapshot)) {
       signal.throwIfAborted();
       const range = periodRange(snapshot.subscribed.cadence, payment.period);
-      if (offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
+      if (payment.isEmpty || offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
       const reason = await collector.whyLeftOut(payment, snapshot, record, fleet);
       if (reason === null)
         offers.set(payment.period, { offerId: payment.offerId, check: fleet && (await checks.written(payment, fleet.template)) });

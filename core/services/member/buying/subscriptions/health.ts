@@ -13,6 +13,7 @@ import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from '../../work/health/rules.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { lastMessageMs } from '../channels/stored-messages.ts';
 import { type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
@@ -59,7 +60,7 @@ function networkFacts(member: MemberContext): Promise<NetworkFacts> {
 
 interface ChainFacts {
   readonly snapshot: Snapshot;
-  /** When the latest paid period was offered. */
+  /** When the latest paid period was offered, or arrived as a data message. */
   readonly deliveredMs: number | null;
 }
 const lastChainFacts = new WeakMap<Subscription, ChainFacts>();
@@ -68,7 +69,8 @@ const lastChainFacts = new WeakMap<Subscription, ChainFacts>();
  * Reads a subscription's state from the chain index.
  * For a fleet's machine, the result is cached until its task runs again, because any relevant change on the chain wakes that task.
  */
-async function chainFacts({ openHome: { index, memory } }: MemberContext, subscription: Subscription): Promise<ChainFacts> {
+async function chainFacts({ openHome }: MemberContext, subscription: Subscription): Promise<ChainFacts> {
+  const { index, memory } = openHome;
   const { task, record, lastSnapshot } = subscription;
   const known = lastChainFacts.get(subscription);
   const isIdle = record.fleet !== undefined && task.status.state === 'waiting' && memory.loss === null;
@@ -78,7 +80,8 @@ async function chainFacts({ openHome: { index, memory } }: MemberContext, subscr
     const snapshot = await subscription.snapshot();
     const latest = snapshot.books.lastPayments(snapshot.subscribed.first);
     const offeredSeconds = await index.read((tables) => latest.flatMap(({ offerId }) => tables.offer(BigInt(offerId))?.atSeconds ?? []));
-    return { snapshot, deliveredMs: offeredSeconds.length === 0 ? null : 1000 * Math.max(...offeredSeconds) };
+    const timesMs = offeredSeconds.map((seconds) => 1000 * seconds).concat(lastMessageMs(openHome, record, snapshot) ?? []);
+    return { snapshot, deliveredMs: timesMs.length === 0 ? null : Math.max(...timesMs) };
   };
   const facts = await index.reading(read, { orOld: true, freshMs: Infinity });
   lastChainFacts.set(subscription, facts);

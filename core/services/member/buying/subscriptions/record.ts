@@ -15,6 +15,7 @@ import { claimedColumns, columnsHash } from '../../../../sharing/listings/delive
 import { periodNumber } from '../../../../sharing/listings/listing.ts';
 import { chainPrice } from '../../../../sharing/listings/order.ts';
 import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
+import { refusedRuns } from '../channels/refusals.ts';
 import { acceptedShape } from '../orders/record.ts';
 import type { Destination } from './destination.ts';
 import { storedChecksSchema } from './stored-checks.ts';
@@ -35,6 +36,12 @@ const recordSchema = z.strictObject({
   paysAgain: z.literal(true).optional(),
   /** The paid periods that need no `delivery` event any more. */
   announced: z.array(runShape).optional(),
+  /** The announced periods that were replaced, and still need a `revision` event. */
+  revised: z.array(runShape).optional(),
+  /** The last acknowledgement of the machine's channel. `digest` is the hash of what it says, and `tag` identifies it at the nodes. */
+  acknowledgement: z
+    .strictObject({ serial: z.int(), from: periodNumber, refused: refusedRuns, digest: z.string(), tag: z.string() })
+    .optional(),
   /** Only for a fleet's machine whose periods are checked against the template. */
   checks: storedChecksSchema.optional(),
   /** The offers whose data failed its check, and after which the user has chosen to resume buying. */

@@ -9,15 +9,18 @@ import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
+import { firstRevisable } from '../../../../sharing/channels/receiver-rules.ts';
 import { coveredRange } from '../../../../sharing/listings/buyer-rules.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { receivedFeedOf } from '../channels/stored-messages.ts';
 import { isFinished } from '../purchases/bought-ciphertexts.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { removeData } from '../received/deletion.ts';
 import { withTableLock } from './delivery-table.ts';
 import { targetOf } from './destination.ts';
+import { subscribedIn } from './record.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
 
@@ -60,6 +63,14 @@ export async function dropExpired(
     member.changed('subscriptions', 'received');
     await setImmediate();
   }
+  forgetOldMessages(member, own, nowMs);
+}
+
+/** A deleted message's row stays while a revision can still descend from it. After that, only its run remains. */
+function forgetOldMessages({ openHome }: MemberContext, { record }: Subscription, nowMs: number): void {
+  const { messages } = archiveOf(openHome.home);
+  const { cadence } = subscribedIn(record);
+  messages.forget(messages.deleted(receivedFeedOf(openHome, record), firstRevisable(cadence, nowMs)));
 }
 
 /** Returns the first period to retain. All earlier ones ended at least `keepDays` ago. */
@@ -72,7 +83,8 @@ async function expiredCopies({ openHome }: MemberContext, subscription: Subscrip
   const { books, subscribed } = snapshot;
   const before = firstRetained(subscription, snapshot, nowMs);
   const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(openHome.home).withData(requestId, before));
-  const copies: Copy[] = archived.filter(({ period }) => books.paidFor(period)?.isArchived);
+  const copies: Copy[] = archived.filter(({ period }) => books.soldFor(period)?.isArchived);
+  for (const copy of archiveOf(openHome.home).messages.withData(receivedFeedOf(openHome, subscription.record), before)) copies.push(copy);
   // An offer that the user bought from another owner is not in the table, even if its period is. So its copy stays.
   const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
   for (const { offerId, period, kept } of [...books.unarchived, ...books.kept.values()]) {
@@ -104,8 +116,9 @@ async function copiesNotNeededBy(
   const { record } = subscription;
   const needed = periodsCovered(snapshot, copies);
   const before = firstRetained(subscription, snapshot, nowMs);
-  // Keep a copy until its `delivery` event has been sent, because building that event reads the data.
+  // Keep a copy until its `delivery` or `revision` event has been sent, because building that event reads the data.
   const announced = new PeriodSet(record.announced);
+  for (const period of new PeriodSet(record.revised).list()) announced.delete(period);
   const old = [...needed].filter((period) => period < before && announced.has(period));
   const target = targetOf(record.listing, record);
   if (target !== null && old.length > 0) {

@@ -62,6 +62,16 @@ export class CheckResults {
     if (alike.length > MISSES_MAX) this.misses.delete(Math.min(...alike));
   }
 
+  /** Records a period of which a correction has left no rows. */
+  noteEmpty(period: number): void {
+    this.periods.incomplete.add(period);
+  }
+
+  forget(period: number): void {
+    for (const result of checkResults) this.periods[result].delete(period);
+    this.misses.delete(period);
+  }
+
   get stored(): StoredChecks {
     const { met, outside, incomplete } = this.periods;
     return { promise: this.#promise, met: met.runs, outside: outside.runs, incomplete: incomplete.runs, misses: [...this.misses.values()] };

@@ -40,6 +40,7 @@ import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { ChannelKeys } from '../channels/keys.ts';
+import { Receiver } from '../channels/receiver.ts';
 import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
 import { hasPassedCheck, ignoreRefusal, runPurchase, signingGuard } from '../orders/automatic-purchase.ts';
 import { judgesKnowDeliveries } from '../purchases/delivery-check.ts';
@@ -74,6 +75,7 @@ export class Subscription {
   readonly collector: Collector;
   readonly versions: Versions;
   readonly keys: ChannelKeys;
+  readonly receiver: Receiver;
   readonly contents: Contents;
   readonly checks: TemplateChecks;
   /**
@@ -102,6 +104,7 @@ export class Subscription {
     this.#account = member.openHome.keysOf(record.pseudonymIndex).account;
     this.versions = new Versions(member.openHome, record);
     this.keys = new ChannelKeys(member, this);
+    this.receiver = new Receiver(member, this);
     this.contents = new Contents(member.openHome, this.versions);
     this.#events = new DeliveryEvents(member, this);
     this.checks = new TemplateChecks(member, this);
@@ -142,6 +145,12 @@ export class Subscription {
     this.task.wake();
   }
 
+  /** Call this before a revision is stored. The revision then gets its check and its event, even if the program crashes in between. */
+  async prepareRevision(period: number): Promise<void> {
+    await this.checks.forget(period);
+    await this.#events.expectRevision(period);
+  }
+
   save(change: Partial<StoredSubscription>): Promise<void> {
     return this.#saving(async () => {
       const record = { ...this.#stored, ...change };
@@ -156,6 +165,7 @@ export class Subscription {
 
   async close(): Promise<void> {
     await this.task.stop();
+    this.receiver.close();
     await this.collector.close();
     this.#bookkeeper.close();
     this.#stopListening();
@@ -234,7 +244,7 @@ export class Subscription {
     return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
   }
 
-  /** Returns {@link warningsOf}, and the warnings about a new version and about rounded values. */
+  /** Returns {@link warningsOf}, and the warnings about a new version, refused messages and rounded values. */
   warnings(snapshot: Snapshot): Map<string, Sentence> {
     const warnings = warningsOf({ ...snapshot, isFeedEnded: this.versions.newest.ended });
     const next = this.newVersion(snapshot);
@@ -243,6 +253,7 @@ export class Subscription {
         `version ${next.version}`,
         say`The owner changed the feed before your subscription arrived. Accept the new version to get deliveries.`,
       );
+    for (const [key, warning] of this.receiver.warnings()) warnings.set(key, warning);
     if (this.#events.isLatestRounded)
       warnings.set(
         'rounded',
@@ -346,6 +357,7 @@ export class Subscription {
     await attempt(this.reconcileRequests(caller));
     const hasTriedKey = await attempt(this.#buyKey(caller));
     const hasTried = await attempt(this.#buyNext(caller));
+    await attempt(this.receiver.receive(caller));
     await attempt(this.fillTable(caller));
     const pauseMs = await attempt(this.#finishRound());
     if (failures.length > 0) throw failures[0];

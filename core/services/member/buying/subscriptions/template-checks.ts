@@ -1,7 +1,7 @@
 /**
  * Checks a machine's delivered data against its fleet's template, which says what value ranges and how many readings are expected. This is
  * needed where the feed itself does not promise them, as with the machines of invited customers. Each period (such as an hour) is checked
- * once, and the user is notified of values outside their range (docs/spec/fleets.md, "Invited machines"). Invariant: a period's result is
+ * once for each revision, and the user is notified of values outside their range (docs/spec/fleets.md, "Invited machines"). Invariant: a period's result is
  * stored before its rows reach the table. The copy of the data in the home (the member's data folder) is deleted only after that.
  */
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
@@ -64,6 +64,15 @@ export class TemplateChecks {
     this.#known = undefined;
   }
 
+  /** Drops a period's result durably, so the next `update` checks the period again. */
+  async forget(period: number): Promise<void> {
+    const { results } = this;
+    if (results === undefined) return;
+    results.forget(period);
+    this.#done.delete(period);
+    await this.#subscription.save({ checks: results.stored });
+  }
+
   /** Checks the new periods for which `isFetched` holds. */
   async update(snapshot: SubscriptionSnapshot, isFetched: (payment: PaidPeriod) => boolean, signal: AbortSignal): Promise<void> {
     const { openHome } = this.#member;
@@ -75,7 +84,10 @@ export class TemplateChecks {
     for (const payment of paymentsCovered(snapshot, done).filter(isFetched)) {
       signal.throwIfAborted();
       const { offerId, period } = payment;
-      if ((await whyAbsent(openHome, offerId, sealedForOf(listing, period))) === null) {
+      if (payment.isEmpty) {
+        results.noteEmpty(period);
+        this.#isSaved = false;
+      } else if ((await whyAbsent(openHome, offerId, sealedForOf(listing, period))) === null) {
         const miss = await this.#check(payment, fleet.template);
         results.note(period, miss, openHome.clock.nowMs());
         this.#isSaved = false;

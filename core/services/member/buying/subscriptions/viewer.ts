@@ -18,6 +18,7 @@ import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { receivedFeedOf } from '../channels/stored-messages.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from './findings.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -59,26 +60,28 @@ function cacheKeyOf({ subscription: { record, versions }, snapshot }: Subscripti
   return [snapshot.books.paidCount(), refused.length, record.listing.version, versions.newest.version, record.limits.last].join();
 }
 
-export function subscriptionViewer(
-  openHome: ReadingHome,
-  { subscription: { record, versions }, snapshot }: SubscriptionWithSnapshot,
-): Viewer {
+export function subscriptionViewer(openHome: ReadingHome, { subscription, snapshot }: SubscriptionWithSnapshot): Viewer {
+  const { record, versions } = subscription;
   const { folders } = openHome;
   const { cadence, listingId } = snapshot.subscribed;
-  const chunks = deliveredChunks(openHome, snapshot);
+  const chunks = deliveredChunks(openHome, { subscription, snapshot });
   // Include the columns that newer versions of the listing add, because a subscriber receives them even without accepting those versions.
   const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
   const series = listedSeries({ ...record.listing, columns, cadence });
   return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
 }
 
-export function deliveredChunks(openHome: ReadingHome, snapshot: Snapshot): Chunk[] {
+export function deliveredChunks(openHome: ReadingHome, { subscription, snapshot }: SubscriptionWithSnapshot): Chunk[] {
   const { folders } = openHome;
   const { cadence, listingId, owner, promised } = snapshot.subscribed;
   const delivered = snapshot.books.paidOffersOf(owner, listingId);
   const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(openHome.home).withData(requestId));
   const byPeriod = new Map(archived.map((delivery) => [delivery.period, delivery]));
+  const messages = archiveOf(openHome.home).messages.withData(receivedFeedOf(openHome, subscription.record));
+  const newest = messages.filter(({ period, revision }) => snapshot.books.sent.get(period)?.revision === revision);
+  const sent = new Map(newest.map((message) => [message.period, message]));
   const withData = (paid: PaidPeriod) => {
+    if (paid.isSent) return sent.get(paid.period);
     if (paid.isArchived) return byPeriod.get(paid.period);
     return delivered.has(paid.offerId) && hasReceived(openHome, paid.offerId) ? paid : undefined;
   };

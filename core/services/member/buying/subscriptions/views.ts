@@ -188,7 +188,7 @@ async function addCoverageAndRounding(
   for (const view of views.filter(({ state }) => state === 'paid').slice(0, MEASURED_MAX)) {
     const paid = snapshot.books.settledFor(periodAt(cadence, view.startMs)) as PaidPeriod;
     try {
-      if ((await collector.whyLeftOut(paid, snapshot, record)) !== null) continue;
+      if (paid.isEmpty || (await collector.whyLeftOut(paid, snapshot, record)) !== null) continue;
       Object.assign(view, await contents.outline(paid.offerId));
       const columns = await contents.coverage(paid, cadence);
       Object.assign(view, summaryOf(columns), withColumns && { columns });
@@ -232,7 +232,7 @@ export async function periodPage(
     if (offerId === null && books.kept.has(period))
       outcome.reason = say`You have received this period, but the restored network has lost its payment.`;
     const inTable = subscription.collector.isInTable(period);
-    const facts = await readOfferDetails(member, offerId, endMs);
+    const facts = await readOfferDetails(member, paid?.isSent ? null : offerId, endMs);
     const finding = findings.get(startMs) ?? null;
     items.push({ startMs, endMs, offerId, ...outcome, finding, inTable, ...facts, coverage: null, longestGapMs: null, rounding: [] });
   }
@@ -262,7 +262,7 @@ type Outcome = Pick<DeliveryView, 'state' | 'reason'>;
 
 async function paidOutcome(
   { openHome }: MemberContext,
-  { collector, record }: Subscription,
+  { collector, record, receiver }: Subscription,
   paid: PaidPeriod,
   later: Set<string>,
 ): Promise<Outcome> {
@@ -270,12 +270,16 @@ async function paidOutcome(
   if (later.has(subscriptionId)) return { state: 'paid', reason: say`A later subscription has received this period.` };
   const absence = await whyAbsent(openHome, offerId, sealedForOf(record.listing, period));
   const reason = absence === null ? null : (collector.failures.get(offerId) ?? absence);
-  return { state: 'paid', reason: collector.gaps.get(period) ?? reason };
+  return { state: 'paid', reason: collector.gaps.get(period) ?? reason ?? receiver.refusals.reasonOf(period) };
 }
 
-function unpaidOutcome({ setAside, versions }: Subscription, snapshot: Snapshot, period: number, offer: FeedOffer | undefined): Outcome {
+function unpaidOutcome(subscription: Subscription, snapshot: Snapshot, period: number, offer: FeedOffer | undefined): Outcome {
+  const { setAside, versions, receiver, keys } = subscription;
+  const refusal = receiver.refusals.reasonOf(period);
+  if (offer === undefined && refusal !== null) return { state: 'refused', reason: refusal };
   if (offer === undefined && isOff(versions.calendar, periodRange(snapshot.subscribed.cadence, period)))
     return { state: 'off-hours', reason: null };
+  if (offer === undefined && keys.isActive) return { state: 'missing', reason: say`This period has not arrived.` };
   if (offer === undefined) return { state: 'missing', reason: say`The owner has not offered this period.` };
   if (snapshot.subscribed.promised.sealedData && (offer.state === 'at-fault' || offer.state === 'no-verdict'))
     return { state: 'refused', reason: say`This delivery has ended without your confirmation.` };

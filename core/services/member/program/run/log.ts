@@ -13,6 +13,7 @@ export function loggingHost(log: Log, warn: (line: string) => void): MemberHost 
   const listeners: { readonly [Name in keyof MemberEvents]?: (value: MemberEvents[Name]) => void } = {
     notice: ({ about, title, body }) => log('notice', { kind: about.kind, id: about.id, text: english(title), body: english(body) }),
     delivery: (delivery) => log('delivery', delivery),
+    revision: (revision) => log('revision', revision),
     renewed: () => log('network-renewed', {}),
     work: ({ id, kind, subject, state, progress, error }) => {
       const failure = error && { error: error.code, text: english(error.what), remedy: english(error.remedy) };
