@@ -110,6 +110,8 @@ export const suppliedMachineView = z.strictObject({
   columns: z.array(matchedColumn.pick({ title: true, series: true })),
   /** The new columns, which wait for `supply.answer`. */
   unanswered: titles,
+  /** Whether the maker now wants each period recorded on the chain. The machine sends nothing until `supply.allowRecords` is called. */
+  asksForRecords: z.boolean(),
   delivered: z.int(),
   delivery: shareDeliveryView.nullable(),
 });
@@ -141,6 +143,8 @@ export const supplyView = z.strictObject({
 export type SupplyView = z.infer<typeof supplyView>;
 
 export const takenRemedy = say`Somebody else has also used this invitation, so your machines cannot join the fleet. Call the maker, and ask for a new invitation.`;
+export const recordsAsked = say`The maker now wants each period recorded on the chain. Nothing is sent until you agree.`;
+export const recordsNote = say`Every member of the network can then see when your machines run, also for the periods that are still waiting. The readings stay sealed. Ask the maker first whether it has made this change.`;
 export const secondUseNote = say`Somebody else has tried to accept your invitation, but could not add any machines. If that was your own gateway, sign the invitation for the gateway first.`;
 
 /** Why a home in one of these states can add no machine. */
@@ -230,6 +234,8 @@ export const supplyOperations = {
     machineRef.extend({ columns: z.array(matchedColumn).min(1), fromMs: machineChoice.shape.fromMs }),
     supplyView,
   ),
+  /** Agrees that each period becomes a sale on the chain. It applies only to the machines for which the maker asks for that now. */
+  'supply.allowRecords': delegate.action(machinesRef, supplyView),
   /** Confirms after a restore from a backup that all machines should deliver to the same maker again. */
   'supply.confirm': delegate.action(supplyRef.extend({ sinceBackup }), supplyView),
 } as const;

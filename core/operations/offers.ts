@@ -70,6 +70,8 @@ export const offerView = z.strictObject({
   words: requirementDescriptionView.nullable(),
   /** Whether the buyer checks the readings on delivery, instead of demanding a proof of each. Missing if the request is unknown. */
   checkOnDelivery: z.boolean().exactOptional(),
+  /** Set if the trade delivers the key under which an invited machine sends its periods, and no readings. */
+  isKeyTrade: z.literal(true).exactOptional(),
   /**
    * Set if the data is sealed (end-to-end encrypted), so that no judge can check it.
    * `offer.list` with `records` omits this field for ended purchases.

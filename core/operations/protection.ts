@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { say } from '../base/sentence.ts';
 import { operationsIn, vault } from './operation.ts';
 import { blockProofView } from './operator-views.ts';
 import { checksView } from './purchases.ts';
@@ -25,6 +26,8 @@ export const protectionStep = z.strictObject({
 });
 export type ProtectionStep = z.infer<typeof protectionStep>;
 
+export const keyTradeNote = say`This trade delivers a key, and no readings. The machine's periods are sent under that key for some weeks. Each period has its owner's signature, but no proof or record of its own.`;
+
 export const protectionView = z.strictObject({
   side: roleName,
   words: requirementDescriptionView.nullable(),
@@ -34,6 +37,8 @@ export const protectionView = z.strictObject({
   hasValidators: z.boolean(),
   /** Whether the trade has ended in a way for which `evidence.save` works. */
   hasEvidence: z.boolean(),
+  /** Set if the traded data is the key under which an invited machine sends its periods. */
+  isKeyTrade: z.literal(true).exactOptional(),
   /** If set, the view has only what this computer has stored. */
   isOffline: z.boolean(),
   /** What each party can see of the data. */

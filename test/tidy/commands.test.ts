@@ -139,6 +139,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'fleet supplied resume': ['supply.resume'],
   'fleet supplied end': ['supply.end'],
   'fleet supplied answer': ['supply.answer'],
+  'fleet supplied allow-records': ['supply.allowRecords'],
   'fleet supplied confirm': ['supply.confirm'],
   'subscription add': ['subscription.add'],
   'subscription list': ['subscription.list'],

@@ -144,6 +144,10 @@ function addSuppliedCommands(supplied: Command): void {
   matchingOptions(answer)
     .option('--from <time>', 'also fill the columns from this time on, in periods that are still open (default: now)')
     .action(async (fleet, names, options) => (await customer()).answer(fleet, names, options));
+  about('allow-records', "agree to the maker's request to record each period on the chain, which shows every member when a machine runs")
+    .argument('[machines...]', 'names of the machines (default: all for which the maker asks)')
+    .option('--yes', 'agree without a question')
+    .action(async (fleet, names, options) => (await customer()).allowRecords(fleet, names, options));
   about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again')
     .option(
       '--since-backup',

@@ -3,7 +3,10 @@
  * A customer *supplies* a machine maker's *fleet* by sending its machines' readings to the maker's table.
  * These commands list, pause, resume or end the sending, confirm it after a restore, and answer the maker's request for new columns.
  */
-import type { SupplyView } from '../../operations/invited-fleets.ts';
+
+import { AppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
+import { recordsAsked, recordsNote, type SupplyView } from '../../operations/invited-fleets.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
@@ -64,6 +67,26 @@ export async function confirm(fleet: string, options: HomeOptions & SinceBackupO
     return confirmWithDecision(machines, options, (sinceBackup) => call('supply.confirm', { supply, sinceBackup }));
   });
   report(view, options);
+}
+
+export function allowRecords(fleet: string, names: readonly string[], options: HomeOptions & { yes?: boolean }): Promise<void> {
+  return withMember(options, async (call) => {
+    const view = await findSupply(call, fleet);
+    const chosen = names.length === 0 ? view.machines : names.map((name) => machineIn(view, name));
+    const machines = chosen.filter(({ asksForRecords }) => asksForRecords).map(({ name }) => name);
+    if (machines.length === 0) {
+      printMessage('None of these machines waits for your agreement.');
+      return report(view, options);
+    }
+    printMessage(english(recordsAsked), english(recordsNote));
+    if (!options.yes && !(await confirms(`Record each period of ${machines.join(', ')}? Press Enter for no.`)))
+      throw new AppError('ANSWER_NEEDED', {
+        what: 'You have not agreed that each period is recorded on the chain.',
+        consequence: 'The periods wait on this computer.',
+        remedy: 'To agree without a question, add --yes.',
+      });
+    report(await call('supply.allowRecords', { supply: view.supplyId, machines }), options);
+  });
 }
 
 /** Lets the customer choose a sensor for each column that the maker has added, or decline the column. */

@@ -48,6 +48,8 @@ export function printSupply(view: SupplyView, home: string): void {
     print(
       `  The maker asks for new columns: ${[...unanswered].join(', ')}. Decide whether to send them with: ${command(`fleet supplied answer ${supplyId}`, home)}`,
     );
+  if (machines.some(({ asksForRecords }) => asksForRecords))
+    print(`  Decide whether each period may be recorded on the chain with: ${command(`fleet supplied allow-records ${supplyId}`, home)}`);
   if (machines.some((machine) => machine.state === 'restored'))
     print(
       `  This home was restored from a backup, so no data is sent. To resume sending, run: ${command(`fleet supplied confirm ${supplyId}`, home)}`,

@@ -289,7 +289,7 @@ const protection = object(
     offerId,
     conditions: textOrNull,
     ...renamed(protectionView, { isOffline: 'offline' }),
-    ...pick(protectionView, 'parties', 'limits'),
+    ...pick(protectionView, 'isKeyTrade', 'parties', 'limits'),
     steps: list({
       ...omit(protectionStep, 'block'),
       block: object({ number: int, atSeconds: named('time', seconds) }).nullable(),
@@ -829,6 +829,7 @@ const declarations = {
   'fleet supplied pause': supplyView,
   'fleet supplied resume': supplyView,
   'fleet supplied end': supplyView,
+  'fleet supplied allow-records': supplyView,
   'fleet supplied answer': supplyView,
   'fleet supplied confirm': supplyView,
 

@@ -7,6 +7,7 @@
 import { english } from '../../base/sentence.ts';
 import type { BlockProofView } from '../../operations/operator-views.ts';
 import type { ProtectionStep, ProtectionView, TradeRef } from '../../operations/protection.ts';
+import { keyTradeNote } from '../../operations/protection.ts';
 import type { RoleName } from '../../operations/shapes.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
@@ -26,6 +27,7 @@ export function showProtection(side: RoleName, offer: string, options: HomeOptio
     const conditions = view.words && requirementLine(view.words);
     addResult('offer protection', { ...view, offerId: trade.offerId, conditions, steps });
 
+    if (view.isKeyTrade) print(english(keyTradeNote), '');
     if (view.isOffline) print('The network cannot be read right now, so you see what this computer has stored.', '');
     print(...alignedRows(view.parties.map(({ title, sees }) => [english(title), english(sees)])));
     if (conditions !== null) print('', `Conditions: ${conditions}`);

@@ -29,6 +29,7 @@ import {
 } from '../../ui/index.ts';
 import { Party } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
+import { KeyTradeNotice } from '../protection/key-trade-notice.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
@@ -111,6 +112,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
             label: t(id === 'paid' && isFree(offer.price) ? 'delivered' : `stage.${id}`),
           }))}
         />
+        <KeyTradeNotice trade={offer} />
         <Row>
           <ProtectionButton trade={{ offerId, side: 'owner' }} />
         </Row>

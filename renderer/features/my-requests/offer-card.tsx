@@ -23,6 +23,7 @@ import {
 import { OfferBadge } from '../my-offers/offer-badge.tsx';
 import { Party } from '../names/party.tsx';
 import { OfferChart } from '../previews/offer-preview.tsx';
+import { KeyTradeNotice } from '../protection/key-trade-notice.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { PurchaseObstacle } from '../queue/notices.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
@@ -175,6 +176,7 @@ function Details({ offer }: { readonly offer: OfferView }) {
           <Copyable text={offer[name]} label={t(name)} />
         </Row>
       ))}
+      <KeyTradeNotice trade={offer} />
       <ProtectionButton trade={{ offerId: offer.offerId, side: 'consumer' }} size="small" />
     </Disclosure>
   );

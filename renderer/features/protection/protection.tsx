@@ -13,6 +13,7 @@ import { Button, Notice, Query, Section, Stack, TaskProgress, toastError } from 
 import { SaveEvidence } from '../evidence/save-evidence.tsx';
 import { SentenceList } from '../evidence/sentence-list.tsx';
 import { CheckResults } from './check-results.tsx';
+import { KeyTradeNotice } from './key-trade-notice.tsx';
 import { PartyDiagram } from './party-diagram.tsx';
 import { Steps } from './steps.tsx';
 
@@ -42,6 +43,7 @@ function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view:
   return (
     <Section title={t('title')} actions={actions}>
       <Stack gap={4}>
+        <KeyTradeNotice trade={view} />
         {view.isOffline && <Notice kind="info">{t('offline')}</Notice>}
         <TaskProgress task={checking} title={t('checking')} />
         {checking.value !== undefined && <CheckResults {...checking.value} />}

@@ -54,7 +54,7 @@ export function supplyOfShare(supplies: readonly SupplyView[], { listingId, part
 export function isSupplyDue(supply: SupplyView): boolean {
   const { state, machines } = supply;
   if (!takesMachines(supply)) return state === 'needs-role';
-  return machines.length === 0 || machines.some((each) => each.state === 'restored' || each.unanswered.length > 0);
+  return machines.length === 0 || machines.some((each) => each.state === 'restored' || each.asksForRecords || each.unanswered.length > 0);
 }
 
 export const isOver = ({ state }: ShareView) => state === 'ending' || state === 'ended';

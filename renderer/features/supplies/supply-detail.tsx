@@ -17,6 +17,7 @@ import { isSupplyDue, takesMachines, useHandOver } from '../shares/use-shares.ts
 import { useSupplyFacts } from './facts.tsx';
 import { useGatewayEntries } from './gateway-entries.ts';
 import { AddMachineDialog } from './machine-dialogs.tsx';
+import { RecordsQuestion } from './records-question.tsx';
 import { type Steering, SuppliedMachines, useMachineActions } from './supplied-machines.tsx';
 
 interface SupplyProps {
@@ -67,6 +68,7 @@ export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClo
       <ErrorPanel error={supply.obstacle ?? sources.error} compact />
       <StateNotice supply={supply} />
       {isOpen && <Questions supply={supply} steering={steering} />}
+      <RecordsQuestion supply={supply} />
       <Tabs
         label={t('fleet')}
         selected={tab}

@@ -8,7 +8,7 @@ import { startShareScene } from './share-scene.ts';
 
 const HOUR_MS = 3_600_000;
 
-const presses: Template = {
+export const presses: Template = {
   name: 'presses',
   columns: [{ title: 'heat', unit: 'Cel', kind: 'number' }],
   cadence: { periodSeconds: 3600, zone: null, every: null },

@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { ChainProvider } from '../../../core/adapters/chain/connection/ethers-provider.ts';
 import { startService } from '../../../core/services/launch/service-home.ts';
 import { createMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import { openNetworkOperator } from '../../../core/services/operator/operator.ts';
@@ -60,6 +61,19 @@ export async function startShareScene() {
     networkFile,
     withOperator,
     personAt,
+    /** Lists the sender, the contract and the method of each transaction, as every member can see them. */
+    async transactions(): Promise<string[]> {
+      const provider = new ChainProvider([validator.rpcUrl], network.chain.chainId);
+      const all = [];
+      try {
+        const newest = await provider.getBlockNumber();
+        for (let height = 1; height <= newest; height++)
+          all.push(...((await provider.getBlock(height, true))?.prefetchedTransactions ?? []));
+      } finally {
+        provider.destroy();
+      }
+      return all.map(({ from, to, data }) => `${from} ${to} ${data.slice(0, 10)}`);
+    },
     stopStorageNodes: () => Promise.all(services.splice(1).map((service) => service.stop())),
     async whileAuthorityIsDown(work: () => Promise<void>) {
       await services[0]?.stop();

@@ -4,14 +4,14 @@
  */
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { createQueue } from '../../../../base/task-queue.ts';
-import { CHANNEL_RULE, type Channel } from '../../../../sharing/channels/channel.ts';
+import type { Channel } from '../../../../sharing/channels/channel.ts';
 import { hasKeyTradeFailed, isKeyRetryDue, keyTradesOf, newestBoughtKey, newestRequest } from '../../../../sharing/channels/key-rules.ts';
 import { KEY_COLUMN, openKeyCell } from '../../../../sharing/channels/key-trade.ts';
 import type { SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import type { FeedOffer } from '../../../../sharing/listings/feed-books.ts';
 import { partnerKeyOf } from '../../../../sharing/seal/keys.ts';
-import { nodesKnowing } from '../../market/rule-support.ts';
 import { fitsChannel } from '../../market/shares/channel-feeds.ts';
+import { supportsChannels } from '../../market/slots.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import { fetchPaid } from '../orders/automatic-purchase.ts';
@@ -84,11 +84,9 @@ export class ChannelKeys {
     this.#lastAsked = asksForKey;
   }
 
-  /** Asks the storage nodes whether they carry channels, unless that is known or does not matter. */
+  /** Asks the storage nodes whether they carry channels. @throws AppError `SERVICE_UNREACHABLE` */
   async checkNodes(): Promise<void> {
-    if (!this.awaitsNodes) return;
-    const { knowing, outdated } = await nodesKnowing(this.#member.openHome, [CHANNEL_RULE]);
-    if (knowing.length > 0 && outdated.length === 0) this.#areNodesReady = true;
+    if (await supportsChannels(this.#member.openHome)) this.#areNodesReady = true;
   }
 
   /** Reads the newest request's key once it is paid, so a failed key trade is noticed even while no message arrives. */

@@ -254,6 +254,11 @@ export class Subscription {
         say`The owner changed the feed before your subscription arrived. Accept the new version to get deliveries.`,
       );
     for (const [key, warning] of this.receiver.warnings()) warnings.set(key, warning);
+    if (this.keys.hasFailed && isActiveSubscription(snapshot))
+      warnings.set(
+        'key',
+        say`The key for this machine's data has not arrived intact. Vouchsafe asks for a new one within a day, and the missing periods then follow.`,
+      );
     if (this.#events.isLatestRounded)
       warnings.set(
         'rounded',

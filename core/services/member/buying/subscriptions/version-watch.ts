@@ -6,6 +6,7 @@
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { readVersionNumbers } from '../../market/catalogue/read-version-numbers.ts';
+import { supportsChannels } from '../../market/slots.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import { isActiveSubscription } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
@@ -51,7 +52,14 @@ export class VersionWatch {
     await Promise.all(machines.map((machine) => this.#update(machine, reported?.get(machine.listingId), signal)));
     const newest = new Map(machines.map(({ listingId, versions }) => [listingId, versions.newest.version]));
     for (const listener of this.listeners) listener(newest);
+    await this.#switchToChannels(machines);
     return PAUSE_MS;
+  }
+
+  /** Wakes the machines that can use a channel, because the storage nodes have been updated. */
+  async #switchToChannels(machines: readonly Subscription[]): Promise<void> {
+    const waiting = machines.filter(({ keys }) => keys.awaitsNodes);
+    if (waiting.length > 0 && (await supportsChannels(this.#member.openHome))) for (const { task } of waiting) task.wake();
   }
 
   async #update(machine: Subscription, reported: readonly number[] | undefined, signal: AbortSignal): Promise<void> {

@@ -18,6 +18,7 @@ import { decodeHeader, encodeIdentityKey } from '../../../../crypto/scheme-encod
 import { headerHash } from '../../../../crypto/scheme-hashes.ts';
 import { datasetIdOf } from '../../../../proofs/identifiers.ts';
 import type { ChainDataRecord } from '../../../../sharing/chain/chain-reader.ts';
+import { isKeySalt } from '../../../../sharing/channels/key-trade.ts';
 import { type DatasetWork, datasetDocument, type ReadyDataset } from '../../../../sharing/datasets/dataset-record.ts';
 import { datasetIdentity } from '../../../../sharing/datasets/dataset-workflow.ts';
 import { type Keyed, notRestorable, type Restored } from '../../../../sharing/documents/restored.ts';
@@ -134,6 +135,8 @@ export class DatasetFetcher {
       seed: found.seed,
       keywords: found.keywords,
       ...(found.seal && { sealed: sealPurposeSchema.parse(found.seal) }),
+      // The dataset of a channel's key holds no readings, so no list shows it.
+      ...(found.seal && isKeySalt(found.seal.listingId, salt) && { ofFeed: true as const }),
       createdAtMs: known?.createdAtMs ?? recordedAt * 1000,
       datasetRoot: record.datasetRoot.toString(),
       payloadBytes: Number(sourceContext.plaintextLength),

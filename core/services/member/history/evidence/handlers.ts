@@ -14,6 +14,7 @@ import { replacing } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { VerificationError } from '../../../../ledger/chain-verifier.ts';
+import { keyTradeNote } from '../../../../operations/protection.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { EVIDENCE_FORMAT, type Evidence } from '../../../../sharing/evidence/document.ts';
@@ -35,8 +36,9 @@ interface StoredTable {
 export function evidenceHandlers(member: MemberContext): Handlers<'evidence.'> {
   return {
     'evidence.plan': async (request) => {
-      const { table, isSealed } = await loadEndedTrade(member, request);
-      return { reveals: describeContents(null, isSealed), revealsWithData: table && describeContents(table, isSealed) };
+      const { table, isKeyTrade, isSealed } = await loadEndedTrade(member, request);
+      const notes = isKeyTrade ? [keyTradeNote] : [];
+      return { reveals: [...notes, ...describeContents(null, isSealed)], revealsWithData: table && describeContents(table, isSealed) };
     },
     'evidence.save': (request, caller) => saveEvidence(member, request, caller),
   };
@@ -44,7 +46,8 @@ export function evidenceHandlers(member: MemberContext): Handlers<'evidence.'> {
 
 async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.save'>, { signal }: Caller) {
   const { trade, index, network } = member.openHome;
-  const { offer, table } = await loadEndedTrade(member, request);
+  const { offer, table, isKeyTrade } = await loadEndedTrade(member, request);
+  if (request.withData && isKeyTrade) throw evidenceNotAvailable(keyTradeNote, say`Save the evidence without the data.`);
   if (request.withData && table === null) throw dataNotInHome();
   const included = request.withData ? table : null;
 
@@ -83,8 +86,9 @@ async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evi
       offer?.state === 'sold' ? say`This trade has not ended yet.` : say`Nobody has bought this offer, so there is no trade to prove.`,
       say`Save the evidence after the buyer has confirmed the delivery, or after the trade was decided or refunded.`,
     );
-  const table = await findTable(openHome, offer);
-  return { offer, table, isSealed: view.sealed === true };
+  // The table of a key trade holds no readings, so the file never includes it.
+  const table = view.isKeyTrade ? null : await findTable(openHome, offer);
+  return { offer, table, isKeyTrade: view.isKeyTrade, isSealed: view.sealed === true };
 }
 
 /**

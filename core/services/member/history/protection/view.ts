@@ -33,6 +33,7 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
     provesEveryReading: provesEveryReading(facts),
     hasValidators,
     hasEvidence: facts.version === 2 && facts.events.bought !== undefined && facts.events.ended !== undefined,
+    ...(facts.offer.isKeyTrade && { isKeyTrade: true }),
     isOffline: facts.isOffline,
     parties: describeParties(facts),
     steps: [

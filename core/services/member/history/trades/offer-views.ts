@@ -12,6 +12,8 @@ import type { OfferView } from '../../../../operations/offers.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
+import { orderIn } from '../../../../sharing/listings/order.ts';
 import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
@@ -149,9 +151,18 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
     price: String(price),
     deposit: String(depositOf({ price })),
     words: known?.requirement ?? null,
+    ...(known && (await isKeyTrade(member, offerId, known.request.words)) && { isKeyTrade: true }),
     ...(known && { checkOnDelivery: !known.request.everyReading }),
     obstacle: blockingErrorOf(member, { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId }),
   };
+}
+
+/** A customer with version 0.4.0 answers a request for a key with periods, so the offer decides too. */
+async function isKeyTrade({ openHome }: MemberContext, offerId: string, requestWords: string): Promise<boolean> {
+  if (orderIn(requestWords)?.channel === undefined) return false;
+  const offer = await whileOnline(() => openHome.index.read((tables) => tables.offer(BigInt(offerId))), undefined);
+  if (offer !== undefined) return deliveryIn(offer.words) === null;
+  return (await openHome.documents.load(saleDocument(offerId)))?.listed?.isKeyTrade === true;
 }
 
 export function isReceived({ openHome }: MemberContext, offerId: string): boolean {

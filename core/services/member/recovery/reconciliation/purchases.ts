@@ -60,7 +60,10 @@ async function comparePurchase({ home, chain, loss, report, writes }: Comparison
   if (isOwed) {
     const payment = await lostPaymentOf(home, chain, work, hasData);
     report.purchases.push(offerId);
-    writes.push(() => saveLostPayment(home, payment));
+    // A lost key trade is replaced by the trade of another dataset, so its entry would never be cleared.
+    const request = (await home.record(requestDocument(requestId))) ?? chain.request(requestId);
+    const isKeyTrade = payment.delivery === null && orderIn(request?.words ?? '')?.channel !== undefined;
+    if (!isKeyTrade) writes.push(() => saveLostPayment(home, payment));
   }
 
   // The price is still locked on the chain, so only the buyer's confirmation was lost. A later step sends it again.

@@ -2,8 +2,11 @@
  * The customer's side of key trades (docs/spec/key-trades.md). A maker's request can ask for the key of a machine's channel instead of
  * its periods. This file decides which shares use a channel, and makes and deletes the datasets of their keys. responder.ts offers them.
  */
+
+import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
+import { recordsAsked } from '../../../../operations/invited-fleets.ts';
 import { channelKeyOf } from '../../../../sharing/channels/channel.ts';
 import { buildKeyTable, isKeySalt, type KeyRequest, keySalt } from '../../../../sharing/channels/key-trade.ts';
 import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
@@ -54,10 +57,19 @@ export class KeyOffers {
     return true;
   }
 
-  /** Returns the key's dataset, if the buyer's request asks for a key and has not bought one. */
+  /**
+   * Returns the key's dataset, unless the buyer's request has bought one.
+   * @throws AppError `SHARE_NEEDS_CONSENT` if the request asks for periods instead
+   */
   async dueItems(stored: StoredListing, buyer: Buyer): Promise<StockItem[]> {
     const { asks, claimed, account } = buyer;
-    if (asks === undefined || claimed?.partnerKey === undefined || !asksForKey(buyer)) return [];
+    if (asks === undefined || claimed?.partnerKey === undefined) return [];
+    if (!asksForKey(buyer))
+      throw new AppError('SHARE_NEEDS_CONSENT', {
+        what: recordsAsked,
+        consequence: 'The periods wait on this computer.',
+        remedy: 'Decide on the page of the fleet, or run: vouchsafe fleet supplied allow-records FLEET',
+      });
     const { requestId, atSeconds } = asks.request;
     if (account.bought.has(requestId)) return [];
     const request = { listingId: asks.listing.listingId, shareId: claimed.share.shareId, requestId, partnerKey: claimed.partnerKey };
@@ -71,7 +83,7 @@ export class KeyOffers {
   async deleteExpired(listings: readonly StoredListing[]): Promise<void> {
     const { openHome } = this.#member;
     const nowMs = openHome.clock.nowMs();
-    if (Math.abs(nowMs - this.#cleanedAtMs) < DAY_MS || listings.every(({ channels }) => channels === undefined)) return;
+    if (Math.abs(nowMs - this.#cleanedAtMs) < DAY_MS || !listings.map(newestListing).some(fitsChannel)) return;
     this.#cleanedAtMs = nowMs;
     // The chain's time protects a key that is still on offer from a clock that has jumped ahead.
     const expiredMs = Math.min(nowMs, 1000 * (openHome.index.status().blockSeconds ?? 0)) - KEEP_MS;

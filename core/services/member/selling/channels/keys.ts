@@ -14,7 +14,7 @@ import type { MemberContext } from '../../work/member-context.ts';
 import type { BookedRequest, BookState } from '../listings/book.ts';
 import { type Buyer, isLive, latestSeconds, listBuyers } from '../listings/buyers.ts';
 import type { Selling } from '../listings/listings.ts';
-import { loadListing, requireListing } from '../listings/own-listings.ts';
+import { loadListing, requireListing, storeChannel } from '../listings/own-listings.ts';
 import { loadEpoch, validClaim } from '../listings/partners.ts';
 import { asksForKey } from './key-offers.ts';
 
@@ -76,9 +76,22 @@ export async function ownChannel(
 }
 
 /** Whether the maker asks for a sale of each period, and the share sends nothing until its owner agrees to that. */
-export async function awaitsConsentToSales(openHome: ReadingHome, stored: StoredListing, book: BookState, shareId: Hex): Promise<boolean> {
-  const buyers = hasChannel(stored, shareId) ? await askingBuyers(openHome, stored, book, shareId) : [];
+export async function awaitsConsentToSales(
+  openHome: ReadingHome,
+  stored: StoredListing,
+  book: BookState | undefined,
+  shareId: Hex,
+): Promise<boolean> {
+  const buyers = book && hasChannel(stored, shareId) ? await askingBuyers(openHome, stored, book, shareId) : [];
   return buyers.length > 0 && !buyers.some(asksForKey);
+}
+
+/** Stores the owner's consent to a sale of each period. Does nothing unless the maker asks for that now. */
+export async function allowSales({ openHome, changed }: MemberContext, selling: Selling, listingId: Hex, shareId: Hex): Promise<void> {
+  if (!(await awaitsConsentToSales(openHome, await requireListing(openHome, listingId), await selling.readBook(), shareId))) return;
+  await storeChannel(openHome, listingId, shareId, 'off');
+  changed('shares', 'feeds');
+  selling.wake();
 }
 
 /** Lists the confirmed partner's accounts that have an open request for the share. */

@@ -30,6 +30,7 @@ import { type FeedColumn, type StoredFeed, seriesOf, settingsOf } from '../feeds
 import { choiceOfColumn, misfitUnder, misfitWarnings, templatedColumns } from '../feeds/template-plan.ts';
 import { requireListing, storeShare } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
+import { supplyDocument } from '../supplies/record.ts';
 import { exposureWarning, requireAgreement } from './exposure.ts';
 import { plannedReaders, publicTrade, requireNoSourceOptions, type SharePlan, seenWithInvitation, wantsSeal } from './own-share.ts';
 
@@ -43,6 +44,9 @@ interface WantedFeed extends Omit<PlannedChoice, 'price' | 'between' | 'checkOnD
  * Only internal callers set `skipped`, when a new feed continues an earlier one.
  */
 export type FeedShareChoice = ShareChoice & Pick<Listing, 'skipped'>;
+
+export const publicSealedPeriods = say`They can see which periods are delivered, and the rough size of each. That shows when the machine ran.`;
+export const revealsSuppliedMachine = say`You also send these series to a maker's fleet, which normally hides from other members when the machine runs. Each period of this share is recorded on the chain, and reveals that.`;
 
 export async function planFeedShare(
   member: MemberContext,
@@ -91,6 +95,7 @@ export async function planFeedShare(
         ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
         : say`Others can subscribe to "${listed.title}", so you could not end it for just one partner. Your partner therefore gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
+  if (await isSentToMaker(openHome, feeds, requestedFeed)) warnings.push(revealsSuppliedMachine);
   if (reusedFeed?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
   // A new feed with a deadline uploads every period, even those outside the share's time range.
@@ -116,7 +121,7 @@ export async function planFeedShare(
       becomesPublic: [
         publicTrade,
         sealed
-          ? say`They can see which periods are delivered, and the rough size of each. That shows when the machine ran.`
+          ? publicSealedPeriods
           : say`They can see the units, any rounding, and the rows and size of each delivered period. That shows when the machine ran.`,
         ...(conditions.slots.length > 1 ? [say`They can see the feed's conditions, with the names of their columns.`] : []),
         ...(hasDeadline
@@ -137,6 +142,16 @@ export async function planFeedShare(
       return addShare(openHome, await requireListing(openHome, listingId), partner, bounds);
     },
   };
+}
+
+/** Whether an invited machine sends one of these series. */
+async function isSentToMaker(openHome: LocalHome, feeds: OpenFeeds, { source, columns }: WantedFeed): Promise<boolean> {
+  const machines = (await openHome.records(supplyDocument)).flatMap((supply) => supply.machines);
+  const supplied = feeds
+    .running()
+    .filter((feed) => feed.source === source && machines.some(({ listingId }) => listingId === feed.listingId));
+  const sent = new Set(supplied.flatMap((feed) => seriesOf(feed.columns)));
+  return seriesOf(columns).some((series) => sent.has(series));
 }
 
 function requireTemplateOptions(choice: ShareChoice): void {

@@ -20,12 +20,14 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { sealedReaders } from '../../market/shares/readers.ts';
 import type { StoredFeed } from '../feeds/records.ts';
 import { requireListing } from '../listings/own-listings.ts';
+import { publicSealedPeriods, revealsSuppliedMachine } from '../shares/feed-share.ts';
 import { seenWithInvitation } from '../shares/own-share.ts';
 import { type EarlierMachine, listChanges } from './consents.ts';
 import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 const CHANGES_IN_ERROR = 3;
+const publicIfRecorded = say`They can see when the machine ran only if each period is recorded on the chain. That happens if the maker asks for it, or if the maker or the network needs an update. The operator always sees when data is sent.`;
 
 const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
 
@@ -49,8 +51,10 @@ export async function planMachine(
 ): Promise<MachinePlanView> {
   const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
   // Drop the note on what the share's invitation reveals, because no invitation file is written for this share.
-  const becomesPublic = plan.becomesPublic.filter((sentence) => sentence !== seenWithInvitation);
-  const warnings = [...plan.warnings, ...(await pauseWarnings(context, request))];
+  const becomesPublic = plan.becomesPublic
+    .filter((sentence) => sentence !== seenWithInvitation)
+    .map((sentence) => (sentence === publicSealedPeriods ? publicIfRecorded : sentence));
+  const warnings = [...plan.warnings.filter((warning) => warning !== revealsSuppliedMachine), ...(await pauseWarnings(context, request))];
   const changes = await listChanges(context, supply, earlier, request, plan.fromMs ?? 0);
   return { ...plan, becomesPublic, warnings, changes, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
 }

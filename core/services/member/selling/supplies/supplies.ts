@@ -29,6 +29,7 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member-context.ts';
+import { allowSales } from '../channels/keys.ts';
 import { type EarlierMachine, earlierMachines } from './consents.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
 import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
@@ -81,6 +82,8 @@ export class Supplies implements Feature<'supply.'> {
         for (const { name, state } of (await describeSupply(this.#context, supply)).machines)
           if (state === 'restored') await this.#confirmAgain(requireMachine(supply, name), request.sinceBackup, caller);
       }),
+    'supply.allowRecords': (request, caller) =>
+      this.#steer(request, caller, ({ listingId, shareId }) => allowSales(this.#context.member, this.#context.selling, listingId, shareId)),
     'supply.pause': (request, caller) =>
       this.#steer(request, caller, ({ listingId }) => this.#context.feeds.handlers['feed.pause']({ name: listingId }, caller)),
     'supply.resume': (request, caller) =>

@@ -8,6 +8,7 @@ import { assert } from '../../../../base/assert.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import type { SuppliedMachineView, SupplyView } from '../../../../operations/invited-fleets.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
+import { awaitsConsentToSales } from '../channels/keys.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { shareView } from '../shares/views.ts';
@@ -55,6 +56,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
     refusal: refusal ? refusalTexts[refusal] : null,
     columns: columns.map(({ title, series }) => ({ title, series })),
     unanswered: isLive ? supply.template.columns.slice(columns.length).map(({ title }) => title) : [],
+    asksForRecords: await awaitsConsentToSales(member.openHome, stored, await selling.readBook(), shareId),
     delivered: view.delivered,
     delivery: refusal === null && state === 'running' ? view.delivery : null,
   } satisfies SuppliedMachineView;
