@@ -8,6 +8,8 @@ import { AppError } from '../../base/app-error.ts';
 import { fairRoom, fairShareExceeded } from './fair-share.ts';
 import type { SlotStore } from './slot-store.ts';
 
+const REPORTED_STEP = 16 * 2 ** 20;
+
 interface DiskOptions {
   readonly home: string;
   readonly database: DatabaseSync;
@@ -53,6 +55,12 @@ export class DiskSpace {
     const stored = this.#nodes().reduce((sum, node) => sum + node.#bytesOf(owner), 0);
     const claimed = this.#sumOfClaims((claim) => (claim.owner === owner ? claim.bytes : 0));
     return fairRoom(this.#usedBytes() + room, room, stored + claimed);
+  }
+
+  /** Like {@link roomOf}, but rounded down, because the exact number would show a member when another's message arrives. */
+  reportedRoomOf(owner: string): number {
+    const room = this.roomOf(owner);
+    return room < REPORTED_STEP ? room : room - (room % REPORTED_STEP);
   }
 
   /** Throws unless `bytes` fit. Without an owner, checks only the reserve. @throws AppError `PROXY_STORAGE_FULL`, `PROXY_QUOTA_EXCEEDED` */

@@ -420,7 +420,10 @@ async function addProxy(
       version: tradeMessagesVersion,
       quotaBytes: limits.ownerBytesMax,
       usedBytes,
-      freeBytes: Math.max(0, Math.min(limits.ownerBytesMax - usedBytes, usage.room(), uploads.roomOf(pseudonym))),
+      freeBytes: Math.max(
+        0,
+        Math.min(limits.ownerBytesMax - usedBytes, usage.room(), usage.roomOf(pseudonym), disk.reportedRoomOf(pseudonym)),
+      ),
       datasetOverheadBytes: 2 * limits.overheadBytes,
       ...listingRoom(database, limits, pseudonym),
     };

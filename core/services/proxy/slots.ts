@@ -74,7 +74,8 @@ async function listingOfChannel({ trade }: SaleMarket, { kind, sender, recipient
   const [owner, buyer] = kind === 'acknowledgement' ? [recipient, sender] : [sender, recipient];
   const offer = await trade.offer(BigInt(offerId));
   if (offer?.state !== 'paid' || offer.owner !== owner || offer.buyer !== buyer || !(await isSealedSale(trade, offer))) return undefined;
-  return orderIn(await trade.requestDescription(offer.requestId))?.listing;
+  const order = orderIn(await trade.requestDescription(offer.requestId));
+  return order?.channel === undefined ? undefined : order.listing;
 }
 
 /** Refuses a stranger before it looks for the slot, so the answer does not show whether the slot exists. */
