@@ -138,6 +138,8 @@ export const supplyView = z.strictObject({
   terms: z.string().nullable(),
   machinesMax: z.int(),
   machines: z.array(suppliedMachineView),
+  /** The keys for proofs that this computer must download before its first delivery. Null if it has them. */
+  download: z.strictObject({ bytes: z.int(), doneBytes: z.int() }).nullable(),
   obstacle: errorView.nullable(),
 });
 export type SupplyView = z.infer<typeof supplyView>;

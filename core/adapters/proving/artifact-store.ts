@@ -71,8 +71,13 @@ export class ArtifactStore {
         },
         { data: { circuit } },
       );
-    const witnessCalculator = await this.file(entry.witnessCalculator, options);
-    return { witnessCalculator, provingKey: await this.file(entry.provingKey, options) };
+    const total = entry.witnessCalculator.bytes + entry.provingKey.bytes;
+    const after = (earlierBytes: number) => ({
+      ...options,
+      onProgress: (done: number) => options.onProgress?.(earlierBytes + done, total),
+    });
+    const witnessCalculator = await this.file(entry.witnessCalculator, after(0));
+    return { witnessCalculator, provingKey: await this.file(entry.provingKey, after(witnessCalculator.bytes)) };
   }
 
   /** Returns a file from the cache, and downloads the file if it is missing. */

@@ -30,7 +30,7 @@ import { addResult, formatMs, print, printMessage, setExitCode, warn } from '../
 import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
 import { changeLines, describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
-import { invitationLines, printSupply, stopLine, termsLines } from './supply-output.ts';
+import { downloadLines, invitationLines, printSupply, stopLine, termsLines } from './supply-output.ts';
 
 type TextOption = 'code' | 'source' | 'from' | 'name' | 'delegate' | 'out';
 
@@ -164,7 +164,7 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
     const lines = [
       ...describeSentColumns(view.template, machine, columns),
       ...planLines(plan),
-      ...(index === 0 ? commonLines(view, plan) : []),
+      ...(index === 0 ? [...commonLines(view, plan), ...downloadLines(view)] : []),
       stopLine(view, machine, options.home),
     ];
     const changes = plan.changes.map((change) => english(change));

@@ -9,7 +9,7 @@ import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type SuppliedMachineView, type SupplyView, secondUseNote, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { Template } from '../../sharing/listings/template.ts';
 import { command, shellWord } from '../output/command-hints.ts';
-import { print, setExitCode, warn } from '../output/output.ts';
+import { formatSize, print, setExitCode, warn } from '../output/output.ts';
 
 type Asked = Pick<SupplyView, 'from' | 'invitee' | 'template' | 'terms' | 'machinesMax'>;
 
@@ -31,6 +31,13 @@ export function termsLines(terms: string | null): string[] {
     : ['The maker agrees to these terms of use:', ...terms.split('\n').map((line) => `  | ${line}`)];
 }
 
+/** Announces the download that the first delivery needs, or says how far it is. */
+export function downloadLines({ download }: Pick<SupplyView, 'download'>): string[] {
+  if (download === null) return [];
+  const progress = download.doneBytes === 0 ? '' : ` It has ${formatSize(download.doneBytes)} so far.`;
+  return [`Before the first delivery, \`vouchsafe run\` downloads ${formatSize(download.bytes)} of keys for proofs, once.${progress}`];
+}
+
 /** Says how to stop, before the user agrees to send a machine's data. */
 export function stopLine({ supplyId }: SupplyView, machine: string, home: string): string {
   return `To stop sending at any time, run: ${command(`fleet supplied end ${supplyId} ${shellWord(machine)}`, home)}`;
@@ -42,6 +49,8 @@ export function printSupply(view: SupplyView, home: string): void {
   print(`${fleet}  ${state}  ${from === null ? '' : `for ${JSON.stringify(from)}  `}${supplyId}`, ...machines.map(machineLine));
   const problem = supplyProblems[state];
   if (problem !== undefined) print(`  ${english(problem.what)} ${english(problem.remedy)}`);
+  if (machines.some((machine) => machine.state === 'running' && machine.delivered === 0))
+    for (const line of downloadLines(view)) print(`  ${line}`);
   if (view.hasSecondUse) print(`  ${english(secondUseNote)}`);
   const unanswered = new Set(machines.flatMap((machine) => machine.unanswered));
   if (unanswered.size > 0)

@@ -11,7 +11,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
-import { documentFamily } from '../../sharing/documents/documents.ts';
+import { type Documents, documentFamily } from '../../sharing/documents/documents.ts';
 import {
   type CeremonyWatch,
   type Contributor,
@@ -91,8 +91,7 @@ export function requireSameContributors(proved: readonly Contributor[], listed: 
 export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {
   if (market?.ceremony === undefined) return { kind: 'development' };
   const { ceremony, circuits } = market;
-  const checked = checkedDocument(digestOf([ceremony, circuits]));
-  if ((await space.documents.load(checked)) === undefined) {
+  if (!(await isChecked(space.documents, market))) {
     // Import lazily, because most commands do not need the curve library.
     const { checkTranscript } = await import('../../adapters/ceremony/transcript.ts');
     const first = await fixedPartsOf(space, { ...ceremony, isRehearsal: false }, watch);
@@ -104,10 +103,15 @@ export async function checkContributions(space: Workspace, market: TradeMarket |
       keys.push({ contributions });
     }
     requireSameContributors(allContributors(first, keys), ceremony.contributors);
-    await space.documents.save(checked, { version: 1 });
+    await space.documents.save(checkedDocument(digestOf([ceremony, circuits])), { version: 1 });
     await space.clear();
   }
   return { kind: 'ceremony', contributors: ceremony.contributors };
+}
+
+/** Whether {@link checkContributions} has succeeded for this market. */
+export async function isChecked(documents: Documents, { ceremony, circuits }: TradeMarket): Promise<boolean> {
+  return (await documents.load(checkedDocument(digestOf([ceremony, circuits])))) !== undefined;
 }
 
 /**

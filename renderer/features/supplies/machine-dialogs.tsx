@@ -21,6 +21,7 @@ import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { useShareFormat } from '../shares/facts.tsx';
 import { SealDetails, useSealFacts } from '../shares/readers.tsx';
 import { useSupplyFacts } from './facts.tsx';
+import { useDownloadFacts } from './key-download.tsx';
 
 type MachineRef = Pick<MachineChoice, 'supply' | 'machine' | 'source'>;
 
@@ -156,6 +157,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
   const format = useShareFormat();
   const seal = useSealFacts();
   const facts = useSupplyFacts();
+  const downloadFacts = useDownloadFacts(supply);
   const describeSentData = useSentSeriesFact();
   return (
     <>
@@ -172,6 +174,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
           { label: t('time'), value: format.time(plan) },
           { label: t('price'), value: format.price(plan) },
           ...facts.rhythm(supply),
+          ...downloadFacts,
           facts.terms(supply),
           { label: t('public'), value: <Lines lines={plan.becomesPublic.map(localize)} /> },
         ]}

@@ -16,6 +16,7 @@ import { useSinceBackup } from '../shares/since-backup.tsx';
 import { isSupplyDue, takesMachines, useHandOver } from '../shares/use-shares.ts';
 import { useSupplyFacts } from './facts.tsx';
 import { useGatewayEntries } from './gateway-entries.ts';
+import { KeyDownload } from './key-download.tsx';
 import { AddMachineDialog } from './machine-dialogs.tsx';
 import { RecordsQuestion } from './records-question.tsx';
 import { type Steering, SuppliedMachines, useMachineActions } from './supplied-machines.tsx';
@@ -67,6 +68,7 @@ export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClo
     <DetailPane wide title={fleet} badge={<SupplyBadge supply={supply} />} lead={lead} actions={actions} onClose={onClose}>
       <ErrorPanel error={supply.obstacle ?? sources.error} compact />
       <StateNotice supply={supply} />
+      <KeyDownload supply={supply} />
       {isOpen && <Questions supply={supply} steering={steering} />}
       <RecordsQuestion supply={supply} />
       <Tabs

@@ -78,8 +78,11 @@ import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
 import { otherDatasetIds } from './period-names.ts';
 import { datasetIdsIn, type Identity, pinNetworkFiles, readHome } from './person-home.ts';
+import { type Download, pendingDownload } from './proving-files.ts';
 import { readerKeys } from './reader-keys.ts';
 import { completeWorld, type World } from './world.ts';
+
+const KEYS_CHECK_FOLDER = 'keys-check';
 
 export interface OpenHomeConfig extends SealingWatch {
   readonly home: string;
@@ -148,6 +151,7 @@ export class OpenHome {
   readonly random: Random;
   readonly #config: OpenHomeConfig;
   readonly #store: HomeStore;
+  readonly #artifactFolder: string;
   readonly #seed: PersonSeed;
   readonly #keys = new Map<number, PseudonymKeys>();
   readonly #checkingKeys = createQueue();
@@ -199,7 +203,8 @@ export class OpenHome {
       },
     });
 
-    const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
+    this.#artifactFolder = config.artifactFolder ?? defaultArtifactFolder();
+    const artifacts = new ArtifactStore(this.#artifactFolder, network, keySources(network));
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = world.prover(this.#filesOf);
 
@@ -294,7 +299,7 @@ export class OpenHome {
     return this.#checkingKeys(async () => {
       const { checkContributions } = await import('../../ceremony/checks.ts');
       const { Workspace } = await import('../../ceremony/workspace.ts');
-      return checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch);
+      return checkContributions(new Workspace(join(this.home, KEYS_CHECK_FOLDER), this.documents, this), market, watch);
     });
   }
 
@@ -320,9 +325,15 @@ export class OpenHome {
     return this.#version1;
   }
 
-  /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError if a download fails */
-  async fetchProvingFiles(transfer: TransferOptions): Promise<void> {
-    for (const circuit of Object.keys(this.network.markets.at(-1)?.circuits ?? {})) await this.#filesOf(circuit, transfer);
+  /** Downloads a circuit and its proving key if they are missing, and reports one progress for both. @throws AppError if that fails */
+  async fetchProvingFiles(circuit: string, transfer: TransferOptions): Promise<void> {
+    await this.#filesOf(circuit, transfer);
+  }
+
+  /** Returns what must be downloaded before the first offer, or null if nothing is missing. */
+  pendingDownload(): Promise<Download | null> {
+    const folders = { artifacts: this.#artifactFolder, keysCheck: join(this.home, KEYS_CHECK_FOLDER) };
+    return pendingDownload(this.network.markets.at(-1), this.documents, folders);
   }
 
   /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second. */

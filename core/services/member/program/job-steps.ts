@@ -136,12 +136,20 @@ async function publishDataset(
 
   watch.begin('fetch-proving-keys', recorded && { recorded });
   // These files let the member prove offline later. A command downloads only the files that it needs now.
-  if (!isCommand)
-    await openHome.fetchProvingFiles({ signal: watch.signal, onProgress: (bytes, total) => watch.onTransfer?.(bytes, total) });
+  // Feeds and sealed shares are offered only while online, so the large key for `readings` waits until a proof needs it.
+  if (!isCommand) await fetchProvingKeys(member, table.ofFeed || table.sealed ? ['requirement'] : ['requirement', 'readings'], watch);
   if (!job.decided.prove) return done;
   watch.begin('prove');
   await proveReadings(openHome, datasetId, watch);
   return done;
+}
+
+async function fetchProvingKeys({ openHome, host }: MemberContext, circuits: readonly string[], watch: CallerWatch): Promise<void> {
+  const onProgress = (doneBytes: number, bytes: number) => {
+    watch.onTransfer?.(doneBytes, bytes);
+    host.logDownload?.({ doneBytes, bytes });
+  };
+  for (const circuit of circuits) await openHome.fetchProvingFiles(circuit, { signal: watch.signal, onProgress });
 }
 
 /** Returns the time after which a trade can be ended, or null if that time has passed. */

@@ -17,6 +17,7 @@ import { isTransient } from '../../scheduler/retry-policy.ts';
 import type { Scheduler } from '../../scheduler/scheduler.ts';
 import type { Notice } from '../../scheduler/task.ts';
 import type { OpenHome } from '../home/open-home.ts';
+import type { Download } from '../home/proving-files.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 import type { HealthMonitor } from './health/monitor.ts';
@@ -83,6 +84,8 @@ export interface MemberHost {
    * Hosts that write their notifications to a log implement this.
    */
   logHealth?(entry: HealthEntryView): void;
+  /** Receives the progress of a proving key's download. Hosts without a window implement this. */
+  logDownload?(progress: Download): void;
   translate(message: LocalizedText, language: Language): string;
   /** Set if the processes that collect readings from machines keep running while the program is reopened. */
   readonly keptSources?: KeptSources;

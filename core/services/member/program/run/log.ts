@@ -27,6 +27,10 @@ export function loggingHost(log: Log, warn: (line: string) => void): MemberHost 
   return {
     notify: (event, value) => listeners[event]?.(value),
     log: warn,
+    logDownload: ({ doneBytes, bytes }) => {
+      const text = `Downloading the keys for proofs: ${Math.ceil(doneBytes / 1e6)} of ${Math.ceil(bytes / 1e6)} MB`;
+      log('download', { text, doneBytes, bytes });
+    },
     logHealth: ({ about: { kind, id }, name, health: { state, sinceMs, cause, why, remedy, needsAttention } }) => {
       const since = sinceMs === null ? null : new Date(sinceMs).toISOString();
       log('health', { kind, id, name, state, since, cause, why: english(why), remedy: remedy && english(remedy), needsAttention });

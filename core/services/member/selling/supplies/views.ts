@@ -30,6 +30,7 @@ export async function describeSupply(context: SupplyContext, supply: Supply): Pr
     terms: file.fleet.terms,
     machinesMax,
     machines: await mapConcurrently(record.machines, 1, (machine) => describeMachine(context, supply, machine)),
+    download: await context.member.openHome.pendingDownload(),
     obstacle: supply.task?.blockingError ?? null,
   };
 }
