@@ -43,6 +43,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'wide-import': { title: 'Imports of very many files and columns', arguments: [] },
   sealing: { title: 'Sealed shares, compared with unsealed ones', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
+  channels: { title: 'Hours sent through a channel, compared with sales and with Mosquitto', arguments: [] },
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
   names: { title: 'A catalogue of 1,000 listings, with and without names', arguments: [] },
   age: { title: 'Starting, joining, restoring and backing up after many sales', arguments: [] },

@@ -117,15 +117,17 @@ export function watchSlots(member: MemberContext, pseudonymIndex: number, listen
 
 function addWatcher({ scheduler, openHome }: MemberContext, { nodes, listeners }: PseudonymSlots): Task {
   let polledMs = 0;
+  let latest: readonly ListedSlot[] = [];
   const run = async () => {
     const isPollDue = Math.abs(openHome.clock.nowMs() - polledMs) >= POLL_MS;
     if (isPollDue) polledMs = openHome.clock.nowMs();
     const isOffline = !nodes.some(({ isListed }) => isListed);
     const slots = await readLists(nodes, isPollDue || isOffline ? nodes : nodes.filter(({ isStale }) => isStale));
+    if (!isDeepStrictEqual(latest, slots)) latest = slots;
     for (const [listener, known] of listeners) {
-      if (isDeepStrictEqual(known, slots)) continue;
-      listeners.set(listener, slots);
-      listener(slots);
+      if (known === latest) continue;
+      listeners.set(listener, latest);
+      listener(latest);
     }
     return POLL_MS;
   };

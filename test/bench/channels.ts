@@ -1,0 +1,138 @@
+/**
+ * Compares the two ways in which an invited machine delivers an hour of 60 rows and 2 columns: as a sale, and through a channel.
+ * The real programs run with real keys on one company's node. Each of two customers uses one way, and is a bystander of the other.
+ * `--smoke` only shows that the benchmark works: it takes few samples, and uses proving keys without constraints. Needs Linux's /proc.
+ */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { HOUR_MS } from '../kit/feeds/feed-scene.ts';
+import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
+import { projectRoot } from '../tidy/project.ts';
+import { Programs } from './age/programs.ts';
+import { createMeter, type Meter, netCosts } from './channels/meter.ts';
+import { mosquittoBytes } from './channels/mosquitto.ts';
+import { hourFrom, MINUTE_MS, type Row, rowAt } from './channels/readings.ts';
+import { OWN_MACHINES, type Results, report } from './channels/report.ts';
+import { type Customer, type Scene, startScene } from './channels/scene.ts';
+import { range, withHome } from './feeds/fleet-scene.ts';
+
+const { smoke } = parseArgs({ options: { smoke: { type: 'boolean' } } }).values;
+const machines = range(0, smoke ? 2 : OWN_MACHINES).map((index) => `m${index}`);
+/** How many hours of each machine are measured, after one that warms the programs up. */
+const HOURS = smoke ? 1 : 3;
+/** A resting program repeats its request at this interval, so the time at rest is a multiple of it. */
+const WAITING_MS = 25_000;
+/** A padded hour is larger than this, so this much traffic shows that a delivery has begun. */
+const PADDED_BYTES = 8000;
+const HOT = 151.25;
+const firstMs = (Math.floor(Date.now() / HOUR_MS) - HOURS - 2) * HOUR_MS;
+
+const rowsOf = (hour: number) => hourFrom(firstMs + hour * HOUR_MS);
+const note = (text: string) => console.error(`${process.uptime().toFixed(0).padStart(4)} s  ${text}`);
+
+/** Waits until the maker's table has this many of the customer's hours. */
+function untilInTable({ maker }: Scene, { name }: Customer, hours: number): Promise<void> {
+  const event = new RegExp(` delivery \\{.*"fleet":"${name}"`, 'g');
+  return maker.until(() => (maker.transcript().match(event)?.length ?? 0) >= hours);
+}
+
+/** Adds a machine, and waits until the maker has its first hour. */
+async function addMachine({ maker }: Scene, customer: Customer, machine: string): Promise<void> {
+  await customer.write(machine, rowsOf(0));
+  await customer.supply(machine);
+  await customer.write(machine, rowsOf(1));
+  await maker.until(async () => {
+    const fleet = await maker.call('fleet.get', { name: customer.name });
+    return fleet.machines.filter(({ paid }) => paid > 0).length > machines.indexOf(machine);
+  }, 1000);
+  await customer.run.rests();
+}
+
+/** Writes rows that close the machine's previous hour. It then asks no program for the result, because that would add to its costs. */
+async function deliver({ maker }: Scene, { run, relay, write }: Customer, machine: string, rows: readonly Row[]): Promise<void> {
+  const before = relay.bytes();
+  await write(machine, rows);
+  await run.until(() => relay.bytes() > before + PADDED_BYTES);
+  await Promise.all([run.rests(), maker.rests()]);
+}
+
+/** Delivers the hours one at a time. A reading of the present closes the last one, so the machines then count as running. */
+async function measureDeliveries(scene: Scene, meter: Meter, customer: Customer, own: readonly string[]) {
+  note(`Delivering ${own.length * HOURS} hours of the customer "${customer.name}".`);
+  await untilInTable(scene, customer, own.length);
+  return meter(async () => {
+    for (const hour of range(1, HOURS + 1))
+      for (const machine of own) await deliver(scene, customer, machine, hour < HOURS ? rowsOf(hour + 1) : [rowAt(Date.now())]);
+    await untilInTable(scene, customer, own.length * (HOURS + 1));
+  });
+}
+
+/** Measures the programs at rest until just before a minute ends. That minute's row is then too hot. */
+async function measureRestAndAlarm({ maker, channel }: Scene, meter: Meter) {
+  note('Resting.');
+  const rowEndMs = (Math.ceil(Date.now() / MINUTE_MS) + 1) * MINUTE_MS;
+  const untilHotMs = () => Math.max(0, rowEndMs - 2000 - Date.now());
+  await delay(untilHotMs() % WAITING_MS);
+  const rest = await meter(() => delay(Math.round(untilHotMs() / WAITING_MS) * WAITING_MS));
+  note('Waiting until the maker knows of a value outside its range.');
+  await channel.write('m0', [{ ...rowAt(rowEndMs - 2000), temperature: HOT }]);
+  let alarmSeconds = 0;
+  const status = await meter(async () => {
+    await maker.until(async () => JSON.stringify(await maker.call('fleet.get', { name: channel.name })).includes(String(HOT)), 500);
+    alarmSeconds = (Date.now() - rowEndMs) / 1000;
+  });
+  return { rest, status, alarmSeconds };
+}
+
+async function measureRevision({ maker, channel }: Scene): Promise<number> {
+  note('Waiting until a late reading has replaced its hour.');
+  const begunMs = performance.now();
+  await channel.write('m0', [{ ...rowAt(firstMs + 1000), temperature: 100 }]);
+  await maker.says(' revision {');
+  return (performance.now() - begunMs) / 1000;
+}
+
+async function measure(scene: Scene, meter: Meter): Promise<Results> {
+  const { programs, sales, channel } = scene;
+  const mosquitto = await mosquittoBytes(programs.folder);
+  note('Adding the first machines.');
+  await addMachine(scene, channel, 'm0');
+  const firstBytes = channel.relay.bytes();
+  assert.match(channel.run.transcript(), / download \{/);
+  await addMachine(scene, sales, 'm0');
+  note('Trading the keys of further machines.');
+  const keyTrades = await meter(async () => {
+    for (const machine of machines.slice(1)) await addMachine(scene, channel, machine);
+  });
+  const sold = await measureDeliveries(scene, meter, sales, ['m0']);
+  const sent = await measureDeliveries(scene, meter, channel, machines);
+  const { rest, status, alarmSeconds } = await measureRestAndAlarm(scene, meter);
+  return {
+    sale: netCosts(sold, rest, HOURS),
+    message: netCosts(sent, rest, machines.length * HOURS),
+    keyTrade: netCosts(keyTrades, rest, machines.length - 1),
+    status: netCosts(status, rest, 1),
+    revisionSeconds: await measureRevision(scene),
+    rest,
+    firstBytes,
+    alarmSeconds,
+    mosquitto,
+  };
+}
+
+async function run(programs: Programs): Promise<void> {
+  note(`Starting the node and its members in ${programs.folder}.`);
+  const scene = await startScene(programs);
+  report(await withHome(programs, 'observer', async ({ member }) => measure(scene, await createMeter(scene, member.openHome))));
+  await Promise.all([scene.maker, scene.sales.run, scene.channel.run].map(({ stop }) => stop()));
+  note('Done.');
+}
+
+if (smoke) await enableQuickProofs();
+const programs = new Programs(projectRoot, mkdtempSync(join(tmpdir(), 'vouchsafe-channels-')));
+await programs.within(15, () => run(programs)).finally(() => programs.stop());
+rmSync(programs.folder, { recursive: true });

@@ -1,0 +1,66 @@
+/** Starts one company's node, a maker, and two customers. One customer's fleet records each hour as a sale, and the other's uses channels. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { createNode } from '../../../core/services/node/creation.ts';
+import { templateText } from '../../../core/sharing/listings/template.ts';
+import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { sendLines } from '../../kit/sources/line-protocol.ts';
+import { lock, type Programs } from '../age/programs.ts';
+import { closingRules, type Run, startRun } from '../feeds/fleet-scene.ts';
+import { type Row, template } from './readings.ts';
+import { connectThroughRelay, startRelay } from './relay.ts';
+
+/** Each way has one fleet and one customer of this name. */
+export type Way = 'sales' | 'channel';
+export type Scene = Awaited<ReturnType<typeof startScene>>;
+export type Customer = Scene[Way];
+
+export async function startScene(programs: Programs) {
+  await createNode({ lock, host: '127.0.0.1', port: 0, validatorPort: 0, home: programs.at('node'), name: 'Maker' });
+  const node = programs.start('node', ['node', 'up', '--found']);
+  await node.says('The node is running');
+  for (const name of ['maker', 'observer']) {
+    const file = programs.at(`${name}.vouchsafe-invitation`);
+    const { networkCode } = await programs.run('node', 'node', 'invite', '--for', name, '--out', file);
+    await programs.run(name, 'join', '--network', file, '--network-code', networkCode);
+  }
+  const maker = await startRun(programs, 'maker');
+  const sales = await startCustomer(programs, maker, 'sales');
+  return { programs, node, maker, sales, channel: await startCustomer(programs, maker, 'channel') };
+}
+
+/** The customer has an empty cache of proving keys, and all its traffic passes a relay. */
+async function startCustomer(programs: Programs, maker: Run, name: Way) {
+  const { network } = JSON.parse(readFileSync(programs.at('node', 'network.json'), 'utf8'));
+  const nodePort = Number(new URL(network.nodes[0].url).port);
+  const relay = await startRelay(nodePort);
+  programs.customize(name, { XDG_CACHE_HOME: programs.at(`${name}-cache`) }, `(${connectThroughRelay})(${nodePort}, ${relay.port});`);
+
+  const fleet = { name, template: templateText({ ...template, name }), path: programs.at(`${name}-table`) };
+  await maker.call('fleet.create', { ...fleet, recordsPeriods: name === 'sales' });
+  const inviting = ['--network-home', programs.at('node'), '--out', programs.at('invitations')];
+  const { code } = await programs.run('maker', 'fleet', 'invite', name, name, ...inviting);
+  await programs.run(name, 'fleet', 'supply', programs.at('invitations', `${name}.vouchsafe-invitation`), '--code', code, '--yes');
+  const run = await startRun(programs, name);
+  const port = await freePortsInARow(1);
+  const { token } = await run.call('source.add', { name: 'hall', url: `influx://127.0.0.1:${port}` });
+  assert(token);
+
+  return {
+    name,
+    run,
+    relay,
+    write(machine: string, rows: readonly Row[]): Promise<void> {
+      const lines = rows.map(({ time, temperature, pressure }) => `${machine} temperature=${temperature},pressure=${pressure} ${time}\n`);
+      return sendLines({ port, token }, lines.join(''));
+    },
+    /** Adds a machine with its past readings. */
+    async supply(machine: string): Promise<void> {
+      const columns = template.columns.map(({ title }) => `${machine}.${title}=${title}`);
+      const choice = ['--source', 'hall', '--machine', machine, '--columns', ...columns, '--unit', 'temperature=°C', 'pressure=bar'];
+      const { machines } = await programs.run(name, 'fleet', 'supply', name, ...choice, '--past', '--yes');
+      await run.call('feed.change', { name: machines.at(-1).listingId, ...closingRules });
+      await maker.call('customer.refresh', { name });
+    },
+  };
+}
