@@ -49,7 +49,7 @@ import { checkPeriod, type PeriodCheck } from '../../sharing/listings/period-che
 import type { Template } from '../../sharing/listings/template.ts';
 import { checkTemplate, type Miss } from '../../sharing/listings/template-check.ts';
 import type { TransferOptions } from '../../sharing/messages/service-ports.ts';
-import { type Sealing, sealPayload } from '../../sharing/seal/payload.ts';
+import { type Sealing, sealedLength, sealPayload } from '../../sharing/seal/payload.ts';
 import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
 import { misfitColumn } from '../export/growing/columns.ts';
@@ -543,6 +543,18 @@ export class TableDatasets extends HomeFolders {
       consequence: 'It was not sent to anybody.',
       remedy: 'Repeat the step. If this happens again, report it with this message.',
     });
+  }
+
+  /** Returns a dataset's sealed payload, for a message of a channel. */
+  async seal({ datasetId, seed }: TableFacts, sealing: Sealing): Promise<Uint8Array> {
+    const { bytes, source } = await payloadOf(this.ownFiles(datasetId), seed);
+    const sealed = new Uint8Array(sealedLength(bytes));
+    let offset = 0;
+    for await (const piece of sealPayload(nodeAead, sealing, { bytes, pieces: source() })) {
+      sealed.set(piece, offset);
+      offset += piece.length;
+    }
+    return sealed;
   }
 
   /** Decrypts and checks purchased data. The data's folder gets its final name only after all checks pass. */

@@ -39,6 +39,8 @@ export const shareCodes = {
   SUPPLY_CHANGED: 'The machine would send more than you have agreed to, and you have not accepted that change.',
   SUPPLY_INVALID: 'You cannot send data to the fleet with these settings or from this home.',
   SUPPLY_NOT_READY: "You cannot add or change the fleet's machines now, for example because your membership is not approved.",
+  SUPPLY_REPEATED: 'The same periods were sent to the maker many times, so further repeats are slowed down.',
+  SUPPLY_TOO_LARGE: "A period is larger than the fleet's template allows, so it is not sent.",
   SUPPLY_UNKNOWN: 'You have accepted no such invitation to a fleet.',
   TEMPLATE_INVALID: "The fleet's template is invalid or cannot be used.",
 };

@@ -160,6 +160,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   facts: { takes: [datasetWithSeed] },
   cells: { takes: [id, position] },
   encrypt: { takes: [datasetToEncrypt, key, label], writes: ({ datasetId }) => datasetId },
+  seal: { takes: [datasetWithSeed, sealing] },
   receive: { takes: [offerIdText, hash, tableKey, expected.extend({ ciphertextHash: hash })], writes: (offerId) => offerId },
   openMessage: { takes: [offerIdText, sealedTable, expectedPeriod], writes: (offerId) => offerId },
   bringBack: { takes: [id, tableKey, expected], writes: (datasetId) => datasetId },

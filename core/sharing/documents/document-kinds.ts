@@ -156,6 +156,10 @@ export const memberKinds = {
   'listed-preview-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** What has been sent under each share of a listing. It is kept even if a restored network loses the sales. */
   'delivered-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** What the maker has acknowledged of a machine's channel, and the messages that wait for that. */
+  'acknowledged-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** A page of the log of the revisions that a machine has sent through its channel. */
+  'sent-': { belongsTo: 'listing-', whenDeleted: 'kept', afterPhrase: 'lost', afterNetwork: 'kept', isNumerous: true },
   /** The shares, feeds and uploads of the profile's other home, to warn of readings that are both sealed and unsealed. */
   'other-home-outlets': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** An accepted invitation to a fleet: its file, its machines, and the maker's newest letter. */

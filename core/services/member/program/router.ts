@@ -41,6 +41,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const orders = feature(async () => (await import('../buying/orders/orders.ts')).openOrders(member));
   const sources = feature(async () => (await import('../data/sources/sources.ts')).openSources(member));
   const feeds = feature(async () => (await import('../selling/feeds/feeds.ts')).openFeeds(member, await sources(), await listings()));
+  feature(async () => (await import('../selling/channels/senders.ts')).openSenders(member, await listings(), await feeds()));
   const subscriptions = feature(async () => (await import('../buying/subscriptions/subscriptions.ts')).openSubscriptions(member));
   const fleets: () => Promise<Fleets> = feature(async () => {
     const { Fleets } = await import('../buying/fleets/fleets.ts');

@@ -96,6 +96,10 @@ export class OpenFeeds implements Feature<Operation> {
     return [this.#ports, this.#requireFeed(name)];
   }
 
+  ofListing(listingId: Hex): Feed | undefined {
+    return this.#all.find(({ stored }) => stored.listingId === listingId);
+  }
+
   /** Returns the feeds that have not ended. */
   running(): StoredFeed[] {
     return this.#all.map(({ stored }) => stored).filter(({ state }) => state !== 'ended');

@@ -18,6 +18,8 @@ import { type NextRun, RECHECK_MS, type Task } from '../../../scheduler/task.ts'
 import { newestListing, type StoredListing, storedListings } from '../../home/listing-records.ts';
 import type { Feature, OnFault } from '../../work/feature.ts';
 import { type MemberContext, whileOnline } from '../../work/member-context.ts';
+import type { ShareRef } from '../channels/acknowledged.ts';
+import { recallEnded } from '../channels/recall.ts';
 import { Book, type BookState, type RunningOffer } from './book.ts';
 import { latestSeconds, listBuyers } from './buyers.ts';
 import { depositLimit, depositLimitError } from './deposits.ts';
@@ -59,12 +61,15 @@ export class Selling implements Feature<'listing.'> {
   readonly #compared = new Set<Hex>();
   /** The problems of which the user was notified, so that each causes one notice. */
   readonly #notified = new Set<string>();
+  /** Why a share's channel cannot send, by the share's id. */
+  readonly #sendingErrors = new Map<Hex, AppError | undefined>();
+  readonly #roundListeners: (() => void)[] = [];
   #findings: ReadonlyMap<Hex, Findings> = new Map();
 
   constructor(member: MemberContext, onFault: OnFault) {
     this.#member = member;
     this.#onFault = onFault;
-    this.#offerTask = member.scheduler.add({ name: 'offers for listings', run: () => this.#round() });
+    this.#offerTask = member.scheduler.add({ name: 'offers for listings', run: () => this.#round().finally(() => this.#announceRound()) });
     this.#sendTask = member.scheduler.add({
       name: 'listings',
       // Offers start only after this task has run, because an owner who has restored a backup must first download the newer versions of its
@@ -98,17 +103,23 @@ export class Selling implements Feature<'listing.'> {
 
   /** Ends a listing permanently. The background task then withdraws its open offers. @throws AppError `LISTING_UNKNOWN` */
   async end(listingId: Hex): Promise<OwnListing> {
-    return this.#announce(await storeEnd(this.#member.openHome, listingId));
+    const stored = await storeEnd(this.#member.openHome, listingId);
+    const [ended] = await Promise.all([this.#announce(stored), recallEnded(this.#member, this, stored)]);
+    return ended;
   }
 
-  /** Ends a share, and withdraws its open offers. If a step fails, the background tasks retry it. */
+  /** Ends a share, and withdraws its open offers and waiting messages. If a step fails, the background tasks retry it. */
   async endShare(listingId: Hex, shareId: Hex): Promise<void> {
     const { openHome, changed } = this.#member;
     const stored = await storeShareEnd(openHome, listingId, shareId);
     const withdrawStaleOffers = async () => {
       this.#findings = await this.#responder.round(await storedListings(openHome), () => false);
     };
-    await Promise.all([this.#announce(stored), whileOnline(() => this.betweenRounds(withdrawStaleOffers), undefined)]);
+    await Promise.all([
+      this.#announce(stored),
+      recallEnded(this.#member, this, stored),
+      whileOnline(() => this.betweenRounds(withdrawStaleOffers), undefined),
+    ]);
     changed('shares', 'feeds');
   }
 
@@ -137,6 +148,21 @@ export class Selling implements Feature<'listing.'> {
   /** Whether the listing was compared with the storage nodes' copies since the program started (rule S7). */
   isCompared(listingId: Hex): boolean {
     return this.#compared.has(listingId);
+  }
+
+  sendingError(shareId: Hex): AppError | undefined {
+    return this.#sendingErrors.get(shareId);
+  }
+
+  noteSendingError({ shareId }: ShareRef, error: AppError | undefined): void {
+    const earlier = this.#sendingErrors.get(shareId);
+    this.#sendingErrors.set(shareId, error);
+    if (error?.code !== earlier?.code) this.#member.changed('shares', 'feeds');
+  }
+
+  /** Calls `listener` after each round of offers. A round follows every change of a listing, and of its requests and offers. */
+  afterRound(listener: () => void): void {
+    this.#roundListeners.push(listener);
   }
 
   supply(listingId: Hex, stock: Stock): void {
@@ -252,6 +278,10 @@ export class Selling implements Feature<'listing.'> {
     }
     if (failure !== undefined) throw failure;
     return 'recheck';
+  }
+
+  #announceRound(): void {
+    for (const listener of this.#roundListeners) listener();
   }
 
   async #round(): Promise<NextRun> {

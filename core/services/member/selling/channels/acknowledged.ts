@@ -1,0 +1,29 @@
+/** Stores what the maker has acknowledged of one machine, and which messages still wait for that. Only the machine's sender writes it. */
+import type { Hex } from '../../../../base/bytes.ts';
+import type { Acknowledgement } from '../../../../sharing/channels/acknowledgement.ts';
+import { initialSenderState, type SenderState, senderStateSchema } from '../../../../sharing/channels/sender-state.ts';
+import { documentFamily } from '../../../../sharing/documents/documents.ts';
+import type { LocalHome } from '../../home/ports.ts';
+
+/** Names the share through which a machine sends its periods. */
+export interface ShareRef {
+  readonly listingId: Hex;
+  readonly shareId: Hex;
+}
+
+const stateDocument = documentFamily('acknowledged-', senderStateSchema);
+
+export const documentIdOf = ({ listingId, shareId }: ShareRef) => `${listingId}-${shareId.slice(2)}`;
+
+/** The home reports an unreadable document. The state then starts empty, and the next acknowledgement fills it. */
+export async function loadSenderState(openHome: LocalHome, share: ShareRef): Promise<SenderState> {
+  return (await openHome.record(stateDocument(documentIdOf(share)))) ?? initialSenderState;
+}
+
+export function saveSenderState({ documents }: LocalHome, share: ShareRef, state: SenderState): Promise<void> {
+  return documents.save(stateDocument(documentIdOf(share)), state);
+}
+
+export async function lastAcknowledgement(openHome: LocalHome, listingId: Hex, shareId: Hex): Promise<Acknowledgement | undefined> {
+  return (await loadSenderState(openHome, { listingId, shareId })).acknowledgement ?? undefined;
+}
