@@ -8,6 +8,7 @@
  */
 import { z } from 'zod';
 import { type Sentence, say } from '../base/sentence.ts';
+import { COLUMNS_MAX } from '../dataset/table/constants.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../sharing/fleets/limits.ts';
 import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
 import { templateSchema } from '../sharing/listings/template.ts';
@@ -107,7 +108,11 @@ export const suppliedMachineView = z.strictObject({
   /** Whether the maker has added it to the fleet. */
   hasJoined: z.boolean(),
   refusal: localizedText.nullable(),
-  columns: z.array(matchedColumn.pick({ title: true, series: true })),
+  columns: z.array(matchedColumn),
+  /** Whether the customer has agreed that a period is sent again if readings arrive late. */
+  revises: z.boolean(),
+  /** Says how many periods still have the values from before a correction, and why. */
+  uncorrected: z.array(localizedText),
   /** The new columns, which wait for `supply.answer`. */
   unanswered: titles,
   /** Whether the maker now wants each period recorded on the chain. The machine sends nothing until `supply.allowRecords` is called. */
@@ -187,6 +192,27 @@ export const machinePlanView = sharePlanView.extend({
 });
 export type MachinePlanView = z.infer<typeof machinePlanView>;
 
+const correctionChoice = machineRef.extend({
+  /** The other columns stay as they are. */
+  columns: z.array(matchedColumn).min(1).max(COLUMNS_MAX),
+  /** The correction starts with the period that holds this time. The default is now, and 0 means the machine's first period. */
+  fromMs: machineChoice.shape.fromMs,
+});
+export type CorrectionChoice = z.infer<typeof correctionChoice>;
+
+export const correctionPlanView = z.strictObject({
+  fromMs: z.int(),
+  /** The columns that change. */
+  columns: z.array(z.strictObject({ title: line(300), before: localizedText, after: localizedText })),
+  /** The number of finished periods that get the new values. */
+  periods: z.int(),
+  /** The numbers of periods that keep their values, because the source lacks their readings, or because the maker takes no revisions. */
+  outOfReach: z.int(),
+  notTaken: z.int(),
+  warnings: z.array(localizedText),
+});
+export type CorrectionPlanView = z.infer<typeof correctionPlanView>;
+
 /**
  * `invitation` is the text of the file.
  * The maker's `code` is required, unless the home already knows this maker, or is a delegate for which its member has signed the file.
@@ -238,6 +264,12 @@ export const supplyOperations = {
   ),
   /** Agrees that each period becomes a sale on the chain. It applies only to the machines for which the maker asks for that now. */
   'supply.allowRecords': delegate.action(machinesRef, supplyView),
+  /** A dry run of `supply.correct`. */
+  'supply.planCorrection': delegate.query(correctionChoice, correctionPlanView),
+  /** Changes the series or units of a machine's columns from a time on. The affected periods are sent again. Safe to repeat. */
+  'supply.correct': delegate.action(correctionChoice, supplyView),
+  /** Sets whether a period that was sent is sent again with its late readings. */
+  'supply.revise': delegate.action(machinesRef.extend({ isOn: z.boolean() }), supplyView),
   /** Confirms after a restore from a backup that all machines should deliver to the same maker again. */
   'supply.confirm': delegate.action(supplyRef.extend({ sinceBackup }), supplyView),
 } as const;

@@ -140,6 +140,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'fleet supplied end': ['supply.end'],
   'fleet supplied answer': ['supply.answer'],
   'fleet supplied allow-records': ['supply.allowRecords'],
+  'fleet supplied correct': ['supply.planCorrection', 'supply.correct'],
+  'fleet supplied revise': ['supply.revise'],
   'fleet supplied confirm': ['supply.confirm'],
   'subscription add': ['subscription.add'],
   'subscription list': ['subscription.list'],

@@ -108,6 +108,7 @@ export class Journal implements JournalReader {
   readonly #segments = new Map<number, Segment>();
   /** The merged summaries of all finished segments. */
   #finished = new Summary();
+  #oldest: { readonly number: number; readonly arrivalMs: number } | undefined;
 
   constructor(location: JournalLocation) {
     this.#location = location;
@@ -146,6 +147,21 @@ export class Journal implements JournalReader {
 
   async series(): Promise<readonly SeriesSummary[]> {
     return (await this.contents()).series;
+  }
+
+  /** Returns when the oldest stored batch arrived, or null if there is none. Earlier batches have expired, or were lost. */
+  oldestArrivalMs(): Promise<number | null> {
+    return this.#mutex(async () => {
+      await this.#catchUp();
+      for (const [number, { end }] of this.#segments) {
+        if (this.#oldest?.number === number) return this.#oldest.arrivalMs;
+        const [first] = (await this.#framesOf(number, HEADER_BYTES, end)) ?? [];
+        if (first === undefined) continue;
+        this.#oldest = { number, arrivalMs: first.frame.head.arrivalMs };
+        return this.#oldest.arrivalMs;
+      }
+      return null;
+    });
   }
 
   /** Returns the time ranges that have readings, without loading the readings. */

@@ -148,6 +148,20 @@ function addSuppliedCommands(supplied: Command): void {
     .argument('[machines...]', 'names of the machines (default: all for which the maker asks)')
     .option('--yes', 'agree without a question')
     .action(async (fleet, names, options) => (await customer()).allowRecords(fleet, names, options));
+  about('correct', "correct a machine's unit, or which series fills a column, and send the affected periods again")
+    .argument('<machine>', 'name of the machine')
+    .option('--unit <title=unit...>', 'the unit in which your machine really measures a column, such as temperature=°F')
+    .option('--columns <series=title...>', 'the right series for a column, such as temp2=temperature')
+    .addOption(withoutOption())
+    .addOption(differenceOption())
+    .option('--from <time>', 'start with the period that holds this date or time (default: the current period)')
+    .addOption(new Option('--past', 'correct all periods whose readings the source still has').conflicts('from'))
+    .option('--dry-run', 'only show what would change')
+    .option('--yes', 'agree to send the corrected data without being asked')
+    .action(async (fleet, machine, options) => (await import('./correct-action.ts')).correct(fleet, machine, options));
+  machines('revise', 'send a period again if readings arrive late, including those that the source has already; new machines do so')
+    .option('--off', 'send each period only once')
+    .action(async (fleet, names, options) => (await customer()).revise(fleet, names, options));
   about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again')
     .option(
       '--since-backup',

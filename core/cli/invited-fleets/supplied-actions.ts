@@ -61,6 +61,16 @@ export async function end(fleet: string, names: readonly string[], options: Mach
   report(await withMember(options, (call) => call('supply.end', chosen)), options);
 }
 
+export async function revise(fleet: string, names: readonly string[], options: MachineOptions & { off?: boolean }): Promise<void> {
+  const chosen = parseMachines(fleet, names, options);
+  report(await withMember(options, (call) => call('supply.revise', { ...chosen, isOn: !options.off })), options);
+  print(
+    options.off
+      ? 'Readings that arrive after their period was sent are not sent.'
+      : "A period is sent again with its late readings, provided that the maker's table accepts replaced periods.",
+  );
+}
+
 export async function confirm(fleet: string, options: HomeOptions & SinceBackupOption): Promise<void> {
   const view = await withMember(options, async (call) => {
     const { supplyId: supply, machines } = await findSupply(call, fleet);
@@ -123,7 +133,7 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
   });
 }
 
-function machineIn({ machines, fleet }: SupplyView, typed: string) {
+export function machineIn({ machines, fleet }: SupplyView, typed: string) {
   const found = machines.find(({ name }) => nameKey(name) === nameKey(typed));
   if (found === undefined) throw argumentInvalid(`you supply no machine "${typed}" to the fleet "${fleet}"`);
   return found;

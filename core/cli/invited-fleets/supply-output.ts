@@ -52,6 +52,12 @@ export function printSupply(view: SupplyView, home: string): void {
   if (machines.some((machine) => machine.state === 'running' && machine.delivered === 0))
     for (const line of downloadLines(view)) print(`  ${line}`);
   if (view.hasSecondUse) print(`  ${english(secondUseNote)}`);
+  for (const { name, uncorrected } of machines) for (const note of uncorrected) print(`  ${name}: ${english(note)}`);
+  const unrevised = machines.flatMap((machine) => (machine.revises || machine.state === 'ended' ? [] : machine.name));
+  if (unrevised.length > 0)
+    print(
+      `  Late readings of ${unrevised.join(', ')} are not sent. To send them, run: ${command(`fleet supplied revise ${supplyId} --all`, home)}`,
+    );
   const unanswered = new Set(machines.flatMap((machine) => machine.unanswered));
   if (unanswered.size > 0)
     print(

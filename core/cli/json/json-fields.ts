@@ -18,7 +18,7 @@ import { fleetMachineView, fleetSummaryView, fleetView } from '../../operations/
 import { healthEntryView, healthView } from '../../operations/health.ts';
 import { activityView, outboxView, personView } from '../../operations/history.ts';
 import { identityOperations, roleRequestView } from '../../operations/identity.ts';
-import { customerView, machinePlanView, matchedColumn, supplyView } from '../../operations/invited-fleets.ts';
+import { correctionPlanView, customerView, machinePlanView, matchedColumn, supplyView } from '../../operations/invited-fleets.ts';
 import { cadenceView, columnCoverageView, listingBuyerView, orderView, pricedView, trackRecordView } from '../../operations/listings.ts';
 import * as machines from '../../operations/machines.ts';
 import { namingView } from '../../operations/naming.ts';
@@ -831,6 +831,8 @@ const declarations = {
   'fleet supplied end': supplyView,
   'fleet supplied allow-records': supplyView,
   'fleet supplied answer': supplyView,
+  'fleet supplied correct': supplyView.extend({ plan: correctionPlanView }),
+  'fleet supplied revise': supplyView,
   'fleet supplied confirm': supplyView,
 
   'share add': object(

@@ -4,7 +4,7 @@
  */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
-import { decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
+import { type Decimal, decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
 import { conversionChanges, type SeriesConversion } from '../../dataset/readings/series-conversion.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { TemplateColumn } from './template.ts';
@@ -16,14 +16,20 @@ export function conversionExample(
   reading = '',
 ): Sentence {
   const value = parseDecimal(reading, '.') ?? { digits: 100n, exponent: 0 };
+  const result = convertReading(value, conversion, unit);
+  const note = conversionNote(title, conversion, unit);
+  if (result === null) return note;
+  const own = { decimal: formatDecimal(value) };
+  const converted = { decimal: formatDecimal(result) };
+  return say`${note} For example, ${own} ${unitForPeople(conversion.from)} becomes ${converted} ${unitForPeople(unit)}.`;
+}
+
+/** Converts one reading to `unit`. Returns null if it has too many digits for that. */
+export function convertReading(value: Decimal, conversion: SeriesConversion, unit: string): Decimal | null {
   const places = decimalPlaces(value);
   const [change] = conversionChanges(conversion, unit, places).preferred;
   const integer = toFixedPoint(value, places)?.integer;
-  const note = conversionNote(title, conversion, unit);
-  if (change === undefined || integer === undefined) return note;
-  const own = { decimal: formatDecimal(value) };
-  const converted = { decimal: formatDecimal({ digits: change.convert(integer), exponent: -change.decimals }) };
-  return say`${note} For example, ${own} ${unitForPeople(conversion.from)} becomes ${converted} ${unitForPeople(unit)}.`;
+  return change === undefined || integer === undefined ? null : { digits: change.convert(integer), exponent: -change.decimals };
 }
 
 export function conversionNote(title: string, { from, isDifference }: SeriesConversion, unit: string): Sentence {

@@ -28,12 +28,17 @@ export function keepsVersion(before: Listing, next: Listing): boolean {
 }
 
 /**
- * Whether a feed's version `next` differs from `before` only in its chart, in who may buy, in its working hours, and in its pauses.
- * A subscriber need not accept such changes.
+ * Whether a feed's version `next` differs from `before` only in its chart, in who may buy, in its working hours, in its pauses, and in
+ * its number of corrections. A subscriber need not accept such changes.
  */
 export function needsNoAcceptance(before: Listing, next: Listing): boolean {
   const { version, sinceSeconds, preview, rows } = next;
   const textOf = (listing: Listing) =>
-    JSON.stringify({ ...withoutAdmission(listing), feed: { ...listing.feed, hours: undefined }, skipped: undefined });
+    JSON.stringify({
+      ...withoutAdmission(listing),
+      feed: { ...listing.feed, hours: undefined },
+      skipped: undefined,
+      corrections: undefined,
+    });
   return before.feed !== null && textOf({ ...before, version, sinceSeconds, preview, rows }) === textOf(next);
 }

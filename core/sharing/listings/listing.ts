@@ -92,6 +92,8 @@ export const listingSchema = z
     absent: z.array(text(300)).exactOptional(),
     /** The columns that a feed converts from the unit of their series. */
     converted: z.array(z.object({ title: text(300), ...conversionSchema.shape })).exactOptional(),
+    /** How often the owner has corrected a feed's series or units. It shows a restored home that its backup lacks a correction. */
+    corrections: z.int().min(1).max(VERSIONS_MAX).exactOptional(),
     /**
      * The latest pauses whose periods are never sent, each as its first and last period.
      * Pauses that only earlier versions list still apply.

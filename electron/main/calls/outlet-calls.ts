@@ -9,8 +9,8 @@ import type { Copies } from '../profiles/copies.ts';
 
 type Request = Record<string, unknown>;
 
-const planningChannels: readonly ChannelName[] = ['share.plan', 'supply.plan'];
-const sendingChannels: readonly ChannelName[] = ['share.add', 'feed.add', 'supply.add', 'supply.answer'];
+const planningChannels: readonly ChannelName[] = ['share.plan', 'supply.plan', 'supply.planCorrection'];
+const sendingChannels: readonly ChannelName[] = ['share.add', 'feed.add', 'supply.add', 'supply.answer', 'supply.correct'];
 
 /** Whether a call plans a share, can seal readings, or can send sealed ones without a seal. */
 export function concernsOutlets(name: ChannelName, request: Request): boolean {

@@ -27,9 +27,14 @@ type MachineRef = Pick<MachineChoice, 'supply' | 'machine' | 'source'>;
 
 /** Loads the series that the backend suggests for each column, keyed by the column's title. */
 async function suggestedMatches(machine: MachineRef): Promise<Map<string, Match>> {
-  const [suggested, { items }] = await Promise.all([call('supply.suggest', machine), call('source.series', { name: machine.source })]);
+  return loadMatches(machine.source, await call('supply.suggest', machine));
+}
+
+/** Looks up the series of each column, keyed by the column's title. Omits a column whose series has no readings. */
+export async function loadMatches(source: string, columns: readonly MatchedColumn[]): Promise<Map<string, Match>> {
+  const { items } = await call('source.series', { name: source });
   return new Map(
-    suggested.flatMap(({ title, series: name, unit, isDifference }) => {
+    columns.flatMap(({ title, series: name, unit, isDifference }) => {
       const series = name === null ? null : items.find((each) => each.name === name);
       return series === undefined ? [] : [[title, { series, unit, isDifference }] as const];
     }),

@@ -1,6 +1,6 @@
 /**
  * The table of a customer's machines that send readings to their maker's fleet.
- * It shows whether each machine delivers, and has menus to pause, resume or end the sending, and to choose columns.
+ * It shows whether each machine delivers, and has menus to pause, resume or end the sending, and to choose or correct columns.
  */
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
@@ -28,10 +28,22 @@ import {
 } from '../../ui/index.ts';
 import styles from '../fleets/machine-list.module.css';
 import { takesMachines } from '../shares/use-shares.ts';
+import { CorrectionDialog } from './correction-dialog.tsx';
 import { ColumnsDialog } from './machine-dialogs.tsx';
 
+/** The steps that act on several machines, and the machines to which each one applies. */
+const steps = {
+  pause: ({ state }) => state === 'running',
+  resume: ({ state }) => state === 'paused',
+  revise: ({ state, revises }) => state !== 'ended' && !revises,
+  sendOnce: ({ state, revises }) => state !== 'ended' && revises,
+  end: ({ state }) => state !== 'ended',
+} satisfies Record<string, (machine: SuppliedMachineView) => boolean>;
+type Step = keyof typeof steps;
+
 type Open =
-  { readonly step: 'resume' | 'end'; readonly machines: string[] } | { readonly step: 'answer'; readonly machine: SuppliedMachineView };
+  | { readonly step: Exclude<Step, 'pause'>; readonly machines: string[] }
+  | { readonly step: 'answer' | 'correct'; readonly machine: SuppliedMachineView };
 
 export type Steering = ReturnType<typeof useMachineActions>;
 
@@ -41,24 +53,25 @@ export function useMachineActions(supply: SupplyView) {
   const [open, setOpen] = useState<Open | null>(null);
   const close = () => setOpen(null);
   const { supplyId } = supply;
+  const MachineDialog = open?.step === 'correct' ? CorrectionDialog : ColumnsDialog;
   return {
+    correct: (machine: SuppliedMachineView) => setOpen({ step: 'correct', machine }),
     answer: (machine: SuppliedMachineView) => setOpen({ step: 'answer', machine }),
     /**
-     * Returns the menu entries (pause, resume, end) that apply to at least one of the chosen machines.
+     * Returns the menu entries that apply to at least one of the chosen machines.
      * `scope` selects the wording of the labels.
      */
     entries(chosen: readonly SuppliedMachineView[], scope: 'one' | 'all'): MenuEntry[] {
-      const steps = { pause: ['running'], resume: ['paused'], end: ['running', 'paused', 'restored'] };
-      return (['pause', 'resume', 'end'] as const).flatMap((step) => {
-        const machines = chosen.filter(({ state }) => steps[step].includes(state)).map(({ name }) => name);
+      return (Object.keys(steps) as Step[]).flatMap((step) => {
+        const machines = chosen.filter(steps[step]).map(({ name }) => name);
         const onAction = () =>
           step === 'pause' ? void call('supply.pause', { supply: supplyId, machines }).catch(toastError) : setOpen({ step, machines });
         return machines.length === 0 ? [] : { id: step, label: t(`${step}.${scope}`), danger: step === 'end', onAction };
       });
     },
     dialog:
-      open?.step === 'answer' ? (
-        <ColumnsDialog supply={supply} machine={open.machine} onClose={close} />
+      open !== null && 'machine' in open ? (
+        <MachineDialog supply={supply} machine={open.machine} onClose={close} />
       ) : (
         open && <StepDialog supply={supplyId} {...open} onClose={close} />
       ),
@@ -67,7 +80,7 @@ export function useMachineActions(supply: SupplyView) {
 
 interface StepProps {
   readonly supply: string;
-  readonly step: 'resume' | 'end';
+  readonly step: Exclude<Step, 'pause'>;
   readonly machines: string[];
   readonly onClose: () => void;
 }
@@ -76,17 +89,22 @@ function StepDialog({ step, onClose, ...request }: StepProps) {
   const t = useTexts('supplies');
   const [withPaused, setWithPaused] = useState(false);
   const { machines } = request;
+  const confirm = () => {
+    if (step === 'end') return call('supply.end', request);
+    if (step === 'resume') return call('supply.resume', { ...request, withPaused });
+    return call('supply.revise', { ...request, isOn: step === 'revise' });
+  };
   return (
     <ConfirmDialog
       isOpen
       danger={step === 'end'}
       title={t(`${step}.title`, { count: machines.length, machine: machines[0] })}
       confirmLabel={t(`${step}.one`)}
-      onConfirm={() => (step === 'end' ? call('supply.end', request) : call('supply.resume', { ...request, withPaused }))}
+      onConfirm={confirm}
       onClose={onClose}
     >
-      {step === 'end' ? (
-        t('end.text')
+      {step !== 'resume' ? (
+        t(`${step}.text`)
       ) : (
         <Checkbox isSelected={withPaused} onChange={setWithPaused} help={t('resume.paused.help')}>
           {t('resume.paused')}
@@ -106,7 +124,8 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
     if (state === 'ended') return null;
     const canAnswer = takesMachines(supply) && (unanswered.length > 0 || columns.some(({ series }) => series === null));
     const answer = { id: 'answer', label: t('columns'), onAction: () => steering.answer(machine) };
-    const items = [...(canAnswer ? [answer] : []), ...steering.entries([machine], 'one')];
+    const correct = { id: 'correct', label: t('correct'), onAction: () => steering.correct(machine) };
+    const items = [...(canAnswer ? [answer] : []), ...(takesMachines(supply) ? [correct] : []), ...steering.entries([machine], 'one')];
     return <Menu label={ofFleets('machine.more', { machine: name })} items={items} />;
   };
   const columns: DataColumn<SuppliedMachineView>[] = [
@@ -150,11 +169,11 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
 
 const tones: Readonly<Record<string, Tone>> = { working: 'success', waiting: 'neutral', ended: 'neutral' };
 
-function MachineState({ machine: { state, hasJoined, refusal, delivery } }: { readonly machine: SuppliedMachineView }) {
+function MachineState({ machine: { state, hasJoined, refusal, delivery, uncorrected } }: { readonly machine: SuppliedMachineView }) {
   const t = useTexts('supplies');
   const localize = useLocalizedText();
   const shown = state !== 'running' ? state : refusal === null ? (delivery?.state ?? 'waiting') : 'refused';
-  const notes = [refusal, ...(delivery === null || delivery.state === 'working' ? [] : [delivery.why, delivery.remedy])];
+  const notes = [refusal, ...uncorrected, ...(delivery === null || delivery.state === 'working' ? [] : [delivery.why, delivery.remedy])];
   const lines = shown === 'waiting' && !hasJoined ? [t('machine.joining')] : notes.flatMap((note) => (note === null ? [] : localize(note)));
   return (
     <>

@@ -231,6 +231,28 @@ test('the maker sees the overheated hour, and adds a column', async () => {
   await row(/Acme.*Not answered: Speed/).waitFor();
 });
 
+test('the customer sees the effect of a correction before it agrees, and stops late readings', async () => {
+  const { pick, type, agree } = handsAt(customer.window);
+  await pick('More for press2', 'Correct a unit or series');
+  await sees(customer, 'Choose another series or unit');
+  await type({ 'Or its real unit': '°C' });
+  await sees(customer, /^Check the series and the unit of "Oil"/);
+  await type({ 'Or its real unit': '°F' });
+  await customer.window.getByText('The series "press2.pressure" has numbers in bar.').click();
+  await customer.window.getByLabel('Or its real unit').last().fill('psi');
+  await match('Correct from', 'As far back as possible');
+  await sees(customer, /^New: The series "press2.pressure", measured in psi/);
+  await expectGoodLayout(customer, 'invited-correction');
+  await agree('Agree and send');
+  await dialogGone(customer);
+
+  await pick('More for press2', 'Stop late readings');
+  await picture(customer, 'invited-late-readings');
+  await agree('Stop late readings');
+  await dialogGone(customer);
+  expect((await supplied())?.machines).toMatchObject([{ revises: true }, { revises: false, columns: [{}, { unit: '[psi]' }, {}] }]);
+});
+
 test('the customer accepts or declines the new column for each machine, pauses, and confirms after a restore', async () => {
   const { window, userData } = customer;
   const { open, press, pick, agree, row } = handsAt(window);

@@ -2,7 +2,7 @@
  * Closes a period of a feed, such as one hour of a machine's readings.
  * Closing builds a table from the source's journal of readings, and stores it as a dataset that can be sold.
  * If readings arrive late, the period can close again with a new dataset (docs/spec/feeds.md#late-readings).
- * Invariant: a period whose upload has begun never changes.
+ * Invariant: a version that was sent, or whose upload has begun, never changes. Only a revision replaces it (see revise-period.ts).
  * A single write of the period's document switches it from the old dataset to the new one.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -15,10 +15,11 @@ import type { MemberContext } from '../../work/member-context.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import type { Selling } from '../listings/listings.ts';
 import { type ClosedPeriods, verdictKey, verdictOf } from './closed-periods.ts';
+import { columnsAt, latestCorrection, needsCorrection } from './corrected-columns.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
 import { type ClosedPeriod, gapWaitEndMs, type StoredFeed } from './records.ts';
 
-interface ClosingContext {
+export interface ClosingContext {
   readonly member: MemberContext;
   readonly selling: Selling;
   readonly closed: ClosedPeriods;
@@ -36,8 +37,9 @@ interface ClosingContext {
 export async function closePeriod(context: ClosingContext, period: number): Promise<PeriodTable | 'incomplete' | null> {
   const { member, closed, journal, feed, promised, cursor } = context;
   if (closed.has(period)) return closeAgain(context, period);
-  const built = await periodTable(journal, feed, promised, period, cursor);
-  if (built?.table && (await awaitsReadings(feed, built.table, period, member.openHome.clock.nowMs()))) return 'incomplete';
+  const shape = { ...feed, columns: columnsAt(feed, period) };
+  const built = await periodTable(journal, shape, promised, period, cursor);
+  if (built?.table && (await awaitsReadings(shape, built.table, period, member.openHome.clock.nowMs()))) return 'incomplete';
   if (built !== null) await closed.save(await withDataset(context, period, built));
   return built;
 }
@@ -64,14 +66,15 @@ export async function awaitsReadings(
 async function closeAgain(context: ClosingContext, period: number): Promise<PeriodTable | null> {
   const { member, selling, closed, journal, feed, promised, cursor } = context;
   const earlier = await closed.get(period);
-  if (earlier === undefined || !(await closed.takesLateReadings(feed, period))) return null;
-  const before = await periodTable(journal, feed, promised, period, earlier.tableCursor ?? earlier.cursor);
+  if (earlier === undefined || needsCorrection(feed, earlier) || !(await closed.takesLateReadings(feed, period))) return null;
+  const shape = { ...feed, columns: columnsAt(feed, period) };
+  const before = await periodTable(journal, shape, promised, period, earlier.tableCursor ?? earlier.cursor);
   const { columns } = await closed.check(period, promised);
   // Rebuild only if the journal still has all readings of the earlier table.
   // They may have expired, or been lost through the reset of a series or a restored backup.
   if (!before?.table || columns.some(({ values }, position) => values > (before.check.columns[position]?.values ?? 0))) return null;
 
-  const built = await periodTable(journal, feed, promised, period, cursor);
+  const built = await periodTable(journal, shape, promised, period, cursor);
   if (!built?.table || (earlier.late === 0 && isDeepStrictEqual(built.table, before.table))) return null;
   // Keep the time of the first closing, because it decides when the period is deleted.
   const next = { ...(await withDataset(context, period, built)), closedAtMs: earlier.closedAtMs };
@@ -80,7 +83,9 @@ async function closeAgain(context: ClosingContext, period: number): Promise<Peri
   return null;
 }
 
-async function withDataset(context: ClosingContext, period: number, { table, check, reason }: PeriodTable): Promise<ClosedPeriod> {
+/** Stores the table as a dataset, and returns the period's document without saving it. Null stands for a table without rows. */
+export async function withDataset(context: ClosingContext, period: number, built: PeriodTable | null): Promise<ClosedPeriod> {
+  const { table = null, check = null, reason = null } = built ?? {};
   const { member, closed, feed, promised, cursor } = context;
   return {
     version: 1,
@@ -93,5 +98,6 @@ async function withDataset(context: ClosingContext, period: number, { table, che
     verdicts: check === null ? {} : { [verdictKey(promised)]: verdictOf(check) },
     late: 0,
     cursor,
+    ...(feed.corrections && { builtAfter: latestCorrection(feed) }),
   };
 }

@@ -194,7 +194,9 @@ export class ClosedPeriods extends PeriodDocuments {
     return (await openHome.documents.load(datasetDocument(datasetId)))?.state === 'imported';
   }
 
+  /** Whether late readings can still join the period's first version. */
   async takesLateReadings(feed: DeadlinePromise, period: number): Promise<boolean> {
+    if ((await this.get(period))?.revision !== undefined) return false;
     return this.#member.openHome.clock.nowMs() < deadlineMs(feed, period) && (await this.isUnsent(period));
   }
 

@@ -22,14 +22,18 @@ import type { Selling } from '../listings/listings.ts';
 import { loadListing } from '../listings/own-listings.ts';
 import type { StockItem, Wanted } from '../listings/stock.ts';
 import { adoptPeriods } from './adoption.ts';
+import { type ChannelUse, readChannelUse } from './channel-use.ts';
 import { closePeriod } from './close-period.ts';
 import { ClosedPeriods } from './closed-periods.ts';
+import { hasLostCorrection, latestCorrection } from './corrected-columns.ts';
 import { Recorder } from './deadline-recorder.ts';
 import { addChart, isChartable } from './later-chart.ts';
 import { lostColumnError } from './listing.ts';
 import { OpenPeriods } from './open-periods.ts';
 import type { PeriodRevision, SentRevision } from './period-versions.ts';
 import { feedDocument, type StoredFeed, soldColumns } from './records.ts';
+import type { RevisingContext } from './revise-period.ts';
+import { RevisionQueue } from './revision-queue.ts';
 
 export interface FeedPorts {
   readonly member: MemberContext;
@@ -55,6 +59,7 @@ export class Feed {
   readonly task: Task;
   readonly closed: ClosedPeriods;
   readonly open: OpenPeriods;
+  readonly revisions: RevisionQueue;
   /** Records each period on the chain in time. Only a feed with a deadline has a recorder. */
   readonly recorder: Recorder | undefined;
   readonly #clockWatch: ClockWatch;
@@ -64,6 +69,7 @@ export class Feed {
   #listing: StoredListing;
   #calendar: Calendar;
   #skipping: readonly Listing[];
+  #revisionsFor: ChannelUse['revisionsFor'] = 'none';
   #begunAtMs: number | undefined;
   #adoption: { readonly atMs: number; readonly isComplete: boolean } | undefined;
   #positionSavedAtMs: number | undefined;
@@ -76,7 +82,9 @@ export class Feed {
     this.#calendar = this.#calendarOf(listing);
     this.#skipping = skippingVersions(listing);
     this.closed = closed;
-    this.open = new OpenPeriods(closed, (period) => this.isSkipped(period));
+    const skips = (period: number) => this.isSkipped(period);
+    this.revisions = new RevisionQueue(closed, skips);
+    this.open = new OpenPeriods(closed, skips, (period) => this.revisions.noteLate(period));
     this.recorder = stored.recordWithinSeconds === undefined ? undefined : new Recorder(ports.member, ports.selling, closed);
     const taskName = () => `feed ${this.#stored.name}`;
     this.task = ports.member.scheduler.add({
@@ -126,8 +134,11 @@ export class Feed {
   async change(edit: (stored: StoredFeed) => StoredFeed | Promise<StoredFeed>): Promise<void> {
     try {
       await this.task.mutex(async () => {
-        await this.#save(await edit(this.#stored));
+        const before = this.#stored;
+        await this.#save(await edit(before));
+        if (latestCorrection(this.#stored) !== latestCorrection(before)) this.open.rewind();
         await this.#followListing();
+        await this.#queueRevisions();
         await this.#savePosition();
       });
     } finally {
@@ -162,7 +173,11 @@ export class Feed {
     const listing = await this.#reloadListing();
     const skipping = skippingVersions(listing);
     const isReady = this.#isRunning && lostColumnError(this.#stored, newestListing(listing)) === null;
-    return (period) => isReady && !this.open.has(period) && !isSkipped(skipping, period);
+    return (period) => isReady && !this.#isChanging(period) && !isSkipped(skipping, period);
+  }
+
+  #isChanging(period: number): boolean {
+    return this.open.has(period) || this.revisions.isCorrecting(period);
   }
 
   get #isRunning(): boolean {
@@ -185,8 +200,10 @@ export class Feed {
    */
   async #onSale(wanted: Wanted): Promise<StockItem[]> {
     if (!this.#isRunning) return [];
-    const skipping = skippingVersions(await this.#reloadListing());
-    const isDue = (period: number) => !this.open.has(period) && wanted.isDue(period) && !isSkipped(skipping, period);
+    const listing = await this.#reloadListing();
+    if (hasLostCorrection(this.#stored, newestListing(listing))) return [];
+    const skipping = skippingVersions(listing);
+    const isDue = (period: number) => !this.#isChanging(period) && wanted.isDue(period) && !isSkipped(skipping, period);
     return this.closed.onSale(this.#stored, { ...wanted, isDue });
   }
 
@@ -198,20 +215,38 @@ export class Feed {
     return this.recorder?.isBusy ? RECORDING_POLL_MS : POLL_MS;
   }
 
-  /** One run of the background task, which closes at most one period. Returns the pause before the next run. */
+  /** One run of the background task, which closes or revises at most one period. Returns the pause before the next run. */
   async #step(): Promise<number> {
     const { clock } = this.#ports.member.openHome;
     if (this.#adoption !== undefined) await this.#removeExpired();
     if (await this.#followListing()) await this.#savePosition();
     if (this.#stored.state !== 'ended') await this.#poll();
     if (this.#positionSavedAtMs === undefined || Math.abs(clock.nowMs() - this.#positionSavedAtMs) > SLOW_MS) await this.#savePosition();
+    await this.#queueRevisions();
     await this.#adopt();
     await this.#recordInTime();
 
-    const next = this.#stored.state === 'running' ? this.open.next(this.#stored, clock.nowMs()) : undefined;
-    if (next === undefined || next.atMs > clock.nowMs()) return (next?.atMs ?? Infinity) - clock.nowMs();
-    await this.#closePeriod(next.period);
+    if (this.#stored.state !== 'running' || hasLostCorrection(this.#stored, newestListing(this.#listing))) return Infinity;
+    const nowMs = clock.nowMs();
+    const closing = this.open.next(this.#closingSettings, nowMs);
+    const revising = this.revisions.next();
+    if (closing !== undefined && closing.atMs <= nowMs) await this.#closePeriod(closing.period);
+    else if (revising !== undefined && revising.atMs <= nowMs) await this.#revisePeriod(revising.period);
+    else return Math.min(closing?.atMs ?? Infinity, revising?.atMs ?? Infinity) - nowMs;
     return 0;
+  }
+
+  /** The settings by which periods close. An incomplete period need not wait if its missing readings can follow in a revision. */
+  get #closingSettings(): StoredFeed {
+    const stored = this.#stored;
+    return stored.revises && this.#revisionsFor === 'all' ? { ...stored, unpromised: { gapWaitSeconds: 0 } } : stored;
+  }
+
+  async #queueRevisions(): Promise<void> {
+    const { openHome } = this.#ports.member;
+    if (this.#stored.state === 'ended') return;
+    this.#revisionsFor = (await readChannelUse(openHome, this.#listing)).revisionsFor;
+    await this.revisions.update(this.#stored, this.#revisionsFor !== 'none', openHome.clock.nowMs());
   }
 
   /**
@@ -260,17 +295,36 @@ export class Feed {
     this.#announce();
   }
 
-  async #closePeriod(period: number): Promise<void> {
+  /** Runs a step that builds a period's table, and stores it as a dataset. */
+  async #build<Result>(step: (context: RevisingContext) => Promise<Result>): Promise<Result> {
     const { member, sources, selling } = this.#ports;
-    const feed = this.#stored;
-    const journal = await sources.journalOf(feed.source);
-    const context = { member, selling, journal, feed, closed: this.closed, promised: this.promised, cursor: this.open.seen };
-    const made = await closePeriod(context, period).catch((error: unknown) => {
+    const context = {
+      member,
+      selling,
+      journal: await sources.journalOf(this.#stored.source),
+      feed: this.#closingSettings,
+      closed: this.closed,
+      promised: this.promised,
+      cursor: this.open.seen,
+      versions: this.#listing.versions.map(({ listing }) => listing),
+      isTaken: this.#revisionsFor !== 'none',
+    };
+    return step(context).catch((error: unknown) => {
       // The failed attempt may have left a dataset behind. Running the adoption again removes it.
       this.#adoption = { atMs: 0, isComplete: false };
       throw error;
     });
+  }
 
+  async #revisePeriod(period: number): Promise<void> {
+    await this.#build((context) => this.revisions.revise(context, period));
+    this.#announce();
+  }
+
+  async #closePeriod(period: number): Promise<void> {
+    const { member, selling } = this.#ports;
+    const feed = this.#stored;
+    const made = await this.#build((context) => closePeriod(context, period));
     if (made === 'incomplete') {
       this.open.awaitReadings(period);
       return member.changed('feeds');
@@ -306,6 +360,8 @@ export class Feed {
     const isOld = periodRange(cadence, period + 1).toMs + graceMs + waitMs < member.openHome.clock.nowMs();
     if (!datasetId || reason !== null || isOld) return;
     const subscribers = (await selling.buyersOf(listingId)).filter(({ isActive, state }) => isActive && state === 'admitted');
+    // A record would show every member that the machine ran in this period, which a channel hides.
+    if ((await readChannelUse(member.openHome, await this.#reloadListing())).hasChannel) return;
     if (subscribers.length > 0 && subscribers.every(({ openOffers }) => openOffers > 0))
       await member.agenda.add({ kind: 'dataset', id: datasetId });
   }

@@ -110,6 +110,26 @@ export class OpenFeeds implements Feature<Operation> {
     return (await this.#mutex(() => this.#add(choice, { ...shared, partnersOnly: true }, isSealed))).stored.listingId;
   }
 
+  /** Stores the feed that `correct` returns, and publishes its listing. `correct` gets the newest version that the storage nodes have. */
+  async correct(listingId: Hex, correct: (listing: Listing) => Promise<StoredFeed>): Promise<void> {
+    const { openHome } = this.#ports.member;
+    const edit = async (stored: StoredFeed) => {
+      const content = await currentListing(openHome, requireUnended(stored).listingId);
+      const corrected = await correct(content);
+      if (corrected === stored) return stored;
+      await publishFeed(openHome, this.#ports.selling, corrected, { ...content, hours: content.feed?.hours });
+      // Search the whole journal again, because a new series may have readings in periods that had none.
+      return { ...corrected, cursor: 0 };
+    };
+    await this.#mutex(() => this.#requireFeed(listingId).change(edit));
+  }
+
+  /** Stores whether a period that was sent is sent again with its late readings. */
+  async setRevising(listingId: Hex, isOn: boolean): Promise<void> {
+    if (isOn) await this.#ports.member.openHome.membership.noteChannels();
+    await this.#requireFeed(listingId).change(({ revises: _, ...stored }) => (isOn ? { ...stored, revises: true } : stored));
+  }
+
   begin(): void {
     this.#stopListening = this.#ports.sources.onArrival((source) => {
       const readers = this.#readersOf(source);

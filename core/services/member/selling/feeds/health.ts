@@ -82,12 +82,12 @@ async function offerErrorOf({ member, selling }: FeedPorts, { stored, recorder }
 }
 
 /** Whether the newest reading arrived too late to be included in any period. */
-async function cameTooLate({ stored, closed, open }: Feed, { newestMs, arrivedMs }: SeriesFlow): Promise<boolean> {
+async function cameTooLate({ stored, closed, open, revisions }: Feed, { newestMs, arrivedMs }: SeriesFlow): Promise<boolean> {
   const { cadence, firstPeriod, waitMs } = stored;
   const period = periodAt(cadence, newestMs);
   if (period < firstPeriod) return arrivedMs > periodRange(cadence, firstPeriod).toMs + waitMs;
   const { late = 0, closedAtMs = Infinity } = (await closed.get(period)) ?? {};
-  return late > 0 && arrivedMs > closedAtMs && !open.has(period);
+  return late > 0 && arrivedMs > closedAtMs && !open.has(period) && !revisions.hasLate(period);
 }
 
 /** Returns why each of the latest consecutive periods missed the feed's conditions, newest first. */

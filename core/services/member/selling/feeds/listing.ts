@@ -17,6 +17,7 @@ import { newDataset } from '../../data/datasets/tables.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Selling } from '../listings/listings.ts';
 import { addFeedDataset } from './closed-periods.ts';
+import { hasLostCorrection, latestCorrection } from './corrected-columns.ts';
 import type { StoredFeed } from './records.ts';
 
 export type ListingContent = Pick<
@@ -79,6 +80,7 @@ export async function publishFeed(
       conditions,
       ...(sampling && { sampling }),
       ...listedAdaptions(feed),
+      ...(feed.corrections && { corrections: latestCorrection(feed) }),
       ...skippedField(content.skipped),
       price,
       description,
@@ -108,10 +110,17 @@ export async function publishFeed(
 }
 
 /**
- * Returns an error if the published listing has a column that the local feed lacks.
- * That happens if the owner restores a backup from before the column was added.
+ * Returns an error if the published listing has a column or a correction that the local feed lacks.
+ * That happens if the owner restores a backup from before that change.
  */
-export function lostColumnError({ columns, template }: StoredFeed, listing: Listing): AppError | null {
+export function lostColumnError(feed: StoredFeed, listing: Listing): AppError | null {
+  const { columns, template } = feed;
+  if (hasLostCorrection(feed, listing))
+    return new AppError('FEED_COLUMN_LOST', {
+      what: say`You have corrected a series or unit of this machine, but this computer does not have that correction, for example because a backup was restored.`,
+      consequence: 'The machine sends nothing.',
+      remedy: say`Correct the machine again. On the command line, use fleet supplied correct.`,
+    });
   const lost = listing.columns.slice(1).find(({ title, unit }, index) => {
     const own = columns[index];
     if (own?.title !== title || own.unit !== unit) return true;

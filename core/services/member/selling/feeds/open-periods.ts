@@ -9,7 +9,8 @@ import type { Cursor, JournalReader, MinuteArrivals } from '../../../../dataset/
 import { HEARTBEAT_GAP_MS_MAX } from '../../../../dataset/readings/value-holder.ts';
 import { closingTime, periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
-import { gapWaitEndMs, type StoredFeed, seriesOf } from './records.ts';
+import { feedArrivals } from './corrected-columns.ts';
+import { gapWaitEndMs, type StoredFeed } from './records.ts';
 
 /**
  * Some sources report only changes, so a value "holds" until the next change.
@@ -28,6 +29,7 @@ interface OpenPeriod {
 export class OpenPeriods {
   readonly #closed: ClosedPeriods;
   readonly #isSkipped: (period: number) => boolean;
+  readonly #onLate: (period: number) => void;
   readonly #open = new Map<number, OpenPeriod>();
   /** The open periods that have closed before, and now take late readings. */
   readonly #reopened = new Set<number>();
@@ -39,9 +41,10 @@ export class OpenPeriods {
   #newest = -1;
   #seen: Cursor | undefined;
 
-  constructor(closed: ClosedPeriods, isSkipped = (_period: number) => false) {
+  constructor(closed: ClosedPeriods, isSkipped = (_period: number) => false, onLate = (_period: number) => {}) {
     this.#closed = closed;
     this.#isSkipped = isSkipped;
+    this.#onLate = onLate;
   }
 
   /** The position in the journal up to which all arrivals have been processed. */
@@ -78,6 +81,12 @@ export class OpenPeriods {
     return this.#open.get(period)?.isIncomplete === true;
   }
 
+  /** Makes the next poll start at the feed's stored position, as after a start of the program, and judge waiting periods again. */
+  rewind(): void {
+    this.#seen = undefined;
+    for (const open of this.#open.values()) open.isIncomplete = false;
+  }
+
   /** Forgets the periods that the owner has skipped since they opened. */
   dropSkipped(): void {
     for (const period of this.#open.keys()) if (this.#isSkipped(period)) this.delete(period);
@@ -85,8 +94,7 @@ export class OpenPeriods {
 
   /** Reads what has arrived since the last call, and stores the counts of late readings. Returns whether a view has changed. */
   async poll(journal: JournalReader, feed: StoredFeed, nowMs: number): Promise<boolean> {
-    const series = seriesOf(feed.columns);
-    const arrivals = (since: Cursor) => journal.arrivals(series, since, periodRange(feed.cadence, feed.firstPeriod).fromMs);
+    const arrivals = (since: Cursor) => feedArrivals(journal, feed, since);
     const size = this.#open.size;
     let since = this.#seen;
     if (since === undefined) {
@@ -105,7 +113,9 @@ export class OpenPeriods {
       await this.#reopen(feed, period, minutes, nowMs);
       const count = minutes.reduce((sum, minute) => sum + minute.count, 0);
       const tableCursor = closed.tableCursor ?? closed.cursor;
-      if (count > 0) await this.#closed.save({ ...closed, late: closed.late + count, cursor: found.cursor, tableCursor });
+      // Held values do not count as readings, but they can make a revision.
+      if (count > 0 || feed.revises) await this.#closed.save({ ...closed, late: closed.late + count, cursor: found.cursor, tableCursor });
+      this.#onLate(period);
     }
     this.#seen = found.cursor;
     return late.size > 0 || this.#open.size !== size;

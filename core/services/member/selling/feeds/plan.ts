@@ -28,6 +28,7 @@ import { conditionsOf } from './conditions.ts';
 import { isChartable } from './later-chart.ts';
 import { listedAdaptions, listedColumns } from './listing.ts';
 import { periodTable } from './period-table.ts';
+import { rangeWarnings } from './present-values.ts';
 import { measureRates } from './rates.ts';
 import { type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 import { shiftAdvice } from './shift-advice.ts';
@@ -117,6 +118,7 @@ export async function planFeed(
     suggestedTakes: rules.suggestedTakes,
     suggestedPeriodSeconds: shifts.periodSeconds,
     warnings: [
+      ...rangeWarnings(template, columns, known),
       ...rules.warnings,
       ...shifts.warnings,
       ...planWarnings(promise, layout, choice.price),

@@ -16,6 +16,22 @@ import { cadenceSchema, periodRange } from '../../../../sharing/listings/periods
 import { hasOptionalColumns, templateSchema } from '../../../../sharing/listings/template.ts';
 import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 
+const columnSchema = z.strictObject({
+  /** Null for an optional column of the template that stays empty. */
+  series: z.string().nullable(),
+  title: z.string(),
+  unit: z.string(),
+  kind: z.enum(['number', 'text']),
+  /** Which value of each interval the column takes, such as the mean. The default comes from `cadence.every`. */
+  take: z.enum(takes).optional(),
+  converted: conversionSchema.optional(),
+  /** The column gets no reading from before this time, no matter when a period's table is built. */
+  fromMs: z.int().optional(),
+});
+
+/** A change of one column's series or unit, from a period on. The columns that the owner corrects together share one `number`. */
+const correctionSchema = z.strictObject({ number: z.int(), fromPeriod: z.int(), position: z.int(), before: columnSchema });
+
 const feedSchema = z.strictObject({
   version: z.literal(1),
   listingId: hexOfLength(32),
@@ -30,20 +46,12 @@ const feedSchema = z.strictObject({
   createdAtMs: z.int(),
   state: z.enum(['running', 'paused', 'ended']),
   source: z.string(),
-  columns: z.array(
-    z.strictObject({
-      /** Null for an optional column of the template that stays empty. */
-      series: z.string().nullable(),
-      title: z.string(),
-      unit: z.string(),
-      kind: z.enum(['number', 'text']),
-      /** Which value of each interval the column takes, such as the mean. The default comes from `cadence.every`. */
-      take: z.enum(takes).optional(),
-      converted: conversionSchema.optional(),
-      /** The column gets no reading from before this time, no matter when a period's table is built. */
-      fromMs: z.int().optional(),
-    }),
-  ),
+  /** The present columns. An earlier period may have other series or units (see corrected-columns.ts). */
+  columns: z.array(columnSchema),
+  /** Oldest first. */
+  corrections: z.array(correctionSchema).optional(),
+  /** The owner has agreed that a period is sent again if readings arrive for it after it was sent. */
+  revises: z.literal(true).optional(),
   cadence: cadenceSchema,
   firstPeriod: z.int(),
   conditions: requirementSchemaFor((lengthMax) => z.string().max(lengthMax)),
@@ -141,6 +149,8 @@ const periodSchema = z.strictObject({
   revision: z.int().optional(),
   /** The number of the latest revision that came from a correction of the machine. */
   correction: z.int().optional(),
+  /** The number of the feed's latest correction when the table was built. */
+  builtAfter: z.int().optional(),
   /** The datasets of the earlier revisions, by their numbers. Null stands for a revision without rows. */
   superseded: z.array(hexOfLength(32).nullable()).optional(),
   /** Set before this revision is sent through a channel. From then on, it never changes. */

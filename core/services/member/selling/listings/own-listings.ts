@@ -173,6 +173,7 @@ export function storeDraft(openHome: OpenHome, draft: ListingDraft): Promise<Sto
 export async function markFeaturesInHome({ membership }: OpenHome, listing: Listing): Promise<void> {
   const { needsApproval, sealedData, absent, converted, skipped } = listing;
   if (absent || converted || skipped) await membership.noteAdaptedFeeds();
+  if (listing.corrections) await membership.noteChannels();
   if (needsApproval) await membership.noteShares();
   if (sealedData) await membership.noteSeals();
 }
@@ -485,6 +486,7 @@ function mergeChange(base: Listing | undefined, own: Listing, newer: Listing): L
   const from = (...fields: (keyof Listing)[]) => (fields.every((field) => isDeepStrictEqual(own[field], base[field])) ? newer : own);
   // Conditions name columns, so both come from one version.
   const table = from('columns', 'conditions', 'sampling', 'absent', 'converted');
+  const corrections = Math.max(own.corrections ?? 0, newer.corrections ?? 0);
   const hours = (isDeepStrictEqual(own.feed.hours, base.feed?.hours) ? newer : own).feed?.hours;
   const listing = {
     ...table,
@@ -497,6 +499,7 @@ function mergeChange(base: Listing | undefined, own: Listing, newer: Listing): L
     preview: newer.preview ?? own.preview,
     ended: own.ended,
     ...skippedField(own.skipped, newer.skipped),
+    ...(corrections > 0 && { corrections }),
   };
   return isValid(listing) ? listing : own;
 }

@@ -24,6 +24,7 @@ import { shareError } from '../../market/shares/lookup.ts';
 import { newPublicConditions, requireNoNewPublicColumns } from '../../market/shares/public-conditions.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import { cadenceOf } from '../feeds/choice.ts';
+import { formerSeries } from '../feeds/corrected-columns.ts';
 import { type OpenFeeds, requireUnended } from '../feeds/feeds.ts';
 import type { PlannedChoice } from '../feeds/plan.ts';
 import { type FeedColumn, type StoredFeed, seriesOf, settingsOf } from '../feeds/records.ts';
@@ -96,6 +97,8 @@ export async function planFeedShare(
         : say`Others can subscribe to "${listed.title}", so you could not end it for just one partner. Your partner therefore gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
   if (await isSentToMaker(openHome, feeds, requestedFeed)) warnings.push(revealsSuppliedMachine);
+  for (const series of reusedFeed ? formerSeries(reusedFeed) : [])
+    warnings.push(say`Earlier periods of the feed "${name}" may hold the series "${series}", which you have replaced since.`);
   if (reusedFeed?.state === 'paused') warnings.push(say`The feed "${name}" is paused. Your partner gets nothing until you resume it.`);
 
   // A new feed with a deadline uploads every period, even those outside the share's time range.

@@ -32,6 +32,7 @@ import { newestListing, type StoredListing, storedListings } from '../../home/li
 import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { formerSeries } from '../feeds/corrected-columns.ts';
 import { feedDocument, type StoredFeed, seriesOf } from '../feeds/records.ts';
 import { sharesOf } from '../listings/partners.ts';
 
@@ -103,7 +104,7 @@ async function feedOutlets(openHome: LocalHome): Promise<Outlet[]> {
   const listings = new Map((await storedListings(openHome)).map((stored) => [newestListing(stored).listingId, stored]));
   return (await openHome.records(feedDocument)).flatMap((feed) => {
     const stored = listings.get(feed.listingId);
-    const series = seriesOf(feed.columns);
+    const series = [...seriesOf(feed.columns), ...formerSeries(feed)];
     return (stored === undefined ? [] : spansOf(feed, stored)).map(({ id, ...span }) => ({
       id,
       name: feed.name,

@@ -11,6 +11,7 @@ import { type Cadence, periodRange } from '../../../../sharing/listings/periods.
 import { takeOf } from '../../../../sharing/listings/template.ts';
 import { termsHash } from '../../../../sharing/trade/terms-of-use.ts';
 import { newestListing } from '../../home/listing-records.ts';
+import { seriesStretches } from '../feeds/corrected-columns.ts';
 import type { FeedColumn, StoredFeed } from '../feeds/records.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
@@ -68,7 +69,13 @@ export async function listChanges(
 }
 
 async function storedConsent({ member }: SupplyContext, { feed, listingId, shareId }: EarlierMachine): Promise<Consent> {
-  const { source, cadence, columns, firstPeriod } = feed;
+  const { source, cadence, firstPeriod } = feed;
+  // The customer has agreed to a corrected series only from the start of its correction.
+  const stretches = seriesStretches(feed);
+  const columns = feed.columns.map((column) => {
+    const lastWithout = stretches.findLastIndex(({ series }) => column.series !== null && !series.includes(column.series));
+    return { ...column, fromMs: Math.max(column.fromMs ?? 0, stretches[lastWithout + 1]?.fromMs ?? 0) };
+  });
   const stored = await requireListing(member.openHome, listingId);
   const fromMs = sharesOf(stored).find((share) => share.shareId === shareId)?.fromMs ?? periodRange(cadence, firstPeriod).fromMs;
   return { source, cadence, sent: sentSeries(columns, cadence, fromMs), terms: newestListing(stored).terms };

@@ -28,8 +28,9 @@ import type { Supply, SupplyContext } from './supply.ts';
 
 const CHANGES_IN_ERROR = 3;
 const publicIfRecorded = say`They can see when the machine ran only if each period is recorded on the chain. That happens if the maker asks for it, or if the maker or the network needs an update. The operator always sees when data is sent.`;
+const lateReadingsNote = say`If the maker's table accepts replaced periods, Vouchsafe does not wait for missing readings. It sends the period again when they arrive.`;
 
-const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
+export const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
 
 function findMachine({ record }: Supply, name: string): SuppliedMachine | undefined {
   return record.machines.find((machine) => nameKey(machine.name) === nameKey(name));
@@ -55,6 +56,7 @@ export async function planMachine(
     .filter((sentence) => sentence !== seenWithInvitation)
     .map((sentence) => (sentence === publicSealedPeriods ? publicIfRecorded : sentence));
   const warnings = [...plan.warnings.filter((warning) => warning !== revealsSuppliedMachine), ...(await pauseWarnings(context, request))];
+  if (sendsLateReadings(earlier, request)) warnings.push(lateReadingsNote);
   const changes = await listChanges(context, supply, earlier, request, plan.fromMs ?? 0);
   return { ...plan, becomesPublic, warnings, changes, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
 }
@@ -85,9 +87,16 @@ export async function addMachine(
   await saveTerms(context.member.openHome, terms);
   const skipped = await earlierPauses(context, supply, request);
   const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
+  await context.feeds.setRevising(made.listingId, sendsLateReadings(earlier, request));
   await supply.save({
     machines: [...supply.record.machines.filter((other) => other !== existingMachine), { name: request.machine, ...made }],
   });
+}
+
+/** A new machine sends a period again with its late readings. A machine that is added again keeps the customer's earlier choice. */
+function sendsLateReadings(earlier: readonly EarlierMachine[], { machine }: MachineChoice): boolean {
+  const same = earlier.find(({ name }) => nameKey(name) === nameKey(machine));
+  return same === undefined || same.feed.revises === true;
 }
 
 /** Returns the feeds that this machine has had from the same source (its connection), including those under other invitations. */
@@ -161,7 +170,7 @@ function requireSameMatching(present: MatchedMachine, source: string, chosen: re
   throw shareError(
     'MACHINE_EXISTS',
     say`You supply the machine "${present.name}" already, with other series.`,
-    say`Choose another name. To change the series of the existing machine, end that machine in Vouchsafe, and then add it again.`,
+    say`Choose another name. To change the series of the existing machine, correct that machine.`,
   );
 }
 
@@ -204,10 +213,7 @@ export async function answerColumns(context: SupplyContext, supply: Supply, requ
     const position = columns.findIndex((column) => column.title === title);
     if (position < 0) throw invalid(say`The template has no column "${title}".`);
     if ((present[position]?.series ?? series) !== series)
-      throw invalid(
-        say`The column "${title}" has a series already.`,
-        say`To choose a different series, end the machine in Vouchsafe, and then add it again.`,
-      );
+      throw invalid(say`The column "${title}" has a series already.`, say`To choose a different series, correct the machine.`);
     return position;
   });
   const answered = columns.slice(0, Math.max(present.length, ...positions.map((position) => position + 1)));

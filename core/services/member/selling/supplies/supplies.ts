@@ -31,6 +31,7 @@ import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member-context.ts';
 import { allowSales } from '../channels/keys.ts';
 import { type EarlierMachine, earlierMachines } from './consents.ts';
+import { correctMachine, planCorrection } from './corrections.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
 import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import { Supply, type SupplyContext } from './supply.ts';
@@ -77,6 +78,10 @@ export class Supplies implements Feature<'supply.'> {
     'supply.add': (request, caller) =>
       this.#extend(request, caller, (supply) => addMachine(this.#context, supply, this.#earlier(supply), request, caller)),
     'supply.answer': (request, caller) => this.#extend(request, caller, (supply) => answerColumns(this.#context, supply, request, caller)),
+    'supply.planCorrection': (request) => planCorrection(this.#context, this.#require(request.supply), request),
+    'supply.correct': (request, caller) => this.#extend(request, caller, (supply) => correctMachine(this.#context, supply, request)),
+    'supply.revise': (request, caller) =>
+      this.#steer(request, caller, ({ listingId }) => this.#context.feeds.setRevising(listingId, request.isOn)),
     'supply.confirm': (request, caller) =>
       this.#extend(request, caller, async (supply) => {
         for (const { name, state } of (await describeSupply(this.#context, supply)).machines)

@@ -42,7 +42,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
   const share = sharesOf(stored).find((each) => each.shareId === shareId);
   assert(share !== undefined, 'a machine is stored after its share');
   const view = await shareView(member, selling, { stored, share });
-  const feed = feeds.find(listingId)[1].stored;
+  const [, { stored: feed, revisions }] = feeds.find(listingId);
   const state = await supply.stateOfMachine(machine);
   const isLive = state !== 'ended';
   const refusal = isLive ? supply.record.letter.decisions.find((each) => each.shareId === shareId)?.refusal : undefined;
@@ -55,7 +55,9 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
     backupAtMs: view.backupAtMs,
     hasJoined: refusal === null,
     refusal: refusal ? refusalTexts[refusal] : null,
-    columns: columns.map(({ title, series }) => ({ title, series })),
+    columns: [...columns],
+    revises: feed.revises === true,
+    uncorrected: isLive ? revisions.describe() : [],
     unanswered: isLive ? supply.template.columns.slice(columns.length).map(({ title }) => title) : [],
     asksForRecords: await awaitsConsentToSales(member.openHome, stored, await selling.readBook(), shareId),
     delivered: view.delivered,
