@@ -68,6 +68,8 @@ test('refuses another unit before subscribing, and subscribes to a feed that fit
   await pasteLink(1);
   await hands.agree('Check the feed');
   await hands.select('From', 'The beginning');
+  // The suggested budget depends on the time of day.
+  await hands.type({ Budget: '5' });
   await hands.agree('Subscribe');
   await hands.row(/SN-1.*0\.2 coins/).waitFor(patience);
 });
