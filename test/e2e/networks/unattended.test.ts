@@ -1,4 +1,5 @@
 /** Tests what an operator needs to leave a network alone: scheduled backups, quotas, and the name of a part that is down. */
+
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,6 +9,7 @@ import { ask, until } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
 import { launchSample } from '../kit/sample-app.ts';
 import { choosePassphrase } from '../kit/secret-page.ts';
+import { importFewRows, record } from '../kit/small-trade.ts';
 import { willChoose } from '../kit/system-dialogs.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
@@ -20,6 +22,7 @@ test('an operator sets quotas, sees which part is down, and gets a verified back
   window.setDefaultTimeout(120_000);
   const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
   const hands = handsAt(window);
+  await record(window, await importFewRows(running, 'Few rows'));
   await hands.become('Operator');
   // The network ran earlier in the day, with a pause of three hours.
   const nowMs = Date.now();
