@@ -90,6 +90,12 @@ export class AddressRules implements AddressGuard {
     this.#record = { ...this.#record, internalHosts: [...internalHosts, host] };
   }
 
+  /** The server or this computer may have moved, such as a gateway that was set up at its maker's site. */
+  onExternal(host: string): void {
+    const { internalHosts } = this.#record;
+    if (internalHosts.includes(host)) this.#record = { ...this.#record, internalHosts: internalHosts.filter((other) => other !== host) };
+  }
+
   /**
    * Checks the new addresses of a later file, which need not be verified yet, and guards all connections to them.
    * @throws AppError `NETWORK_ADDRESS_REFUSED`, `ADDRESS_NEEDS_CONSENT`
@@ -130,7 +136,7 @@ export class AddressRules implements AddressGuard {
     await this.#save();
   }
 
-  /** Stores the hosts that have turned out to be internal. */
+  /** Stores which hosts are internal. */
   async flush(): Promise<void> {
     if (this.#record !== this.#saved) await ifWritable(() => this.#save());
   }

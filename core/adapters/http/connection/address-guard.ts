@@ -25,6 +25,8 @@ export interface AddressGuard {
   onRefused(endpoint: Endpoint): void;
   /** Called when a server at a private address has shown a valid certificate for `host`. */
   onInternal(host: string): void;
+  /** Called when `host` has answered at a public address, or through a web proxy. */
+  onExternal(host: string): void;
 }
 
 export class PrivateAddressError extends Error {

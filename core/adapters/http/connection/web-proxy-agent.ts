@@ -54,14 +54,19 @@ export class WebProxyAgent extends Agent {
       // The web proxy looks up the name, so only the certificate can show that a new address belongs to the network.
       if (guards.some((guard) => guard.limitOf(endpoint) === 'public')) secure.rejectUnauthorized = true;
       const through = { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
+      for (const guard of addressGuards.values()) guard.onExternal(host);
       return super.createConnection({ ...secure, ...through }) as Duplex;
     }
 
     if (guards.length > 0) secure.lookup = publicLookup(() => refusal(endpoint, guards));
     const socket = super.createConnection(secure) as TLSSocket;
     return socket.once('secureConnect', () => {
-      const address = socket.authorized ? socket.remoteAddress : undefined;
-      for (const guard of addressGuards.values()) if (address !== undefined && isPrivateOrOwn(address)) guard.onInternal(host);
+      const { remoteAddress, authorized } = socket;
+      if (remoteAddress === undefined) return;
+      for (const guard of addressGuards.values()) {
+        if (!isPrivateOrOwn(remoteAddress)) guard.onExternal(host);
+        else if (authorized) guard.onInternal(host);
+      }
     });
   }
 }

@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ChainNode } from '../../../../../core/adapters/chain/connection/chain-node.ts';
 import { addressGuards } from '../../../../../core/adapters/http/connection/address-guard.ts';
@@ -34,6 +35,16 @@ function rulesFor(network: Network, needsCertificate = true): AddressRules {
 const getUnchecked = (destination: Destination) =>
   send({ ...destination, acceptsAnyCertificate: true }, { method: 'GET', signal: AbortSignal.timeout(30_000) });
 
+async function startWebProxyTo(server: { readonly port: number }): Promise<void> {
+  const proxy = createServer().on('connect', (_, socket) => {
+    socket.on('error', () => socket.destroy()).write('HTTP/1.1 200 OK\r\n\r\n');
+    socket.pipe(connect(server.port, '127.0.0.1').on('error', () => socket.destroy())).pipe(socket);
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void proxy.close());
+  vi.stubEnv('no_proxy', 'outside.test').stubEnv('https_proxy', `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+}
+
 test('recognises a private address in each spelling', () => {
   const ipv4 = ['10.1.2.3', '169.254.1.1', '100.64.0.1', '0.0.0.0', '0x7f.1', '2130706433', '224.0.0.1'];
   const ipv6 = ['::', '::1', '::ffff:10.0.0.1', '::10.0.0.1', '64:ff9b::a00:1', '2002:a00:1::', 'fd00::1', 'fe80::1', 'fec0::1'];
@@ -59,6 +70,22 @@ test.each(['127.0.0.1', 'inside.test'])('asks nothing in a private network at %s
   await rules.admit(next);
   await rules.beforeStoring(networkAt(outside));
   await expect(rules.admit(next)).rejects.toMatchObject(needsConsent);
+});
+
+test.each(['at a public address', 'through a web proxy'])('a network stops being private when its name answers %s', async (way) => {
+  const host = await recordingServer('inside.test', (_, response) => response.setHeader('connection', 'close').end());
+  const rules = rulesFor(networkAt(host));
+  const device = await recordingServer('127.0.0.1');
+  await rules.admit(networkAt(device));
+
+  if (way === 'through a web proxy') await startWebProxyTo(host);
+  else {
+    Object.defineProperty(TLSSocket.prototype, 'remoteAddress', { value: '2001:db8::1', configurable: true });
+    onTestFinished(() => void Reflect.deleteProperty(TLSSocket.prototype, 'remoteAddress'));
+  }
+  await getUnchecked(host);
+  await expect(rules.admit(networkAt(device))).rejects.toMatchObject(needsConsent);
+  await expect(getUnchecked(device)).rejects.toMatchObject(needsConsent);
 });
 
 test('a host cannot make its network private by pointing its name at a device', async () => {
@@ -101,13 +128,7 @@ test('the connection test before joining sends no request to a device, and passe
 
 test('checks the certificate of a new address behind a web proxy', async () => {
   const server = await recordingServer('hidden.test');
-  const proxy = createServer().on('connect', (_, socket) => {
-    socket.on('error', () => socket.destroy()).write('HTTP/1.1 200 OK\r\n\r\n');
-    socket.pipe(connect(server.port, '127.0.0.1').on('error', () => socket.destroy())).pipe(socket);
-  });
-  await once(proxy.listen(0, '127.0.0.1'), 'listening');
-  onTestFinished(() => void proxy.close());
-  vi.stubEnv('no_proxy', 'outside.test').stubEnv('https_proxy', `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`);
+  await startWebProxyTo(server);
   await rulesFor(networkAt(outside)).admit(networkAt(server));
   await expect(getUnchecked({ url: server.url })).rejects.toThrow(/certificate/);
   expect(server.seen.paths).toEqual([]);
