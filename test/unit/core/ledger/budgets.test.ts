@@ -119,6 +119,14 @@ test.each(['revoked', 'expired'])('leaves a small budget of its own to a pseudon
   expect(await countAccepted(() => record(member, junk))).toBe(3);
 });
 
+test("gives a revoked pseudonym no member's budget for replaying its enrolment", async () => {
+  const { record, join } = await startChain();
+  const member = await join();
+  await record(authority, { to: registry, data: abi.encodeFunctionData('revoke(address)', [member.address]) });
+  const replay = { ...junk, to: registry, data: concat([(await enrolmentOf(member)).data ?? '', junk.data]) };
+  expect(await countAccepted(() => record(member, replay))).toBe(8);
+});
+
 function padded(raw: Uint8Array): Uint8Array {
   const [chain, ...rest] = RLP.decode(raw.subarray(1)) as [Uint8Array, ...Uint8Array[]];
   return concatBytes(Uint8Array.of(2), RLP.encode([Uint8Array.of(0, ...chain), ...rest]));
