@@ -21,6 +21,7 @@ ALTER TABLE header ADD ciphertext_hash TEXT;
 UPDATE header SET stored_ms = 1000 * unixepoch();
 ALTER TABLE sale_grant ADD owner TEXT;
 UPDATE sale_grant SET owner = (SELECT owner FROM ciphertext WHERE sha256 = ciphertext_hash ORDER BY stored_ms LIMIT 1);
+UPDATE ciphertext SET stored_ms = 1000 * unixepoch();
 ALTER TABLE ciphertext ADD is_recorded INTEGER NOT NULL DEFAULT 0;
 CREATE INDEX ciphertext_recorded ON ciphertext (is_recorded);
 CREATE INDEX header_file ON header (ciphertext_hash);

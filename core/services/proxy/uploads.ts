@@ -394,7 +394,7 @@ export class ProxyUploads {
   }
 
   async #checkAndStore(upload: UploadRow): Promise<void> {
-    const { folder, blobs, damaged, log } = this.#options;
+    const { folder, blobs, damaged, usage, log } = this.#options;
     const path = join(folder, upload.id);
     const hash = createHash('sha256');
     await pipeline(createReadStream(path), hash);
@@ -413,10 +413,12 @@ export class ProxyUploads {
       await this.#drop(upload.id);
       throw error;
     }
-    await this.#removing.get(upload.sha256);
-    await blobs.adopt(upload.sha256, path);
-    damaged.remove(upload.sha256);
-    this.#record(upload);
+    await usage.whileStoring(upload, async () => {
+      await this.#removing.get(upload.sha256);
+      await blobs.adopt(upload.sha256, path);
+      damaged.remove(upload.sha256);
+      this.#record(upload);
+    });
     log({ event: 'ciphertext-stored', data: { sha256: upload.sha256, bytes: upload.size } });
   }
 

@@ -51,11 +51,14 @@ END;
 CREATE VIEW charge AS SELECT owner, NULL AS upload, items, bytes FROM owner_usage UNION ALL SELECT owner, id, 1, size FROM upload`;
 
 type Totals = Readonly<Record<'files' | 'bytes' | 'headers', number>>;
+type ArrivingFile = { readonly owner: Hex; readonly size: number };
 
 export class StorageUsage {
   readonly #database: DatabaseSync;
   readonly #limits: UsageLimits;
   readonly #slots: SlotStore;
+  /** The finished uploads that are being stored, which the database does not count yet. */
+  readonly #arriving = new Set<ArrivingFile>();
 
   constructor(database: DatabaseSync, limits: UsageLimits, slots: SlotStore) {
     this.#database = database;
@@ -91,7 +94,19 @@ export class StorageUsage {
   /** Returns how much of the total quota the pseudonym may still take. */
   roomOf(owner: Hex): number {
     const { totalBytesMax } = this.#limits;
-    return fairRoom(totalBytesMax, totalBytesMax - this.totals().bytes, this.#held(owner, 'bytes'));
+    let free = totalBytesMax - this.totals().bytes;
+    let own = this.#held(owner, 'bytes');
+    for (const file of this.#arriving) {
+      free -= file.size;
+      if (file.owner === owner) own += file.size;
+    }
+    return fairRoom(totalBytesMax, free, own);
+  }
+
+  /** Counts the file against the total quota during `store`, so uploads that finish together cannot take the same room. */
+  whileStoring(file: ArrivingFile, store: () => Promise<void>): Promise<void> {
+    this.#arriving.add(file);
+    return store().finally(() => this.#arriving.delete(file));
   }
 
   #held(owner: Hex, column: 'items' | 'bytes'): number {

@@ -6,10 +6,12 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { DiskBlobStore } from '../../../../../core/adapters/blobs/blob-store.ts';
 import type { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { DAY_MS } from '../../../../../core/base/durations.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
+import { ProxyCleanup } from '../../../../../core/services/proxy/cleanup.ts';
 import { orderFreeing, readFootprints } from '../../../../../core/services/proxy/footprint.ts';
 import type { ProxyConfig } from '../../../../../core/services/proxy/proxy.ts';
 import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
@@ -122,6 +124,17 @@ test('a member with 16 pseudonyms leaves a part of the total quota to the others
   await uploadBytes(await world.proxyClient(proxy.url, newOwner()), 10_000);
 });
 
+test('a file counts against the total quota while it is being stored', async () => {
+  const proxy = await world.startProxy({ limits: { totalBytesMax: 1e6, overheadBytes: 0 } });
+  const client = await world.proxyClient(proxy.url, newOwner());
+  vi.spyOn(DiskBlobStore.prototype, 'adopt').mockImplementationOnce(async function (this: DiskBlobStore, ...file) {
+    await expect.soft(uploadBytes(client, 700_000)).rejects.toMatchObject({ code: 'PROXY_QUOTA_EXCEEDED' });
+    await this.adopt(...file);
+  });
+  await uploadBytes(client, 700_000);
+  expect(await proxy.storage()).toMatchObject({ ciphertextBytes: 700_000, fairShareBytes: 750_000 });
+});
+
 test('a member with 16 pseudonyms leaves a part of a small disk to the others, also if two nodes share it', async () => {
   const free = simulateDisk(GIB + 20e6);
   const limits = { overheadBytes: 0, freeBytesMin: GIB };
@@ -193,6 +206,16 @@ test("frees a revoked pseudonym's storage, but keeps sold data for its buyer, an
 
   await node.restartAfter(31);
   await expect.poll(() => readFootprints(home).map((row) => row.owner)).toEqual([live.record.owner, notOrdered.record.owner].sort());
+});
+
+test('an upgrade gives old files seven days too, because the chain node may lack their records at that moment', async () => {
+  const node = await marketNode();
+  const { record, file } = await node.upload();
+  world.chain.records.delete(record.datasetId);
+  const cleanup = vi.spyOn(ProxyCleanup.prototype, 'deleteEnded');
+  await node.restartAfter(0, `UPDATE ciphertext SET stored_ms = 1; ${toStorageFormat10}`);
+  await expect.poll(() => cleanup).toHaveResolved();
+  expect(await (await node.clientOf()).hasCiphertext(file.sha256)).toBe(true);
 });
 
 test('an upgrade from format 10 keeps recorded data, and charges key shares to their owners', async () => {
