@@ -5,7 +5,7 @@
 import { statfsSync, statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
-import { fairRoom, fairShareExceeded } from './fair-share.ts';
+import { fairRoom, type Room, requireFairRoom } from './fair-share.ts';
 import type { SlotStore } from './slot-store.ts';
 
 const REPORTED_STEP = 16 * 2 ** 20;
@@ -51,10 +51,17 @@ export class DiskSpace {
 
   /** Returns the bytes that this pseudonym may still add. */
   roomOf(owner: string): number {
-    const room = this.room();
-    const stored = this.#nodes().reduce((sum, node) => sum + node.#bytesOf(owner), 0);
-    const claimed = this.#sumOfClaims((claim) => (claim.owner === owner ? claim.bytes : 0));
-    return fairRoom(this.#usedBytes() + room, room, stored + claimed);
+    return fairRoom(this.#roomFor(owner, this.room()));
+  }
+
+  #roomFor(owner: string, free: number): Room {
+    // The nodes of one disk keep their baselines in one database.
+    const [first = this] = this.#nodes().sort((left, right) => left.#options.home.localeCompare(right.#options.home));
+    const held = () => {
+      const claimed = this.#sumOfClaims((claim) => (claim.owner === owner ? claim.bytes : 0));
+      return this.#nodes().reduce((sum, node) => sum + node.#bytesOf(owner), claimed);
+    };
+    return { database: first.#options.database, resource: 'disk', capacity: this.#usedBytes() + free, free, owner, held };
   }
 
   /** Like {@link roomOf}, but rounded down, because the exact number would show a member when another's message arrives. */
@@ -67,9 +74,7 @@ export class DiskSpace {
   requireRoom(owner: string | null, bytes: number): void {
     const room = this.room();
     if (bytes > room) throw storageFull();
-    // Adding up a pseudonym's rows takes time, so skip that while the bytes fit for everybody.
-    if (owner === null || bytes <= fairRoom(this.#usedBytes() + room, room, Number.POSITIVE_INFINITY)) return;
-    if (bytes > this.roomOf(owner)) throw fairShareExceeded();
+    if (owner !== null) requireFairRoom(this.#roomFor(owner, room), bytes);
   }
 
   /** Like {@link requireRoom}, but also holds the room during `write`, so concurrent writes cannot count on the same free space. */

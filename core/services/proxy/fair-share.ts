@@ -1,19 +1,46 @@
 /**
- * Divides a storage node's room among pseudonyms (members' accounts): the last quarter is only for pseudonyms that hold at most 1 % of the
- * room. A node does not know which pseudonyms belong together, but a member with 16 of them still leaves at least 9 % to the others.
+ * Divides a storage node's room among pseudonyms (members' accounts). Anybody may fill three quarters of it. The last quarter is rationed:
+ * each pseudonym may then grow by 1 % of the room, beyond its *baseline*, which is what it held when the rationing began.
+ * A node does not know which pseudonyms belong together, but a member with 16 of them still leaves at least 8 % to the others.
  */
+import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 
-/** Returns how much a pseudonym that holds `own` may add, if `free` is left of `capacity`. */
-export function fairRoom(capacity: number, free: number, own: number): number {
-  const allowed = Math.max(free - capacity / 4, capacity / 100 - own);
-  return Math.max(0, Math.floor(Math.min(free, allowed)));
+/** The baselines are stored, because a restart would otherwise give everybody a new ration. */
+export const baselineSchema = 'CREATE TABLE baseline (resource TEXT, owner TEXT, held INTEGER, PRIMARY KEY (resource, owner))';
+
+/** The state of one resource, as it concerns one pseudonym. */
+export interface Room {
+  readonly database: DatabaseSync;
+  readonly resource: string;
+  readonly capacity: number;
+  readonly free: number;
+  readonly owner: string;
+  /** Adds up what the pseudonym holds. That takes time, so it is called only while the room is rationed. */
+  readonly held: () => number;
 }
 
-export function fairShareExceeded(): AppError {
-  return new AppError('PROXY_QUOTA_EXCEEDED', {
-    what: 'The storage node keeps its remaining room for accounts that store little.',
-    consequence: 'Nothing was uploaded. Your stored files are kept.',
-    remedy: 'Delete datasets, keep the periods of your feeds for fewer days, or ask the operator of this storage node for more room.',
-  });
+const isRationed = ({ free, capacity }: Room) => free <= capacity / 4;
+
+/** Returns how much the pseudonym may add. */
+export function fairRoom(room: Room): number {
+  const { database, resource, capacity, free, owner, held } = room;
+  const ration = capacity / 100;
+  if (!isRationed(room)) return Math.floor(Math.max(free - capacity / 4, ration));
+  const baseline = database.prepare('SELECT held FROM baseline WHERE resource = ? AND owner = ?').get(resource, owner);
+  const grown = baseline === undefined ? 0 : held() - Number(baseline.held);
+  return Math.max(0, Math.floor(Math.min(free, ration - grown)));
+}
+
+/** Call this before each write, because it also keeps the baselines. @throws AppError `PROXY_QUOTA_EXCEEDED` */
+export function requireFairRoom(room: Room, bytes: number): void {
+  const { database, resource, owner, held } = room;
+  if (bytes > fairRoom(room))
+    throw new AppError('PROXY_QUOTA_EXCEEDED', {
+      what: 'The storage node keeps its remaining room for other accounts.',
+      consequence: 'Nothing was uploaded. Your stored files are kept.',
+      remedy: 'Delete datasets, keep the periods of your feeds for fewer days, or ask the operator of this storage node for more room.',
+    });
+  if (isRationed(room)) database.prepare('INSERT OR IGNORE INTO baseline VALUES (?, ?, ?)').run(resource, owner, held());
+  else database.prepare('DELETE FROM baseline WHERE resource = ?').run(resource);
 }

@@ -56,6 +56,7 @@ import { DamagedFiles, damagedFileSchema } from './damaged-files.ts';
 import { DeletionOrders, deletionSchema } from './deletion-orders.ts';
 import { ProxyDeletions } from './deletions.ts';
 import { DiskSpace } from './disk-space.ts';
+import { baselineSchema } from './fair-share.ts';
 import { fileCheckSchema } from './file-checks.ts';
 import { footprintSchema, OVERHEAD_BYTES } from './footprint.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
@@ -220,7 +221,7 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     nameTables,
     `${inventoryRunSchema}; ${copyCursorSchema}; ${usageSchema}`,
     mailboxTables,
-    footprintSchema,
+    `${baselineSchema}; ${footprintSchema}`,
   ]);
   const scheduler = new ServiceScheduler(config.log, config.world);
   let slots: SlotStore | undefined;

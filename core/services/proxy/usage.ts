@@ -7,7 +7,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { fairRoom, fairShareExceeded } from './fair-share.ts';
+import { fairRoom, type Room, requireFairRoom } from './fair-share.ts';
 import type { SlotStore } from './slot-store.ts';
 
 export interface UsageLimits {
@@ -93,6 +93,10 @@ export class StorageUsage {
 
   /** Returns how much of the total quota the pseudonym may still take. */
   roomOf(owner: Hex): number {
+    return fairRoom(this.#roomForFiles(owner));
+  }
+
+  #roomForFiles(owner: Hex): Room {
     const { totalBytesMax } = this.#limits;
     let free = totalBytesMax - this.totals().bytes;
     let own = this.#held(owner, 'bytes');
@@ -100,7 +104,7 @@ export class StorageUsage {
       free -= file.size;
       if (file.owner === owner) own += file.size;
     }
-    return fairRoom(totalBytesMax, free, own);
+    return { database: this.#database, resource: 'files', capacity: totalBytesMax, free, owner, held: () => own };
   }
 
   /** Counts the file against the total quota during `store`, so uploads that finish together cannot take the same room. */
@@ -133,7 +137,7 @@ export class StorageUsage {
    */
   requireRoom(owner: Hex, size: number): void {
     if (this.totals().bytes + size > this.#limits.totalBytesMax) throw nodeFull();
-    if (size > this.roomOf(owner)) throw fairShareExceeded();
+    requireFairRoom(this.#roomForFiles(owner), size);
   }
 
   /**
@@ -145,7 +149,8 @@ export class StorageUsage {
     const { totalBytesMax } = this.#limits;
     const free = totalBytesMax - this.totals().bytes - this.#slots.totals().bytes;
     if (size > free) throw nodeFull();
-    if (size > fairRoom(totalBytesMax, free, this.#held(sender, 'bytes') + this.#slots.usageOf(sender).bytes)) throw fairShareExceeded();
+    const held = () => this.#held(sender, 'bytes') + this.#slots.usageOf(sender).bytes;
+    requireFairRoom({ database: this.#database, resource: 'messages', capacity: totalBytesMax, free, owner: sender, held }, size);
   }
 
   /**
@@ -158,7 +163,8 @@ export class StorageUsage {
     const { totalBytesMax, overheadBytes } = this.#limits;
     const free = totalBytesMax - this.totals().headers * overheadBytes;
     if (free <= 0) throw nodeFull();
-    if (fairRoom(totalBytesMax, free, this.#held(owner, 'items') * overheadBytes) === 0) throw fairShareExceeded();
+    const held = () => this.#held(owner, 'items') * overheadBytes;
+    requireFairRoom({ database: this.#database, resource: 'headers', capacity: totalBytesMax, free, owner, held }, 1);
   }
 }
 

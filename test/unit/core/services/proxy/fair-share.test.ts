@@ -69,8 +69,8 @@ async function fill(urls: readonly string[]): Promise<void> {
   for (const keys of Array.from({ length: 16 }, newOwner))
     for (const url of urls) {
       const client = await world.proxyClient(url, keys);
-      const bytes = (await client.limits())?.freeBytes ?? 0;
-      if (bytes > 0) await uploadBytes(client, bytes);
+      const offered = async () => (await client.limits())?.freeBytes ?? 0;
+      for (let bytes = await offered(); bytes > 0; bytes = await offered()) await uploadBytes(client, bytes);
       await expect(uploadBytes(client, 5000)).rejects.toThrow(/storage node/);
     }
 }
@@ -117,11 +117,20 @@ async function marketNode(limits: ProxyConfig['limits'] = {}) {
   };
 }
 
-test('a member with 16 pseudonyms leaves a part of the total quota to the others, and the operator is warned', async () => {
-  const proxy = await world.startProxy({ limits: { totalBytesMax: 1e6, overheadBytes: 0 } });
+test('a member with 16 pseudonyms leaves a part of the total quota to small and large accounts, also after a restart', async () => {
+  const start = () => world.startProxy({ home: join(world.folder, 'proxy'), limits: { totalBytesMax: 1e6, overheadBytes: 0 } });
+  const proxy = await start();
+  const large = newOwner();
+  await uploadBytes(await world.proxyClient(proxy.url, large), 100_000);
   await fill([proxy.url]);
-  expect(await proxy.storage()).toMatchObject({ ciphertextBytes: 900_000, largestOwnerBytes: 750_000, fairShareBytes: 750_000 });
-  await uploadBytes(await world.proxyClient(proxy.url, newOwner()), 10_000);
+  expect((await proxy.storage()).ciphertextBytes).toBeLessThanOrEqual(920_000);
+  const { largestOwnerBytes, fairShareBytes } = await proxy.storage();
+  expect(fairShareBytes).toBe(largestOwnerBytes);
+  for (const other of [newOwner(), large]) await uploadBytes(await world.proxyClient(proxy.url, other), 10_000);
+
+  await proxy.stop();
+  const restarted = await world.proxyClient((await start()).url, large);
+  expect(await codeOf(uploadBytes(restarted, 10))).toBe('PROXY_QUOTA_EXCEEDED');
 });
 
 test('a file counts against the total quota while it is being stored', async () => {
@@ -141,7 +150,7 @@ test('a member with 16 pseudonyms leaves a part of a small disk to the others, a
   const urls = [];
   for (const name of ['first', 'second']) urls.push((await world.startProxy({ home: join(world.folder, name), limits })).url);
   await fill(urls);
-  expect(free() - GIB).toBeGreaterThan(0.09 * 20e6);
+  expect(free() - GIB).toBeGreaterThan(0.08 * 20e6);
   const other = newOwner();
   for (const url of urls) await uploadBytes(await world.proxyClient(url, other), 100_000);
 });
@@ -165,9 +174,11 @@ test("nothing that a member stores takes the chain's reserve", async () => {
 
 test("what a pseudonym stores in the node's database counts towards its share of the disk", async () => {
   const node = await marketNode();
-  await node.client.putTerms('a'.repeat(4000));
-  simulateDisk(GIB + 10_000);
-  expect(await codeOf(node.client.putTerms('Only for research.'))).toBe('PROXY_QUOTA_EXCEEDED');
+  simulateDisk(GIB + 60_000);
+  const storeTerms = async () => {
+    for (const letter of 'abcdefgh') await node.client.putTerms(letter.repeat(1500));
+  };
+  expect(await codeOf(storeTerms())).toBe('PROXY_QUOTA_EXCEEDED');
   await (await node.clientOf()).putTerms('Only for research.');
 });
 
