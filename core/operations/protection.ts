@@ -30,6 +30,8 @@ export const keyTradeNote = say`This trade delivers a key, and no readings. The 
 
 export const protectionView = z.strictObject({
   side: roleName,
+  /** Set for a period that came through a channel, which has no trade of its own. */
+  isOnlySigned: z.literal(true).exactOptional(),
   words: requirementDescriptionView.nullable(),
   /** Whether the contract has accepted a proof of every reading. */
   provesEveryReading: z.boolean(),

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { say } from '../base/sentence.ts';
 import { exportFormats } from '../dataset/table/exported.ts';
 import { extentShape } from '../dataset/table/extent.ts';
 import { termsOfUseView } from './catalogue.ts';
@@ -34,7 +35,11 @@ export const receivedView = z.strictObject({
 });
 export type ReceivedView = z.infer<typeof receivedView>;
 /** The result of comparing received data with the values on the chain. The local values are recomputed for every call. */
+export const onlySigned = say`This period was sent without a trade of its own. It has only its owner's signature: no proof covers it, and the blockchain has no record of it.`;
+
 export const checksView = z.strictObject({
+  /** Set for a period that came through a channel. `chain` is then the value that the owner has signed. */
+  isOnlySigned: z.literal(true).exactOptional(),
   checks: z.array(z.strictObject({ what: line(80), local: line(200), chain: line(200), holds: z.boolean() })),
 });
 
@@ -49,6 +54,8 @@ export const originView = z
     extent: extentShape,
     isAsStated: z.boolean().nullable(),
     hasFalsePreview: z.literal(true).exactOptional(),
+    /** Set for a period that came through a channel. `words` is then the request of the key trade. */
+    isOnlySigned: z.literal(true).exactOptional(),
     terms: termsOfUseView,
     doubts: z.array(localizedText),
     outliers: z.array(localizedText),

@@ -670,6 +670,7 @@ const declarations = {
   'purchase check': object(
     {
       holds: flag,
+      ...optional({ isOnlySigned: flag }),
       checks: list({ what: text, ...renamed(checksView.shape.checks.element, { local: 'found', chain: 'recorded' }), holds: flag }),
     },
     'The exit status is 1 if the data differs from its record.',
@@ -690,6 +691,7 @@ const declarations = {
     ...pick(statedView, 'extent', 'terms'),
     ...notes,
     warnings: texts,
+    ...optional({ isOnlySigned: flag }),
   }),
   'purchase spending': payments,
   'purchase acknowledge': version1Step(purchase),

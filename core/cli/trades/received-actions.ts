@@ -11,7 +11,7 @@ import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import { recordedBy } from '../../operations/confirmed-names.ts';
-import { notePathOf } from '../../operations/purchases.ts';
+import { notePathOf, onlySigned } from '../../operations/purchases.ts';
 import type { RequirementDescriptionView } from '../../operations/requests.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
@@ -49,14 +49,15 @@ export function list(options: HomeOptions): Promise<void> {
 /** Checks that the stored data still matches the hashes that its owner recorded on the chain. Sets exit code 1 if it does not. */
 export function check(offer: string, options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
-    const { checks } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
+    const { checks, isOnlySigned } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
     const holds = checks.every((each) => each.holds);
-    addResult('purchase check', { holds, checks });
+    addResult('purchase check', { holds, checks, isOnlySigned });
+    const source = isOnlySigned ? 'signed' : 'recorded';
     for (const { what, local, chain, holds } of checks)
-      print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, recorded: ${chain}`);
+      print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, ${source}: ${chain}`);
     print(
       holds
-        ? 'The data is exactly what the owner recorded.'
+        ? `The data is exactly what the owner ${source}.`
         : 'The data has changed since it was received. Restore the home from a backup, and check the disk.',
     );
     if (!holds) setExitCode(1);
@@ -89,6 +90,7 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
       `Received: ${describeExtent(extent)}`,
       describeTerms(terms, options.home),
     );
+    if (found.isOnlySigned) print(english(onlySigned));
     print(...found.rounding.map(english), ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
   });
 }

@@ -11,24 +11,24 @@ import styles from './check-results.module.css';
 
 const kinds = { passed: 'success', failed: 'danger', 'not-checked': 'info' } as const;
 
-export function CheckResults({ results, checks }: ResponseOf<'protection.check'>) {
+export function CheckResults({ results, checks, isOnlySigned }: ResponseOf<'protection.check'>) {
   const t = useTexts('protection');
   const localize = useLocalizedText();
   return (
     <div role="status">
       <Stack gap={2}>
         {results.map(({ subject, outcome, text }) => (
-          <Notice key={subject} kind={kinds[outcome]} title={t(`result.${subject}.${outcome}`)}>
+          <Notice key={subject} kind={kinds[outcome]} title={t(`result.${isOnlySigned ? 'signed' : subject}.${outcome}`)}>
             {localize(text)}
           </Notice>
         ))}
-        {checks.length > 0 && <Comparisons checks={checks} />}
+        {checks.length > 0 && <Comparisons checks={checks} expected={t(isOnlySigned ? 'checkSigned' : 'checkChain')} />}
       </Stack>
     </div>
   );
 }
 
-function Comparisons({ checks }: Pick<ResponseOf<'protection.check'>, 'checks'>) {
+function Comparisons({ checks, expected }: Pick<ResponseOf<'protection.check'>, 'checks'> & { readonly expected: string }) {
   const t = useTexts('protection');
   const value = (text: string) => (text.length > 24 ? <Copyable text={text} /> : text);
   return (
@@ -39,7 +39,7 @@ function Comparisons({ checks }: Pick<ResponseOf<'protection.check'>, 'checks'>)
           <tr>
             <th scope="col">{t('checkWhat')}</th>
             <th scope="col">{t('checkHere')}</th>
-            <th scope="col">{t('checkChain')}</th>
+            <th scope="col">{expected}</th>
             <th scope="col">{t('checkResult')}</th>
           </tr>
         </thead>

@@ -41,13 +41,13 @@ function Explanation({ trade, view }: { readonly trade: TradeRef; readonly view:
     </>
   );
   return (
-    <Section title={t('title')} actions={actions}>
+    <Section title={t(view.isOnlySigned ? 'titleOfPeriod' : 'title')} actions={actions}>
       <Stack gap={4}>
         <KeyTradeNotice trade={view} />
         {view.isOffline && <Notice kind="info">{t('offline')}</Notice>}
         <TaskProgress task={checking} title={t('checking')} />
         {checking.value !== undefined && <CheckResults {...checking.value} />}
-        <PartyDiagram view={view} />
+        {!view.isOnlySigned && <PartyDiagram view={view} />}
         <Steps view={view} />
         <Notice kind="info" title={t('limits')}>
           <SentenceList sentences={view.limits} />

@@ -46,7 +46,7 @@ export function fuzz<T>(options: {
   return { taken, refused };
 }
 
-function mutated(random: Seeded, samples: readonly Uint8Array[]): Uint8Array {
+export function mutated(random: Seeded, samples: readonly Uint8Array[]): Uint8Array {
   if (random.chance(0.05)) return noise(random, random.below(200));
   let bytes = Uint8Array.from(random.pick(samples));
   for (let change = random.below(3); change >= 0; change--) bytes = changed(random, bytes, samples);

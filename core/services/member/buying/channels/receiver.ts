@@ -67,6 +67,7 @@ export class Receiver {
   #adoptedTable: string | null = null;
   /** Why a message was deleted unread. The next new period clears it. */
   #discarded: Sentence | undefined;
+  #gaps = 0;
 
   constructor(member: MemberContext, subscription: ReceivingSubscription) {
     this.#member = member;
@@ -114,6 +115,13 @@ export class Receiver {
     const failure = failures.find((error) => !isAppError(error, 'HOME_BUSY'));
     if (failure !== undefined) throw failure;
     this.#wakeIn(failures.length > 0 ? AGAIN_MS.waiting : this.#inbox.pauseMs);
+  }
+
+  /** Call this after the table was filled. If it has lost periods, the next acknowledgement must ask for them. */
+  noteGaps(): void {
+    const gaps = [...this.#subscription.collector.gaps.values()].filter((reason) => reason !== null).length;
+    if (gaps > this.#gaps && this.#slots !== undefined) this.#wakeIn(0);
+    this.#gaps = gaps;
   }
 
   #onSlots(all: readonly ListedSlot[]): void {

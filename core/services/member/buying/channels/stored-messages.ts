@@ -2,6 +2,7 @@
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import type { ArchivedMessage, ReceivedFeed } from '../../../../adapters/home/archive-messages.ts';
 import { assert } from '../../../../base/assert.ts';
+import { say } from '../../../../base/sentence.ts';
 import { messageIdOf } from '../../../../sharing/channels/channel.ts';
 import type { SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
@@ -9,6 +10,8 @@ import { SentPeriods } from '../../../../sharing/listings/sent-periods.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { nameAtPayment } from '../purchases/owner-names.ts';
 import type { StoredSubscription } from '../subscriptions/record.ts';
+
+export const emptiedByCorrection = say`The owner has corrected this period, and it has no rows now.`;
 
 const loaded = new WeakMap<LocalHome, Map<string, SentPeriods>>();
 
@@ -37,6 +40,13 @@ export function sentPeriodsOf(openHome: LocalHome, feed: ReceivedFeed): SentPeri
 /** Returns the message with this id, or undefined for any other id, such as an offer's. */
 export function findMessage({ home }: Pick<LocalHome, 'home'>, offerId: string): ArchivedMessage | undefined {
   return archiveOf(home).messages.find(offerId);
+}
+
+/** Hashes a message's data again, and compares the result with the root that its owner has signed. The data must be in the home. */
+export async function compareWithSignedRoot(openHome: LocalHome, { offerId, datasetId, root }: ArchivedMessage, signal: AbortSignal) {
+  assert(datasetId !== null, 'a message with data has a dataset');
+  const found = await (await openHome.tables).recompute(offerId, datasetId, { signal });
+  return { what: 'signed-root', local: String(found.root), chain: String(BigInt(root)), holds: found.root === BigInt(root) };
 }
 
 /** Returns what the buyer's table records of a stored message. The owner's name is the one from the key trade. */

@@ -16,7 +16,7 @@ import type { Guard } from '../../../../sharing/workflows/outbox.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
-import { findMessage } from '../channels/stored-messages.ts';
+import { emptiedByCorrection, findMessage } from '../channels/stored-messages.ts';
 import { isKept } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
@@ -97,7 +97,6 @@ async function saveUsedNonces({ openHome: { index, trade, memory } }: MemberCont
   await memory.relyOn(await index.catchUp(), { from: offer.buyer, nonce: next - 1 });
 }
 
-export const emptiedByCorrection = say`The owner has corrected this period, and it has no rows now.`;
 export const notFromOwner = say`The data fails its check: the owner has not sealed it for this share, or it is damaged or larger than agreed. It is not used.`;
 
 /**

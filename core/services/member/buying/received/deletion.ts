@@ -5,14 +5,17 @@
 
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
+import type { ArchivedMessage } from '../../../../adapters/home/archive-messages.ts';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
 import { whileOnline } from '../../../../sharing/chain/while-online.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { boughtDocument } from '../../../../sharing/trade/purchase-workflow.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
+import { emptiedByCorrection, findMessage } from '../channels/stored-messages.ts';
 import { dropCiphertexts } from '../purchases/bought-ciphertexts.ts';
 import { noteDataDeleted } from '../purchases/lost-payments.ts';
 import { loadPurchase } from '../purchases/purchases.ts';
@@ -39,6 +42,15 @@ export async function deleteReceived(
   await dropCiphertexts(openHome, [{ offerId, datasetId }]);
   await removeData(openHome, [offerId]);
   await deletePeriodSummaries(openHome, offerId);
+}
+
+/** Deletes the data of a data message, and of the earlier messages that it has replaced. The period is not sent again. */
+export async function deleteMessage(openHome: LocalHome, message: ArchivedMessage): Promise<void> {
+  const { listingId, period, revision } = message;
+  const revisions = archiveOf(openHome.home).messages.revisions(message, period);
+  const offerIds = revisions.filter((each) => each.revision <= revision).map(({ offerId }) => offerId);
+  await removeData(openHome, offerIds);
+  deleteSummaries(openHome.folders.periodSummaries('received', listingId), period, period);
 }
 
 /** Deletes the data of ended purchases, from their folders and from the archive. */
@@ -73,9 +85,11 @@ async function deletePeriodSummaries({ index, folders }: ReadingHome, offerId: s
  */
 export async function requireNotDeleted(openHome: LocalHome, offerId: string): Promise<void> {
   const work = await loadPurchase(openHome, offerId);
-  if (work?.state !== 'ended' || !work.received || hasReceived(openHome, offerId)) return;
+  const message = findMessage(openHome, offerId);
+  const wasReceived = message !== undefined || (work?.state === 'ended' && work.received);
+  if (!wasReceived || hasReceived(openHome, offerId)) return;
   throw new AppError('PURCHASE_NOT_RECEIVED', {
-    what: 'The data of this purchase is deleted from this computer.',
+    what: message?.datasetId === null ? emptiedByCorrection : say`The data of this purchase is deleted from this computer.`,
     consequence: 'Nothing was copied or changed.',
     remedy: 'Use a file that you have saved, or restore a backup.',
   });

@@ -19,6 +19,7 @@ import { isReceived, listedView } from '../../history/trades/offer-views.ts';
 import { searchedNames } from '../../membership/names/searched-names.ts';
 import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import { watchFor } from '../../work/progress.ts';
+import { compareWithSignedRoot, findMessage } from '../channels/stored-messages.ts';
 import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
@@ -32,6 +33,8 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
     'received.list': (request) => listReceived(member, request),
     'received.check': async ({ offerId }, caller) => {
       await requireNotDeleted(openHome, offerId);
+      const message = findMessage(openHome, offerId);
+      if (message !== undefined) return { checks: [await compareWithSignedRoot(openHome, message, caller.signal)], isOnlySigned: true };
       const lines = await checkReceived(openHome, offerId, watchFor(caller, 'check'));
       return { checks: lines.map((line) => ({ ...line, holds: line.local === line.chain })) };
     },
@@ -60,6 +63,7 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
         extent,
         isAsStated,
         ...(origin.hasFalsePreview && { hasFalsePreview: origin.hasFalsePreview }),
+        ...(findMessage(openHome, offerId) && { isOnlySigned: true }),
         terms: termsView(stated.terms),
         ...columnNotes(origin),
         renamed: positions === null ? [] : renamedColumns({ requirement, positions }, columns),

@@ -11,9 +11,10 @@ import { isFree, roundedCoins } from '../../../../base/coins.ts';
 import { type LocalizedText, say, verbatim } from '../../../../base/sentence.ts';
 import { visibleLine, visibleText } from '../../../../base/visible-text.ts';
 import { recordedBy } from '../../../../operations/confirmed-names.ts';
-import { notePathOf } from '../../../../operations/purchases.ts';
+import { notePathOf, onlySigned } from '../../../../operations/purchases.ts';
 import { termsText } from '../../data/terms-of-use.ts';
 import type { TradingHome } from '../../home/ports.ts';
+import { findMessage } from '../channels/stored-messages.ts';
 import { columnNotes, type Origin, originOf } from './origin.ts';
 
 /**
@@ -46,12 +47,12 @@ export async function writeOriginNote(
   localization: NoteLocalization,
 ): Promise<void> {
   const origin = await originOf(openHome, offerId);
-  const terms = origin?.stated.terms ?? null;
+  const message = findMessage(openHome, offerId);
+  const terms = origin?.stated.terms ?? message?.terms ?? null;
   const paragraphs = [
     [say`${basename(file.path)} was bought with Vouchsafe in the network "${openHome.network.name}".`],
     [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
-    [...(origin === null ? [] : [say`Conditions that the data meets: ${localization.conditions}`]), ...checkLines(origin)],
-    origin === null ? [] : roundingLines(origin),
+    ...(message === undefined ? proofParagraphs(origin, localization) : [[onlySigned], origin ? columnNotes(origin).rounding : []]),
     file.notes ?? [],
     [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
   ];
@@ -98,6 +99,11 @@ function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }:
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => visibleLine(spoken(line))).join('\n'))
     .join('\n\n');
+}
+
+function proofParagraphs(origin: Origin | null, { conditions }: NoteLocalization): LocalizedText[][] {
+  if (origin === null) return [checkLines(null)];
+  return [[say`Conditions that the data meets: ${conditions}`, ...checkLines(origin)], roundingLines(origin)];
 }
 
 function checkLines(origin: Origin | null): LocalizedText[] {

@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import type { ArchivedMessage } from '../../../../adapters/home/archive-messages.ts';
 import { loadPoseidon } from '../../../../adapters/proving/poseidon.ts';
 import { ifWritable } from '../../../../adapters/system/atomic-file.ts';
 import type { Sentence } from '../../../../base/sentence.ts';
@@ -23,8 +24,10 @@ import { concealedIn } from '../../../../sharing/trade/stated-rounding.ts';
 import { statedShape } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { type KnownRequest, requestOfPurchase } from '../../market/requests/published-requests.ts';
+import { findMessage } from '../channels/stored-messages.ts';
 import { deliveredPeriod } from '../purchases/lost-payments.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
+import { statedInSeal } from '../purchases/sealed-purchase.ts';
 
 const originSchema = z.strictObject({
   version: z.literal(1),
@@ -93,7 +96,8 @@ export async function loadOrigin(openHome: LocalHome, offerId: string): Promise<
  * Returns null for data that was bought with the older version 1 of the trade protocol, which stored no origin.
  */
 export async function originOf(openHome: TradingHome, offerId: string): Promise<Origin | null> {
-  const stored = await openHome.documents.load(originDocument(offerId));
+  const message = findMessage(openHome, offerId);
+  const stored = await (message ? originOfMessage(openHome, message) : openHome.documents.load(originDocument(offerId)));
   if (stored === undefined) return null;
   const { stated } = stored;
   const tables = await openHome.tables;
@@ -104,9 +108,18 @@ export async function originOf(openHome: TradingHome, offerId: string): Promise<
   // The stored values come from the data itself, so comparing them would prove nothing.
   const isAsStated = isSealed ? null : stated.extent && isSameExtent(stated.extent, extent);
   const known = await requestOfPurchase(openHome, stored.requestId);
-  const positions = await whileOnline(() => provedPositions(openHome, offerId, known.requirement), null);
-  const confirmed = await nameOfPurchase(openHome, offerId, stored.owner);
+  const positions = message ? null : await whileOnline(() => provedPositions(openHome, offerId, known.requirement), null);
+  const confirmed = await nameOfPurchase(openHome, message?.keyOfferId ?? offerId, stored.owner);
   return { ...stored, ...known, confirmed, extent, isAsStated, isSealed, columns, positions };
+}
+
+/** A data message has no stored origin. Its request is that of its key trade. */
+async function originOfMessage(openHome: LocalHome, message: ArchivedMessage): Promise<StoredOrigin | undefined> {
+  const { offerId, keyOfferId, owner, terms, datasetId, arrivedMs } = message;
+  const requestId = (await loadOrigin(openHome, keyOfferId))?.requestId;
+  if (requestId === undefined || datasetId === null) return undefined;
+  const stated = { terms, ...(await statedInSeal(openHome, offerId)) };
+  return { version: 1, owner, requestId, datasetId, stated, receivedAtMs: arrivedMs };
 }
 
 /** What a buyer must know about the columns of received data. */

@@ -15,6 +15,7 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readWithAge } from '../../home/stored-index.ts';
 import { type MemberContext, progressOf } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
+import { findMessage } from '../channels/stored-messages.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
 import type { FleetRecord } from './fleet-records.ts';
@@ -51,7 +52,8 @@ export async function exportFeed(
     asOfMs,
   }));
   const latest = selection.offerIds.at(-1);
-  const confirmed = latest === undefined ? null : await nameOfPurchase(member.openHome, latest, owner);
+  const trade = latest && (findMessage(member.openHome, latest)?.keyOfferId ?? latest);
+  const confirmed = trade === undefined ? null : await nameOfPurchase(member.openHome, trade, owner);
   const source = `Feed ${listing.listingId}, received with Vouchsafe. ${english(recordedBy(confirmed))}`;
   return writeExport(member, selection, { columns: listing.columns, source }, request, caller);
 }

@@ -364,6 +364,7 @@ export class Subscription {
     const hasTried = await attempt(this.#buyNext(caller));
     await attempt(this.receiver.receive(caller));
     await attempt(this.fillTable(caller));
+    this.receiver.noteGaps();
     const pauseMs = await attempt(this.#finishRound());
     if (failures.length > 0) throw failures[0];
     return hasTried || hasTriedKey ? 0 : (pauseMs ?? null);

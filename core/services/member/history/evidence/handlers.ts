@@ -15,6 +15,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import { VerificationError } from '../../../../ledger/chain-verifier.ts';
 import { keyTradeNote } from '../../../../operations/protection.ts';
+import { onlySigned } from '../../../../operations/purchases.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
 import { EVIDENCE_FORMAT, type Evidence } from '../../../../sharing/evidence/document.ts';
@@ -22,6 +23,7 @@ import { evidenceFiles } from '../../../../sharing/evidence/files.ts';
 import { dataNotInHome, evidenceNotAvailable } from '../../../../sharing/evidence/refusals.ts';
 import { isFinalOutcome } from '../../../../sharing/evidence/trade.ts';
 import type { TradeOffer } from '../../../../sharing/trade/market.ts';
+import { findMessage } from '../../buying/channels/stored-messages.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
@@ -79,6 +81,12 @@ async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.
  */
 async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evidence.plan'>) {
   const { openHome } = member;
+  const message = findMessage(openHome, offerId);
+  if (message !== undefined)
+    throw evidenceNotAvailable(
+      onlySigned,
+      say`You can save the evidence of the trade ${message.keyOfferId}. It shows that the owner gave you a key for this machine, but nothing about a single period.`,
+    );
   const view = await requireOfferView(member, offerId, {}, { isCommand: true });
   const offer = await openHome.trade.offer(BigInt(offerId));
   if (offer === null || !isFinalOutcome(offer.state))

@@ -6,11 +6,13 @@
 
 import type { TradeRef } from '../../../../operations/protection.ts';
 import type { CallContext } from '../../../hosting/link.ts';
+import { findMessage } from '../../buying/channels/stored-messages.ts';
 import { type Handlers, type MemberContext, whileOnline } from '../../work/member-context.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 import { checkTrade } from './check.ts';
 import { collectFacts, type Trade } from './facts.ts';
 import { verifyFinalBlock } from './final-block.ts';
+import { checkMessageAgain, describeMessageProtection } from './message-view.ts';
 import { describeProtection } from './view.ts';
 
 /** The chain index is not updated again if its last update is this recent. */
@@ -36,10 +38,14 @@ export function protectionHandlers(
   const catchUp = () => whileOnline(() => openHome.index.catchUp(), null);
   return {
     'protection.get': async (trade, { isCommand }) => {
+      const message = findMessage(openHome, trade.offerId);
+      if (message !== undefined) return describeMessageProtection(openHome, message);
       if (isCommand) await catchUp();
       return describeProtection(await reading(() => factsOf(trade)));
     },
     'protection.check': async (trade, context) => {
+      const message = findMessage(openHome, trade.offerId);
+      if (message !== undefined) return checkMessageAgain(openHome, message, context.signal);
       await catchUp();
       return reading(() => check(trade, context));
     },

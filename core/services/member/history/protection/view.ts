@@ -50,7 +50,7 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
   };
 }
 
-function stepView(id: ProtectionStep['id'], title: Sentence, technique: Sentence, report: StepReport): ProtectionStep {
+export function stepView(id: ProtectionStep['id'], title: Sentence, technique: Sentence, report: StepReport): ProtectionStep {
   const { state, summary, event, details = [] } = report;
   const block = event === undefined ? null : { number: event.block.number, atSeconds: event.block.seconds };
   return { id, state, title, technique, summary, block, details };
@@ -102,9 +102,10 @@ function limitsOfNetwork(facts: TradeFacts): Sentence[] {
   return limits;
 }
 
+export const sealLimit = say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
+
 function describeReaders({ network, market, version, sealedBy }: TradeFacts): Sentence {
-  if (sealedBy === 'home')
-    return say`The seal keeps the operator out only if the owner confirmed each partner with the code from that partner's screen, and not just by name.`;
+  if (sealedBy === 'home') return sealLimit;
   if (sealedBy === 'chain') return say`The offer says that the data is sealed, but this computer has no record of its own to confirm that.`;
   const { names, needed } = judgesOf(network);
   const hasSingleAuthority = needed === 1 || version === 1 || (market !== undefined && soleJudgeOf(network, market.address) !== null);

@@ -9,6 +9,7 @@ import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
+import { onlySigned } from '../../../../operations/purchases.ts';
 import type { RoleName } from '../../../../operations/shapes.ts';
 import { isEarlierMarket } from '../../../../sharing/authorities/split.ts';
 import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
@@ -17,6 +18,7 @@ import { orderIn } from '../../../../sharing/listings/order.ts';
 import { depositOf, marketOutcomes } from '../../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { nextTurn, type Turn } from '../../../../sharing/trade/turn.ts';
+import { findMessage } from '../../buying/channels/stored-messages.ts';
 import { type DescribedOffer, loadPurchase, readDescribedOffer } from '../../buying/purchases/purchases.ts';
 import { isReceivedFor, sealedListingOf } from '../../buying/purchases/sealed-purchase.ts';
 import { loadOrigin } from '../../buying/received/origin.ts';
@@ -227,8 +229,13 @@ export async function requireOfferView(
   caller: Pick<Caller, 'isCommand'>,
 ): Promise<OfferView> {
   const found = await findTrade(member, offerId, lookup, caller);
-  if (found === undefined) throw unknownOffer(offerId);
-  return found.view;
+  if (found !== undefined) return found.view;
+  if (findMessage(member.openHome, offerId) === undefined) throw unknownOffer(offerId);
+  throw new AppError('OFFER_UNKNOWN', {
+    what: onlySigned,
+    consequence: 'Nothing was changed.',
+    remedy: 'You can check, export or delete its data with this id, and see how it was protected.',
+  });
 }
 
 export function unknownOffer(offerId: string): AppError {

@@ -10,7 +10,8 @@ import type { DeletionView, deletionOperations } from '../../../../operations/de
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { isServed, KEPT_SECONDS } from '../../../../sharing/trade/market.ts';
 import { viewOfError } from '../../../hosting/link.ts';
-import { deleteReceived } from '../../buying/received/deletion.ts';
+import { findMessage } from '../../buying/channels/stored-messages.ts';
+import { deleteMessage, deleteReceived } from '../../buying/received/deletion.ts';
 import { copyRecordOf } from '../../data/datasets/copy-records.ts';
 import { datasets } from '../../data/datasets/datasets.ts';
 import { type Deletion, describeDeletion, listDeletions, loadDeletion } from '../../data/datasets/deletion-records.ts';
@@ -38,6 +39,12 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
     'dataset.delete': (request, caller) => deleteDataset(member, request, caller),
     'deletion.list': (request) => listDeletions(openHome, request, (id) => blockingErrorOf(member, { kind: 'deletion', id })),
     'received.delete': async ({ offerId }) => {
+      const message = findMessage(openHome, offerId);
+      if (message !== undefined) {
+        await deleteMessage(openHome, message);
+        changed('subscriptions');
+        return {};
+      }
       const version1 = await openHome.version1;
       const version1Trade = (await version1?.owns({ offerId })) ? await version1?.views.trade(offerId) : undefined;
       // Deleting received data must work offline.

@@ -1,0 +1,71 @@
+/** Builds data messages by hand, so a test can send what a customer's program would not. Periods are hours. */
+import { mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
+import { payloadOf } from '../../../core/adapters/datasets/table-folder.ts';
+import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
+import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
+import { concatBytes, type Hex, toBigEndian, toHex } from '../../../core/base/bytes.ts';
+import type { ChainAccount } from '../../../core/crypto/key-derivation.ts';
+import type { Column } from '../../../core/dataset/table/table.ts';
+import type { Channel } from '../../../core/sharing/channels/channel.ts';
+import { type DataHeader, payloadKeyOf } from '../../../core/sharing/channels/data-message.ts';
+import { signOrigin } from '../../../core/sharing/seal/origin.ts';
+import { sealPayload } from '../../../core/sharing/seal/payload.ts';
+import { testKeys } from '../crypto/folder-keys.ts';
+import { seededRandom } from '../runner/seeded-random.ts';
+
+const random = seededRandom('data messages');
+
+export interface Supplier {
+  /** A folder for temporary files. */
+  readonly folder: string;
+  readonly account: ChainAccount;
+  readonly listingSalt: Hex;
+  readonly channel: Channel;
+}
+
+export interface Faults {
+  readonly heat?: Partial<Column>;
+  readonly signedPeriod?: number;
+  readonly secondsApart?: number;
+  /** Changes the payload before it is encrypted. */
+  readonly edit?: (payload: Uint8Array) => Uint8Array;
+}
+
+/** Returns the header and the sealed payload of a period's first version, with one reading of `heat` each minute. */
+export async function sealHour(
+  { folder, account, listingSalt, channel }: Supplier,
+  period: number,
+  heats: readonly number[],
+  faults: Faults = {},
+) {
+  const { signedPeriod = period, secondsApart = 60, edit = (payload) => payload } = faults;
+  const tables = new TableDatasets(mkdtempSync(join(folder, 'hour-')), loadPoseidon, testKeys);
+  const datasetId = toHex(random.bytes(32).fill(0, 0, 1));
+  const seed = toHex(random.bytes(32));
+  const columns: Column[] = [
+    { kind: 'time', title: 'time', unit: 's', decimals: 0, rounded: false },
+    { kind: 'number', title: 'heat', unit: 'Cel', decimals: 0, rounded: false, ...faults.heat },
+  ];
+  const times = BigInt64Array.from(heats, (_, row) => BigInt(3600 * period + secondsApart * row));
+  await tables.writeTable(datasetId, { columns, rows: heats.length, cells: [times, BigInt64Array.from(heats, BigInt)] }, {});
+  await tables.finishImport(datasetId);
+  const signed = { datasetId, ...(await tables.commit({ datasetId, seed }, {})) };
+
+  const plain = edit(await joined((await payloadOf(tables.ownFiles(datasetId), seed)).source()));
+  async function* pieces() {
+    yield plain;
+  }
+  const origin = signOrigin(account, { listingSalt, period: signedPeriod }, signed);
+  const sealing = { innerKey: payloadKeyOf(channel, datasetId), salt: random.bytes(32), origin, owner: account.address };
+  const root = toHex(toBigEndian(signed.datasetRoot, 32));
+  const header: DataHeader = { version: 1, period, revision: 0, datasetId, root, ancestors: [], correction: 0, keptFrom: 0 };
+  return { header, payload: await joined(sealPayload(nodeAead, sealing, { bytes: plain.length, pieces: pieces() })) };
+}
+
+async function joined(pieces: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const copies: Uint8Array[] = [];
+  for await (const piece of pieces) copies.push(Uint8Array.from(piece));
+  return concatBytes(...copies);
+}
