@@ -44,7 +44,7 @@ export const messageMigration = [
     PRIMARY KEY (feed, period, revision)
   ) STRICT, WITHOUT ROWID`,
   `CREATE TABLE run (
-    feed INT, first INT, count INT, subscriptionId TEXT, version INT, revision INT, isEmpty INT, PRIMARY KEY (feed, first)
+    feed INT, first INT, count INT, subscriptionId TEXT, version INT, revision INT, kind TEXT, PRIMARY KEY (feed, first)
   ) STRICT, WITHOUT ROWID`,
   `PRAGMA user_version = ${FORMAT_WITH_MESSAGES}`,
 ];

@@ -35,7 +35,7 @@ export interface ArchivedMessage extends ReceivedFeed {
 
 export type MessageCopy = Pick<ArchivedMessage, 'offerId' | 'period' | 'revision' | 'bytes'>;
 type MessageRow = Omit<ArchivedMessage, 'datasetId' | 'root'> & { readonly datasetId: Uint8Array | null; readonly root: Uint8Array };
-type RunRow = Omit<SentRevision, 'isEmpty'> & Record<'first' | 'count' | 'isEmpty', number>;
+type RunRow = SentRevision & Pick<SentRun, 'first' | 'count'>;
 
 interface Database {
   rows<Row>(sql: string, ...values: SQLInputValue[]): Row[];
@@ -69,9 +69,9 @@ export class ArchivedMessages {
     return this.#rows(sql, buyer, listingId, period);
   }
 
-  withData({ buyer, listingId }: ReceivedFeed, beforePeriod = Number.MAX_SAFE_INTEGER): MessageCopy[] {
-    const sql = `SELECT offerId, period, revision, bytes FROM message WHERE feed = ${FEED} AND period < ? AND bytes > 0`;
-    return this.#rows(sql, buyer, listingId, beforePeriod);
+  withData({ buyer, listingId }: ReceivedFeed, first: number, beforePeriod = Number.MAX_SAFE_INTEGER): MessageCopy[] {
+    const sql = `SELECT offerId, period, revision, bytes FROM message WHERE feed = ${FEED} AND period >= ? AND period < ? AND bytes > 0`;
+    return this.#rows(sql, buyer, listingId, first, beforePeriod);
   }
 
   /** Returns the ids of the messages whose data was deleted. */
@@ -82,11 +82,9 @@ export class ArchivedMessages {
 
   /** Returns the runs that begin from `first` to `last`. */
   runs({ buyer, listingId }: ReceivedFeed, first = 0, last = Number.MAX_SAFE_INTEGER): SentRun[] {
-    const sql = `SELECT * FROM run WHERE feed = ${FEED} AND first BETWEEN ? AND ? ORDER BY first`;
-    return this.#rows<RunRow>(sql, buyer, listingId, first, last).map((row) => {
-      const { subscriptionId, version, revision } = row;
-      return { first: row.first, count: row.count, value: { subscriptionId, version, revision, isEmpty: row.isEmpty === 1 } };
-    });
+    const sql = `SELECT first, count, subscriptionId, version, revision, kind FROM run
+      WHERE feed = ${FEED} AND first BETWEEN ? AND ? ORDER BY first`;
+    return this.#rows<RunRow>(sql, buyer, listingId, first, last).map(({ first, count, ...value }) => ({ first, count, value }));
   }
 
   /** Returns when the feed's highest period first arrived. A revision or an old period does not show that a machine works now. */
@@ -134,7 +132,7 @@ export class ArchivedMessages {
     this.#database.run(`DELETE FROM run WHERE feed = ${FEED} AND first BETWEEN ? AND ?`, buyer, listingId, from, end);
     const sql = `INSERT INTO run VALUES (${FEED}, ?, ?, ?, ?, ?, ?)`;
     for (const { first, count, value } of runs)
-      this.#database.run(sql, buyer, listingId, first, count, value.subscriptionId, value.version, value.revision, Number(value.isEmpty));
+      this.#database.run(sql, buyer, listingId, first, count, value.subscriptionId, value.version, value.revision, value.kind);
   }
 
   #rows<Row>(sql: string, ...values: SQLInputValue[]): Row[] {

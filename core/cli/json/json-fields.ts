@@ -289,7 +289,7 @@ const protection = object(
     offerId,
     conditions: textOrNull,
     ...renamed(protectionView, { isOffline: 'offline' }),
-    ...pick(protectionView, 'isKeyTrade', 'parties', 'limits'),
+    ...pick(protectionView, 'isKeyTrade', 'isOnlySigned', 'parties', 'limits'),
     steps: list({
       ...omit(protectionStep, 'block'),
       block: object({ number: int, atSeconds: named('time', seconds) }).nullable(),

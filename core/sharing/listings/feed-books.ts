@@ -75,6 +75,8 @@ export interface PaidPeriod extends Pick<FeedRequest, 'version' | 'price'> {
   readonly revision?: number;
   /** Whether a correction has left no rows. There is no data then. */
   readonly isEmpty?: boolean;
+  /** Whether the home knows a sent period only from the buyer's table, and has never had its data. */
+  readonly isAdopted?: boolean;
 }
 
 /** A period whose data the buyer has kept, although its sale vanished from the chain when the network was restored from a backup. */
@@ -130,15 +132,17 @@ class SentPeriod implements PaidPeriod {
   readonly version: number;
   readonly revision: number;
   readonly isEmpty: boolean;
+  readonly isAdopted: boolean;
   readonly #sent: SentPeriods;
   #id: string | undefined;
 
-  constructor(sent: SentPeriods, period: number, { subscriptionId, version, revision, isEmpty }: SentRevision) {
+  constructor(sent: SentPeriods, period: number, { subscriptionId, version, revision, kind }: SentRevision) {
     this.period = period;
     this.subscriptionId = subscriptionId;
     this.version = version;
     this.revision = revision;
-    this.isEmpty = isEmpty;
+    this.isEmpty = kind === 'empty';
+    this.isAdopted = kind === 'adopted';
     this.#sent = sent;
   }
 

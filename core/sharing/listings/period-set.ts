@@ -19,6 +19,13 @@ export class PeriodSet {
     return set;
   }
 
+  /** Returns all periods before `first` and after `last`. */
+  static outside(first: number, last: number): PeriodSet {
+    if (last < first) return new PeriodSet([[0, Infinity]]);
+    const before: PeriodRun[] = first > 0 ? [[0, first]] : [];
+    return new PeriodSet(last === Infinity ? before : [...before, [last + 1, Infinity]]);
+  }
+
   get runs(): PeriodRun[] {
     return this.#runs.map(([first, count]) => [first, count]);
   }

@@ -8,8 +8,8 @@ export interface SentRevision {
   /** The version of the listing that the buyer had accepted when the message arrived. */
   readonly version: number;
   readonly revision: number;
-  /** Whether a correction has left no rows. */
-  readonly isEmpty: boolean;
+  /** `empty` if a correction has left no rows, and `adopted` if the home knows the revision only from the buyer's table. */
+  readonly kind: 'rows' | 'empty' | 'adopted';
 }
 export type SentRun = ValueRun<SentRevision>;
 

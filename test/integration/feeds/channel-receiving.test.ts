@@ -14,6 +14,7 @@ import { acknowledgement } from '../../../core/sharing/channels/acknowledgement.
 import { channelKeyOf, messageIdOf } from '../../../core/sharing/channels/channel.ts';
 import { type DataHeader, dataHeader, EMPTY_ROOT } from '../../../core/sharing/channels/data-message.ts';
 import { openEnvelope, sealEnvelope } from '../../../core/sharing/channels/envelope.ts';
+import { orderIn } from '../../../core/sharing/listings/order.ts';
 import { begin } from '../../kit/commands/command-line.ts';
 import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
 import { type Faults, type Supplier, sealHour } from '../../kit/feeds/data-messages.ts';
@@ -46,8 +47,9 @@ beforeAll(async () => {
   customer = await unlockMemberHome({ home: fleet.customer.home, lock });
   const [stored] = await storedListings(customer);
   const request = await customer.index.read((tables) => tables.request(requestId));
-  assert(stored !== undefined && request !== undefined, 'the key is traded');
-  const { share, partnerKey } = validClaim(customer, stored, request) ?? {};
+  const order = orderIn(request?.words ?? '');
+  assert(stored !== undefined && request !== undefined && order !== null, 'the key is traded');
+  const { share, partnerKey } = validClaim(customer, stored, { ...request, order }) ?? {};
   assert(share !== undefined && partnerKey !== undefined, 'the request is from the maker');
   pseudonym = stored.pseudonymIndex;
   const { account } = customer.keysOf(pseudonym);

@@ -14,11 +14,13 @@ import { type HeldRevision, surplusRevisions } from '../../../../sharing/channel
 import type { SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodMap, partOf } from '../../../../sharing/listings/period-map.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import type { SentRevision } from '../../../../sharing/listings/sent-periods.ts';
 import type { OpenHome } from '../../home/open-home.ts';
 import { describeKept } from '../purchases/kept-deliveries.ts';
 import { removeData } from '../received/deletion.ts';
 import type { Collector } from '../subscriptions/collector.ts';
+import type { TemplateChecks } from '../subscriptions/template-checks.ts';
 
 export class Holdings {
   readonly #openHome: OpenHome;
@@ -56,13 +58,15 @@ export class Holdings {
   }
 
   /** Records the revisions that the table has and the home lacks, as after a restore of the home. */
-  async adoptTable(): Promise<void> {
+  async adoptTable(checks: TemplateChecks): Promise<void> {
     const inTable = await this.#collector.heldRuns(0);
-    const adopted = new PeriodMap(inTable.map(([first, count, revision]) => ({ first, count, value: this.#valueOf(revision, false) })));
+    const adopted = new PeriodMap(inTable.map(([first, count, revision]) => ({ first, count, value: this.#valueOf(revision, 'adopted') })));
     for (const { first, count, value } of this.#known(0).runs)
       for (const run of adopted.within(first, first + count))
         if (run.value.revision <= value.revision) adopted.delete(run.first, run.count);
     if (adopted.runs.length === 0) return;
+    const revised = adopted.runs.filter(({ value }) => value.revision > 0);
+    await checks.forget(revised.flatMap(({ first, count }) => new PeriodSet([[first, count]]).list()));
     await this.#prepareArchive();
     this.#messages.addRuns(this.#feed, adopted.runs);
     for (const run of adopted.runs) this.#snapshot.books.sent.set(run);
@@ -84,7 +88,7 @@ export class Holdings {
       arrivedMs: this.#openHome.clock.nowMs(),
       bytes,
     };
-    const run = { first: period, count: 1, value: this.#valueOf(revision, datasetId === null) };
+    const run = { first: period, count: 1, value: this.#valueOf(revision, datasetId === null ? 'empty' : 'rows') };
     await this.#prepareArchive();
     this.#messages.add(message, run, files, period > books.lastDelivered);
     books.sent.set(run);
@@ -100,9 +104,9 @@ export class Holdings {
     await this.#openHome.archive([]);
   }
 
-  #valueOf(revision: number, isEmpty: boolean): SentRevision {
+  #valueOf(revision: number, kind: SentRevision['kind']): SentRevision {
     const { subscriptionId, version } = this.#snapshot.subscribed;
-    return { subscriptionId, version, revision, isEmpty };
+    return { subscriptionId, version, revision, kind };
   }
 
   #known(from: number): PeriodMap<{ revision: number }> {
@@ -112,11 +116,10 @@ export class Holdings {
     return new PeriodMap([...sold, ...sent]);
   }
 
-  /** Whether a period was adopted from a table that lacks it now. A period that the maker has deleted from the home keeps its row. */
+  /** Whether a period was adopted from a table that lacks it now. */
   #isLost(period: number): boolean {
     if (period < this.#firstRevisable || !this.#collector.gaps.get(period)) return false;
-    const delivery = this.#snapshot.books.paidFor(period);
-    return delivery?.isSent === true && this.#messages.find(delivery.offerId) === undefined;
+    return this.#snapshot.books.sent.get(period)?.kind === 'adopted';
   }
 
   async #rootOf({ offerId, isSent, kept }: PaidPeriod): Promise<Hex | undefined> {

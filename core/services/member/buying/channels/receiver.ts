@@ -21,6 +21,7 @@ import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
 import type { Collector } from '../subscriptions/collector.ts';
 import type { Snapshot } from '../subscriptions/snapshot.ts';
+import type { TemplateChecks } from '../subscriptions/template-checks.ts';
 import { type AcknowledgedSubscription, Acknowledger } from './acknowledger.ts';
 import { Holdings } from './holdings.ts';
 import { Inbox } from './inbox.ts';
@@ -40,6 +41,7 @@ const unreadable = say`A delivery could not be decrypted. The customer's compute
 interface ReceivingSubscription extends AcknowledgedSubscription {
   readonly task: Task;
   readonly collector: Collector;
+  readonly checks: TemplateChecks;
   snapshot(): Promise<Snapshot>;
   refill(): void;
   prepareRevision(period: number): Promise<void>;
@@ -161,7 +163,7 @@ export class Receiver {
 
   async #adoptTable({ holdings }: Round): Promise<void> {
     const { into } = this.#subscription.record;
-    if (into !== null && into !== this.#adoptedTable) await holdings.adoptTable();
+    if (into !== null && into !== this.#adoptedTable) await holdings.adoptTable(this.#subscription.checks);
     this.#adoptedTable = into;
   }
 

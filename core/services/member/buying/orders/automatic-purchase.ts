@@ -115,8 +115,8 @@ export async function whyAbsent(openHome: ReadingHome, offerId: string, sealedFo
   }
   if (work?.state === 'ended') return sealedFor ? notFromOwner : say`The judges found the data correct, but it fails its check here.`;
   // The chain has no offer for a data message, and the storage nodes do not keep it.
-  const isUnsoldOrServed = async () => (await openHome.trade.offer(BigInt(offerId))) === null || isStillServed(openHome, offerId);
-  return (await openHome.index.reading(isUnsoldOrServed))
+  const offer = await openHome.index.reading(() => openHome.trade.offer(BigInt(offerId)), { freshMs: Infinity });
+  return offer === null || (await openHome.index.reading(() => isStillServed(openHome, offerId)))
     ? say`The data is not on this computer.`
     : say`The data is not on this computer, and the storage nodes keep it for only 30 days. A backup may still have it.`;
 }

@@ -70,19 +70,25 @@ export class DeliveryEvents {
     const due = paymentsCovered(snapshot, unchanged);
 
     for (const payment of due.sort((left, right) => left.period - right.period)) {
-      const files = await collector.filesOf(payment, record);
+      // The home that wrote an adopted period into the table has announced it.
+      const files = payment.isAdopted ? [] : await collector.filesOf(payment, record);
       if (files === null) continue;
-      const absence = await whyAbsent(this.#member.openHome, payment.offerId, sealedForOf(record.listing, payment.period));
       const event = revised.has(payment.period) ? 'revision' : 'delivery';
       // A period is marked before its revision is stored, and storing can fail.
       const isStored = event === 'delivery' || (payment.revision ?? 0) > 0;
-      if (isStored && (absence === null || payment.isEmpty)) await this.#notify(event, snapshot.subscribed.cadence, payment, files);
+      if (isStored && (await this.#isInHome(payment))) await this.#notify(event, snapshot.subscribed.cadence, payment, files);
       revised.delete(payment.period);
       announced.add(payment.period);
       collector.written.delete(payment.period);
     }
     if (announced.size > countBefore) await this.#save(announced);
     if (revised.size < revisedBefore) await this.#subscription.save({ revised: revised.runs });
+  }
+
+  async #isInHome(payment: PaidPeriod): Promise<boolean> {
+    if (payment.isAdopted) return false;
+    const sealedFor = sealedForOf(this.#subscription.record.listing, payment.period);
+    return payment.isEmpty || (await whyAbsent(this.#member.openHome, payment.offerId, sealedFor)) === null;
   }
 
   #save(periods: PeriodSet): Promise<void> {

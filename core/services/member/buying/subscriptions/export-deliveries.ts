@@ -11,7 +11,8 @@ import { recordedBy } from '../../../../operations/confirmed-names.ts';
 import { madeOffline } from '../../../../operations/offline.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
-import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { readWithAge } from '../../home/stored-index.ts';
 import { type MemberContext, progressOf } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
@@ -97,9 +98,12 @@ async function selectDeliveries(
     const snapshot = await subscription.snapshot();
     const { record, collector, checks } = subscription;
     const fleet = isForFleet ? record.fleet : undefined;
-    for (const payment of paymentsCovered(snapshot)) {
+    const { cadence } = snapshot.subscribed;
+    const lastMs = periodRange(cadence, snapshot.books.lastDelivered + 1).fromMs;
+    const periodOf = (atMs: number) => periodAt(cadence, Math.max(0, Math.min(atMs, lastMs)));
+    for (const payment of paymentsCovered(snapshot, PeriodSet.outside(periodOf(fromMs), periodOf(untilMs)))) {
       signal.throwIfAborted();
-      const range = periodRange(snapshot.subscribed.cadence, payment.period);
+      const range = periodRange(cadence, payment.period);
       if (payment.isEmpty || offers.has(payment.period) || Math.max(range.fromMs, fromMs) >= Math.min(range.toMs, untilMs)) continue;
       const reason = await collector.whyLeftOut(payment, snapshot, record, fleet);
       if (reason === null)

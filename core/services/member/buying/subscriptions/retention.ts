@@ -84,7 +84,8 @@ async function expiredCopies({ openHome }: MemberContext, subscription: Subscrip
   const before = firstRetained(subscription, snapshot, nowMs);
   const archived = [...books.requests.keys()].flatMap((requestId) => archiveOf(openHome.home).withData(requestId, before));
   const copies: Copy[] = archived.filter(({ period }) => books.soldFor(period)?.isArchived);
-  for (const copy of archiveOf(openHome.home).messages.withData(receivedFeedOf(openHome, subscription.record), before)) copies.push(copy);
+  for (const copy of archiveOf(openHome.home).messages.withData(receivedFeedOf(openHome, subscription.record), 0, before))
+    copies.push(copy);
   // An offer that the user bought from another owner is not in the table, even if its period is. So its copy stays.
   const delivered = books.paidOffersOf(subscribed.owner, subscribed.listingId);
   for (const { offerId, period, kept } of [...books.unarchived, ...books.kept.values()]) {

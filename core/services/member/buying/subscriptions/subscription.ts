@@ -147,7 +147,7 @@ export class Subscription {
 
   /** Call this before a revision is stored. The revision then gets its check and its event, even if the program crashes in between. */
   async prepareRevision(period: number): Promise<void> {
-    await this.checks.forget(period);
+    await this.checks.forget([period]);
     await this.#events.expectRevision(period);
   }
 

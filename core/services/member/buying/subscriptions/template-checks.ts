@@ -64,12 +64,14 @@ export class TemplateChecks {
     this.#known = undefined;
   }
 
-  /** Drops a period's result durably, so the next `update` checks the period again. */
-  async forget(period: number): Promise<void> {
+  /** Drops the results of replaced periods durably, so the next `update` checks them again. */
+  async forget(periods: readonly number[]): Promise<void> {
     const { results } = this;
     if (results === undefined) return;
-    results.forget(period);
-    this.#done.delete(period);
+    for (const period of periods) {
+      results.forget(period);
+      this.#done.delete(period);
+    }
     await this.#subscription.save({ checks: results.stored });
   }
 
@@ -83,11 +85,11 @@ export class TemplateChecks {
     let outside: Miss | undefined;
     for (const payment of paymentsCovered(snapshot, done).filter(isFetched)) {
       signal.throwIfAborted();
-      const { offerId, period } = payment;
+      const { period } = payment;
       if (payment.isEmpty) {
         results.noteEmpty(period);
         this.#isSaved = false;
-      } else if ((await whyAbsent(openHome, offerId, sealedForOf(listing, period))) === null) {
+      } else if (!payment.isAdopted && (await whyAbsent(openHome, payment.offerId, sealedForOf(listing, period))) === null) {
         const miss = await this.#check(payment, fleet.template);
         results.note(period, miss, openHome.clock.nowMs());
         this.#isSaved = false;

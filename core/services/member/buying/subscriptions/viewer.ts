@@ -13,6 +13,7 @@ import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { FINDINGS_MAX, SERIES_READ_MAX, type ViewerPeriod, type ViewerPeriods } from '../../../../operations/viewer.ts';
 import { paymentsCovered } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { periodAt } from '../../../../sharing/listings/periods.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
 import { joinPeriods, listedSeries, periodsWithin, timeOfPeriod } from '../../data/viewer/periods.ts';
@@ -60,24 +61,25 @@ function cacheKeyOf({ subscription: { record, versions }, snapshot }: Subscripti
   return [snapshot.books.paidCount(), refused.length, record.listing.version, versions.newest.version, record.limits.last].join();
 }
 
-export function subscriptionViewer(openHome: ReadingHome, { subscription, snapshot }: SubscriptionWithSnapshot): Viewer {
+/** The viewer leaves out the periods before `first`. */
+export function subscriptionViewer(openHome: ReadingHome, { subscription, snapshot }: SubscriptionWithSnapshot, first = 0): Viewer {
   const { record, versions } = subscription;
   const { folders } = openHome;
   const { cadence, listingId } = snapshot.subscribed;
-  const chunks = deliveredChunks(openHome, { subscription, snapshot });
+  const chunks = deliveredChunks(openHome, { subscription, snapshot }, first);
   // Include the columns that newer versions of the listing add, because a subscriber receives them even without accepting those versions.
   const columns = [...record.listing.columns, ...versions.newest.columns.slice(record.listing.columns.length)];
   const series = listedSeries({ ...record.listing, columns, cadence });
   return new Viewer({ axis: 'time', zone: cadence.zone, series, chunks, summaries: folders.periodSummaries('received', listingId) });
 }
 
-export function deliveredChunks(openHome: ReadingHome, { subscription, snapshot }: SubscriptionWithSnapshot): Chunk[] {
+export function deliveredChunks(openHome: ReadingHome, { subscription, snapshot }: SubscriptionWithSnapshot, first = 0): Chunk[] {
   const { folders } = openHome;
   const { cadence, listingId, owner, promised } = snapshot.subscribed;
   const delivered = snapshot.books.paidOffersOf(owner, listingId);
   const archived = [...snapshot.books.requests.keys()].flatMap((requestId) => archiveOf(openHome.home).withData(requestId));
   const byPeriod = new Map(archived.map((delivery) => [delivery.period, delivery]));
-  const messages = archiveOf(openHome.home).messages.withData(receivedFeedOf(openHome, subscription.record));
+  const messages = archiveOf(openHome.home).messages.withData(receivedFeedOf(openHome, subscription.record), first);
   const newest = messages.filter(({ period, revision }) => snapshot.books.sent.get(period)?.revision === revision);
   const sent = new Map(newest.map((message) => [message.period, message]));
   const withData = (paid: PaidPeriod) => {
@@ -97,7 +99,7 @@ export function deliveredChunks(openHome: ReadingHome, { subscription, snapshot 
       yield* periodBlocks(folders.receivedFiles(offerId), series, range);
     },
   });
-  return paymentsCovered(snapshot)
+  return paymentsCovered(snapshot, PeriodSet.outside(first, Infinity))
     .flatMap((paid) => withData(paid) ?? [])
     .map(chunkOf)
     .filter(({ from }) => from <= 1000 * snapshot.nowSeconds)

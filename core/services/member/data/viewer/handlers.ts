@@ -101,7 +101,9 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
   async function precomputeSummaries(signal: AbortSignal): Promise<number> {
     for (const subscription of (await features.subscriptions()).all) {
       const snapshot = await allowingStaleIndex(() => lastSnapshot(subscription));
-      if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(openHome, { subscription, snapshot }).prepare(signal);
+      // A fleet with channels has millions of periods, so only the last two groups of 256 are visited. Earlier runs have made the rest.
+      const first = FAN_OUT ** 2 * Math.max(0, Math.floor(snapshot.books.sent.last / FAN_OUT ** 2) - 1);
+      if (snapshot.books.paidCount() >= FAN_OUT) await subscriptionViewer(openHome, { subscription, snapshot }, first).prepare(signal);
     }
     return PREPARE_MS.every;
   }

@@ -20,7 +20,7 @@ function newHome() {
 function add({ messages }: Archive, period: number, revision: number) {
   const origin = { keyOfferId: '1', owner: '0x0a', terms: null, datasetId: '0x0d', root: '0x0e' } as const;
   const message = { ...feed, ...origin, offerId: `${period}${revision}`, period, revision, arrivedMs: period, bytes: 1 };
-  const value = { subscriptionId: '0x05', version: 1, revision, isEmpty: false } as const;
+  const value = { subscriptionId: '0x05', version: 1, revision, kind: 'rows' } as const;
   messages.add(message, { first: period, count: 1, value }, new Map([['table', Uint8Array.of(period)]]), true);
   return message;
 }

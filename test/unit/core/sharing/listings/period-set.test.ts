@@ -17,6 +17,7 @@ test('behaves like a plain set, and joins all neighbouring periods', () => {
       plain.at(-1) ?? -1,
       plain.includes(first),
     ]);
+    expect(set.list(undefined, PeriodSet.outside(first, last))).toEqual(set.list([first, last]));
     const wanted = plain.filter((each) => each >= first && each <= last && !except.includes(each));
     expect(set.list([first, last], PeriodSet.of(except))).toEqual(wanted);
   });

@@ -31,7 +31,7 @@ test('the books count each period once, list its newest revision, and charge onl
     const newest = new Map<number, number | undefined>(sold.map((period) => [period, undefined]));
     for (const { first, count, revision } of sent) {
       const { changes } = books.sent;
-      books.sent.set({ first, count, value: { subscriptionId, version: 1, revision, isEmpty: false } });
+      books.sent.set({ first, count, value: { subscriptionId, version: 1, revision, kind: 'rows' } });
       expect(books.revisedSince(changes)).toHaveLength(revision > 0 ? count : 0);
       for (const period of periods.slice(first, first + count)) newest.set(period, revision);
     }
