@@ -14,7 +14,7 @@ export const delegateView = z.strictObject({
   number: z.int(),
   name: line(80),
   address,
-  /** `working` means enrolled and not ended. Only `lastTradeSeconds` shows whether its computer does anything. */
+  /** `working` means enrolled and not ended. It does not show whether the delegate's computer is running. */
   state: z.enum(['starting', 'working', 'ending', 'ended']),
   /** The delegate's coins and its balance on the markets. Null while the chain is unreachable. */
   balance: wei.nullable(),
@@ -30,7 +30,7 @@ export const delegateView = z.strictObject({
   spent: wei,
   sales: z.int(),
   purchases: z.int(),
-  /** When its latest paid sale or purchase was offered. */
+  /** When its latest paid sale or purchase was offered. A machine of an invited fleet trades only about every 25 days. */
   lastTradeSeconds: seconds.nullable(),
   expires: seconds.nullable(),
   obstacle: errorView.nullable(),

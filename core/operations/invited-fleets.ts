@@ -14,8 +14,10 @@ import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
 import { templateSchema } from '../sharing/listings/template.ts';
 import { invitationExtrasSchema, statedName } from '../sharing/membership/admission.ts';
 import { delegate, noWindow, vault } from './operation.ts';
+import { pageRequest, pageView } from './page.ts';
 import { address, errorView, id32, line, localizedText, path, shortName } from './shapes.ts';
 import { shareDeliveryView, sharePlanView, shareView, sinceBackup } from './shares.ts';
+import { exportedView, exportFields } from './subscriptions.ts';
 
 export const customerName = statedName.max(CUSTOMER_NAME_MAX);
 const fleetRef = z.strictObject({ name: shortName });
@@ -118,9 +120,32 @@ export const suppliedMachineView = z.strictObject({
   /** Whether the maker now wants each period recorded on the chain. The machine sends nothing until `supply.allowRecords` is called. */
   asksForRecords: z.boolean(),
   delivered: z.int(),
+  /** The periods that wait on this computer or at a storage node. If the machine ends, they are not delivered. */
+  unconfirmed: z.int(),
+  /** The periods whose newest revision the maker has refused. */
+  refused: z.int(),
   delivery: shareDeliveryView.nullable(),
 });
 export type SuppliedMachineView = z.infer<typeof suppliedMachineView>;
+
+/** One revision of one period that a machine has sent. The first version of a period has the revision 0. */
+export const sentPeriodView = z.strictObject({
+  machine: line(80),
+  startMs: z.int(),
+  endMs: z.int(),
+  revision: z.int(),
+  /** `replaced`: the maker has a later revision. `reported`: the maker says that it has this one, but this home has no record of it. */
+  state: z.enum(['unconfirmed', 'delivered', 'replaced', 'refused', 'reported']),
+  reason: localizedText.nullable(),
+  /** When it was first uploaded, or offered for sale. */
+  sentAtMs: z.int().nullable(),
+  rows: z.int().nullable(),
+  /** Whether it was a sale on the chain. */
+  isRecorded: z.boolean(),
+  /** Whether this home still has its readings. */
+  isKept: z.boolean(),
+});
+export type SentPeriodView = z.infer<typeof sentPeriodView>;
 
 export const supplyView = z.strictObject({
   supplyId: line(18),
@@ -254,6 +279,17 @@ export const supplyOperations = {
   }),
   /** Starts sending a machine's readings: creates its feed, shares that with the maker, and notifies the maker. Safe to repeat. */
   'supply.add': delegate.action(machineChoice.extend({ acceptChanges: z.boolean().optional() }), supplyView, { funds: 'feed' }),
+  /** Lists what was sent of the periods that overlap a time range, newest first. The default is all machines, including ended ones. */
+  'supply.sent': delegate.query(
+    machinesRef.extend({ ...pageRequest.shape, fromMs: exportFields.fromMs, untilMs: exportFields.untilMs }),
+    pageView(sentPeriodView),
+  ),
+  /** Writes the readings of what `supply.sent` lists to one file. */
+  'supply.export': delegate.task(machinesRef.extend(exportFields), exportedView, {
+    saveAs: 'export',
+    windowRequest: (request) => request.omit({ path: true, replaces: true }),
+    windowResponse: (response) => response.nullable(),
+  }),
   'supply.pause': delegate.action(machinesRef, supplyView),
   'supply.resume': delegate.action(machinesRef.extend({ withPaused: z.boolean() }), supplyView),
   'supply.end': delegate.action(machinesRef, supplyView),

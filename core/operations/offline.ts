@@ -37,6 +37,7 @@ export const offlineQueries: readonly OperationName[] = [
   'subscription.list',
   'subscription.periods',
   'supply.list',
+  'supply.sent',
   'viewer.describe',
 ];
 

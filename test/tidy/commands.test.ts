@@ -137,6 +137,8 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'fleet supplied list': ['supply.list', 'supply.refresh'],
   'fleet supplied pause': ['supply.pause'],
   'fleet supplied resume': ['supply.resume'],
+  'fleet supplied sent': ['supply.sent'],
+  'fleet supplied export': ['supply.export'],
   'fleet supplied end': ['supply.end'],
   'fleet supplied answer': ['supply.answer'],
   'fleet supplied allow-records': ['supply.allowRecords'],

@@ -55,6 +55,7 @@ import { type Exported, type ExportFile, type ExportTarget, exportJoined, export
 import { misfitColumn } from '../export/growing/columns.ts';
 import { addDeliveries, checkTable, chooseTable, deliveriesHeld, deliveryFiles, maintainTable } from '../export/growing/growing-table.ts';
 import type { CompactChoice, GrowingTarget, Holdings, ListedSeries, PaidDelivery, TableStatus } from '../export/growing/shapes.ts';
+import { exportSentTables, type SentTable } from '../export/sent-tables.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, loadInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
@@ -639,6 +640,11 @@ export class TableDatasets extends HomeFolders {
       purchases.push({ ...offer, columns, rows, open: () => openCells(folder, { columns, rows }) });
     }
     return exportJoined(requirement, purchases, target, options);
+  }
+
+  exportSent(sent: readonly SentTable[], target: ExportFile, options: TransferOptions) {
+    const open = async (datasetId: Hex) => openCells(this.ownFiles(datasetId), await this.document(datasetId));
+    return exportSentTables(sent, target, open, options);
   }
 
   exportDeliveries(offerIds: readonly string[], stretch: FeedStretch, target: ExportFile, options: TransferOptions) {

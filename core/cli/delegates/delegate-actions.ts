@@ -79,6 +79,9 @@ export async function deliveries(which: string, options: HomeOptions): Promise<v
   addEntries('delegate deliveries', latest);
   if (latest.length === 0) print('This delegate has no deliveries yet.');
   for (const { atSeconds, side, partner } of latest) print(`${formatSeconds(atSeconds)}  ${side === 'owner' ? 'to' : 'from'} ${partner}`);
+  printMessage(
+    'An invited machine usually appears here only every few weeks. To see its hours, run `vouchsafe fleet supplied list` on the gateway.',
+  );
 }
 
 export async function renew(options: HomeOptions): Promise<void> {

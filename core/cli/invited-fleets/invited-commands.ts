@@ -8,6 +8,7 @@ import { invitationDefaults } from '../../base/defaults.ts';
 import { licenceNames } from '../../base/licences.ts';
 import { differenceOption, withoutOption } from '../feeds/feed-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { exportOptions } from '../subscriptions/subscription-commands.ts';
 
 const maker = () => import('./customer-actions.ts');
 const customer = () => import('./supplied-actions.ts');
@@ -128,6 +129,14 @@ function addSuppliedCommands(supplied: Command): void {
   homeCommand(supplied, 'list', 'list the fleets that you supply, and your machines').action(async (options) =>
     (await customer()).list(options),
   );
+  about('sent', 'list each period that your machines have sent, and whether the maker has confirmed it')
+    .argument('[machines...]', 'names of the machines (default: all)')
+    .option('--from <time>', 'only periods from this day or time on')
+    .option('--until <time>', 'only periods until this day or time')
+    .action(async (fleet, names, options) => (await import('./sent-actions.ts')).listSent(fleet, names, options));
+  exportOptions(about('export', 'write the readings that you have sent to one file, in whole periods, including replaced revisions'))
+    .option('--machines <names...>', 'only these machines')
+    .action(async (fleet, file, options) => (await import('./sent-actions.ts')).exportSent(fleet, file, options));
   machines('pause', 'pause sending; the source keeps collecting readings').action(async (fleet, names, options) =>
     (await customer()).pause(fleet, names, options),
   );

@@ -11,9 +11,9 @@ import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
-import { confirms } from '../input/questions.ts';
+import { ask, confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, formatMs, print, printMessage } from '../output/output.ts';
+import { addEntries, addResult, formatMs, print, printMessage, warn } from '../output/output.ts';
 import { confirmWithDecision, type SinceBackupOption } from '../shares/since-backup.ts';
 import { describeSentColumns, flagsFor, type MatchFlags, matchMachine, requireAgreement } from './machine-columns.ts';
 import { findSupply } from './supply-action.ts';
@@ -58,7 +58,30 @@ export async function resume(fleet: string, names: readonly string[], options: M
 
 export async function end(fleet: string, names: readonly string[], options: MachineOptions): Promise<void> {
   const chosen = parseMachines(fleet, names, options);
-  report(await withMember(options, (call) => call('supply.end', chosen)), options);
+  const view = await withMember(options, async (call) => {
+    await warnOfUnconfirmed(await call('supply.list', {}), chosen);
+    return call('supply.end', chosen);
+  });
+  report(view, options);
+}
+
+/** Says how many periods an end would keep from the maker. At a terminal, the user can then keep the machines running. */
+async function warnOfUnconfirmed(all: readonly SupplyView[], chosen: ReturnType<typeof parseMachines>): Promise<void> {
+  const { supply } = chosen;
+  const names = chosen.machines?.map(nameKey);
+  const count = all
+    .filter(({ fleet, supplyId }) => nameKey(fleet) === nameKey(supply) || supplyId.startsWith(supply.toLowerCase()))
+    .flatMap(({ machines }) => machines)
+    .filter(({ name, state }) => state !== 'ended' && (names?.includes(nameKey(name)) ?? true))
+    .reduce((sum, { unconfirmed }) => sum + unconfirmed, 0);
+  if (count === 0) return;
+  warn(`Periods that the maker has not confirmed: ${count}. After the end, they may never arrive.`);
+  if (/^no?$/i.test((await ask('End anyway? Press Enter for yes, or type no.')) ?? ''))
+    throw new AppError('ANSWER_NEEDED', {
+      what: 'You have chosen not to end these machines.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Repeat the command when the maker has confirmed the periods.',
+    });
 }
 
 export async function revise(fleet: string, names: readonly string[], options: MachineOptions & { off?: boolean }): Promise<void> {

@@ -74,7 +74,7 @@ export function printSupply(view: SupplyView, home: string): void {
   setExitCode(1);
 }
 
-function machineLine({ name, state, hasJoined, refusal, delivered, delivery }: SuppliedMachineView): string {
+function machineLine({ name, state, hasJoined, refusal, delivered, unconfirmed, refused, delivery }: SuppliedMachineView): string {
   const note = refusal ?? (delivery?.state === 'blocked' ? delivery.why : null);
   const waits = state === 'running' && !hasJoined && refusal === null;
   return [
@@ -82,6 +82,8 @@ function machineLine({ name, state, hasJoined, refusal, delivered, delivery }: S
     name,
     state,
     `delivered: ${delivered}`,
+    ...(unconfirmed > 0 ? [`unconfirmed: ${unconfirmed}`] : []),
+    ...(refused > 0 ? [`refused: ${refused}`] : []),
     ...(note ? [english(note)] : []),
     ...(waits ? ["Waiting for the maker's Vouchsafe to add this machine."] : []),
   ].join('  ');

@@ -18,7 +18,14 @@ import { fleetMachineView, fleetSummaryView, fleetView } from '../../operations/
 import { healthEntryView, healthView } from '../../operations/health.ts';
 import { activityView, outboxView, personView } from '../../operations/history.ts';
 import { identityOperations, roleRequestView } from '../../operations/identity.ts';
-import { correctionPlanView, customerView, machinePlanView, matchedColumn, supplyView } from '../../operations/invited-fleets.ts';
+import {
+  correctionPlanView,
+  customerView,
+  machinePlanView,
+  matchedColumn,
+  sentPeriodView,
+  supplyView,
+} from '../../operations/invited-fleets.ts';
 import { cadenceView, columnCoverageView, listingBuyerView, orderView, pricedView, trackRecordView } from '../../operations/listings.ts';
 import * as machines from '../../operations/machines.ts';
 import { namingView } from '../../operations/naming.ts';
@@ -828,6 +835,8 @@ const declarations = {
     '`phrase` comes with a new home, `plan` with `--dry-run`, and `file` with `--delegate`. A dry run without a home has no `state`.',
   ),
   'fleet supplied list': list(supplyView.shape),
+  'fleet supplied sent': list(sentPeriodView.shape),
+  'fleet supplied export': exportedPeriods,
   'fleet supplied pause': supplyView,
   'fleet supplied resume': supplyView,
   'fleet supplied end': supplyView,

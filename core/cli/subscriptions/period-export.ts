@@ -12,13 +12,19 @@ import { addResult, printFields, warn } from '../output/output.ts';
 
 export type ExportOptions = HomeOptions & { from?: string; until?: string; decimalComma?: boolean };
 
-export async function parseExport(file: string, { from, until, decimalComma = false }: ExportOptions) {
+export async function parseExport(file: string, options: ExportOptions) {
   const { exportFormatOf } = await import('../../adapters/export/export-table.ts');
   requireLocalPath(file);
   return {
     path: resolve(file),
-    format: exportFormatOf(file, decimalComma),
+    format: exportFormatOf(file, options.decimalComma ?? false),
     replaces: false,
+    ...parseRange(options),
+  };
+}
+
+export function parseRange({ from, until }: ExportOptions) {
+  return {
     ...(from !== undefined && { fromMs: timeArgument(from, '--from', 'start').atMs }),
     ...(until !== undefined && { untilMs: endArgument(until, '--until') }),
   };

@@ -90,6 +90,7 @@ export const madeTable = z.object({
 export const exportFile = z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() });
 /** An argument with this schema names the folder of each offer. */
 const joinedOffers = z.array(z.object({ offerId: offerIdText, seller: z.string().max(200), positions: z.array(position).max(8) })).min(1);
+const sentTables = z.array(z.object({ datasetId: id, machine: z.string().max(80), revision: z.int(), state: z.string().max(20) })).min(1);
 const offerIds = z.array(offerIdText).min(1);
 const feedExportRange = growingTarget.pick({ columns: true }).extend({
   fromMs: z.int(),
@@ -173,6 +174,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
       exportFile.extend({ forPeople: z.boolean().exactOptional(), asked: expected.shape.asked.unwrap().exactOptional() }),
     ],
   },
+  exportSent: { takes: [sentTables, exportFile] },
   exportJoined: { takes: [requirement, joinedOffers, exportFile] },
   exportDeliveries: { takes: [offerIds, feedExportRange, exportFile] },
 };
@@ -195,6 +197,7 @@ export function tableFoldersOf(name: TableWorkName, args: readonly unknown[]): s
   return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, index) => {
     if (shape === offerIdText) return [folderName.received(args[index] as string)];
     if (shape === offerIds) return offerIds.parse(args[index]).map((offerId) => folderName.received(offerId));
+    if (shape === sentTables) return sentTables.parse(args[index]).map(({ datasetId }) => folderName.own(datasetId));
     if (shape === joinedOffers) return joinedOffers.parse(args[index]).map(({ offerId }) => folderName.received(offerId));
     if (shape === paidDeliveries) return paidDeliveries.parse(args[index]).map(({ offerId }) => folderName.received(offerId));
     if (shape === datasetWithSeed || shape === datasetToEncrypt)

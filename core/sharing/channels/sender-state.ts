@@ -84,6 +84,10 @@ export class Receipts {
     return (period < this.#from ? this.delivered : this.#held).get(period)?.revision ?? -1;
   }
 
+  hasRefusal(period: number): boolean {
+    return this.#refused.get(period) !== undefined;
+  }
+
   refusalOf({ period, revision }: PeriodRevision): MessageRefusal | null {
     const refused = this.#refused.get(period);
     return refused?.revision === revision ? refused.cause : null;

@@ -42,6 +42,9 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
           </>
         )}
       </Query>
+      <Text size="small" tone="quiet">
+        {t('deliveries.invited')}
+      </Text>
       {canName && (
         <Row>
           <Button size="small" onPress={() => setNaming(true)}>

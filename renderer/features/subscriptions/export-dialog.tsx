@@ -55,7 +55,11 @@ export function ExportDialog({ holder, exporting, onClose }: ExportProps) {
   );
 }
 
-export function ExportStatus({ exporting }: { readonly exporting: Omit<Task<Exporting['channel'] | 'viewer.export'>, 'run' | 'start'> }) {
+export function ExportStatus({
+  exporting,
+}: {
+  readonly exporting: Omit<Task<Exporting['channel'] | 'viewer.export' | 'supply.export'>, 'run' | 'start'>;
+}) {
   const { running, error, value } = exporting;
   if (!running && error === null && !value) return null;
   return <div ref={running ? null : reveal}>{value ? <Saved {...value} /> : <TaskProgress task={exporting} />}</div>;

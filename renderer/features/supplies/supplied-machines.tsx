@@ -30,6 +30,7 @@ import styles from '../fleets/machine-list.module.css';
 import { takesMachines } from '../shares/use-shares.ts';
 import { CorrectionDialog } from './correction-dialog.tsx';
 import { ColumnsDialog } from './machine-dialogs.tsx';
+import { SentDialog } from './sent-dialog.tsx';
 
 /** The steps that act on several machines, and the machines to which each one applies. */
 const steps = {
@@ -42,7 +43,8 @@ const steps = {
 type Step = keyof typeof steps;
 
 type Open =
-  | { readonly step: Exclude<Step, 'pause'>; readonly machines: string[] }
+  | { readonly step: Exclude<Step, 'pause'>; readonly machines: string[]; readonly unconfirmed: number }
+  | { readonly step: 'sent'; readonly machines: string[] | undefined }
   | { readonly step: 'answer' | 'correct'; readonly machine: SuppliedMachineView };
 
 export type Steering = ReturnType<typeof useMachineActions>;
@@ -62,16 +64,24 @@ export function useMachineActions(supply: SupplyView) {
      * `scope` selects the wording of the labels.
      */
     entries(chosen: readonly SuppliedMachineView[], scope: 'one' | 'all'): MenuEntry[] {
-      return (Object.keys(steps) as Step[]).flatMap((step) => {
+      const names = scope === 'all' ? undefined : chosen.map(({ name }) => name);
+      const sent = { id: 'sent', label: t('sent'), onAction: () => setOpen({ step: 'sent', machines: names }) };
+      const unconfirmed = chosen.filter(steps.end).reduce((sum, machine) => sum + machine.unconfirmed, 0);
+      const actions = (Object.keys(steps) as Step[]).flatMap((step) => {
         const machines = chosen.filter(steps[step]).map(({ name }) => name);
         const onAction = () =>
-          step === 'pause' ? void call('supply.pause', { supply: supplyId, machines }).catch(toastError) : setOpen({ step, machines });
+          step === 'pause'
+            ? void call('supply.pause', { supply: supplyId, machines }).catch(toastError)
+            : setOpen({ step, machines, unconfirmed });
         return machines.length === 0 ? [] : { id: step, label: t(`${step}.${scope}`), danger: step === 'end', onAction };
       });
+      return chosen.length === 0 ? [] : [sent, ...actions];
     },
     dialog:
       open !== null && 'machine' in open ? (
         <MachineDialog supply={supply} machine={open.machine} onClose={close} />
+      ) : open?.step === 'sent' ? (
+        <SentDialog supply={supplyId} machines={open.machines} onClose={close} />
       ) : (
         open && <StepDialog supply={supplyId} {...open} onClose={close} />
       ),
@@ -82,10 +92,12 @@ interface StepProps {
   readonly supply: string;
   readonly step: Exclude<Step, 'pause'>;
   readonly machines: string[];
+  /** How many periods of these machines the maker has not confirmed. */
+  readonly unconfirmed: number;
   readonly onClose: () => void;
 }
 
-function StepDialog({ step, onClose, ...request }: StepProps) {
+function StepDialog({ step, unconfirmed, onClose, ...request }: StepProps) {
   const t = useTexts('supplies');
   const [withPaused, setWithPaused] = useState(false);
   const { machines } = request;
@@ -110,6 +122,7 @@ function StepDialog({ step, onClose, ...request }: StepProps) {
           {t('resume.paused')}
         </Checkbox>
       )}
+      {step === 'end' && unconfirmed > 0 && ` ${t('end.unconfirmed', { count: unconfirmed })}`}
     </ConfirmDialog>
   );
 }
@@ -121,12 +134,13 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
   const [search, setSearch] = useState('');
   const menu = (machine: SuppliedMachineView) => {
     const { name, state, columns, unanswered } = machine;
-    if (state === 'ended') return null;
+    const label = ofFleets('machine.more', { machine: name });
+    if (state === 'ended') return <Menu label={label} items={steering.entries([machine], 'one')} />;
     const canAnswer = takesMachines(supply) && (unanswered.length > 0 || columns.some(({ series }) => series === null));
     const answer = { id: 'answer', label: t('columns'), onAction: () => steering.answer(machine) };
     const correct = { id: 'correct', label: t('correct'), onAction: () => steering.correct(machine) };
     const items = [...(canAnswer ? [answer] : []), ...(takesMachines(supply) ? [correct] : []), ...steering.entries([machine], 'one')];
-    return <Menu label={ofFleets('machine.more', { machine: name })} items={items} />;
+    return <Menu label={label} items={items} />;
   };
   const columns: DataColumn<SuppliedMachineView>[] = [
     { id: 'machine', header: ofFleets('machine'), cell: ({ name, source }) => <TitleCell title={name}>{source}</TitleCell> },
@@ -169,12 +183,17 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
 
 const tones: Readonly<Record<string, Tone>> = { working: 'success', waiting: 'neutral', ended: 'neutral' };
 
-function MachineState({ machine: { state, hasJoined, refusal, delivery, uncorrected } }: { readonly machine: SuppliedMachineView }) {
+function MachineState({
+  machine: { state, hasJoined, refusal, refused, delivery, uncorrected },
+}: {
+  readonly machine: SuppliedMachineView;
+}) {
   const t = useTexts('supplies');
   const localize = useLocalizedText();
   const shown = state !== 'running' ? state : refusal === null ? (delivery?.state ?? 'waiting') : 'refused';
   const notes = [refusal, ...uncorrected, ...(delivery === null || delivery.state === 'working' ? [] : [delivery.why, delivery.remedy])];
   const lines = shown === 'waiting' && !hasJoined ? [t('machine.joining')] : notes.flatMap((note) => (note === null ? [] : localize(note)));
+  if (refused > 0) lines.push(t('refusedPeriods', { count: refused }));
   return (
     <>
       <Badge tone={tones[shown] ?? 'warning'}>{t(`machine.${shown}`)}</Badge>

@@ -501,6 +501,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'customer.withdraw': { name, customer: name },
   'customer.readmit': { name, customer: name, machine: name },
   'supply.list': {},
+  'supply.sent': { supply: name },
+  'supply.export': { supply: name, format: 'csv' },
   'supply.refresh': {},
   'supply.suggest': { supply: name, machine: name, source: name },
   'supply.plan': { supply: name, machine: name, source: name, columns: [] },

@@ -231,6 +231,20 @@ test('the maker sees the overheated hour, and adds a column', async () => {
   await row(/Acme.*Not answered: Speed/).waitFor();
 });
 
+test('the customer lists and exports what a machine has sent', async () => {
+  const { pick, agree } = handsAt(customer.window);
+  await pick('More for press1', 'What was sent');
+  await customer.window.getByRole('dialog').getByText('Delivered', { exact: true }).first().waitFor();
+  await expectGoodLayout(customer, 'invited-sent');
+  const file = join(folder, 'sent.csv');
+  await willSaveTo(customer.app, file);
+  await agree('Export the readings');
+  await sees(customer, /sent\.csv/);
+  expect(readFileSync(file, 'utf8')).toContain(',press1,0,delivered,');
+  await customer.window.keyboard.press('Escape');
+  await dialogGone(customer);
+});
+
 test('the customer sees the effect of a correction before it agrees, and stops late readings', async () => {
   const { pick, type, agree } = handsAt(customer.window);
   await pick('More for press2', 'Correct a unit or series');

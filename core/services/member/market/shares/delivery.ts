@@ -3,7 +3,7 @@
  * gives to a chosen partner. `ownerDelivery` and `partnerDelivery` test the possible causes in order, and the first that applies wins
  * (docs/spec/shares.md#the-delivery). Each dataset, or each period of a feed, is delivered as a trade: the owner offers it and the partner
  * pays, with a token amount if the share is free.
- * Invariant: the state is `working` only after a paid delivery, and for a feed only after a recent one.
+ * Invariant: the state is `working` only after a paid or acknowledged delivery, and for a feed only after a recent one.
  */
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { ErrorView } from '../../../../operations/shapes.ts';
@@ -59,6 +59,8 @@ interface OwnerFacts {
   /** `sold` means that the partner has not confirmed its check yet. */
   readonly offer: 'open' | 'sold' | null;
   readonly isFree: boolean;
+  /** Whether a period was sent through a channel, and waits for the partner's acknowledgement. */
+  readonly isAwaited?: boolean;
   readonly hasDelivered: boolean;
   /** Set if a feed's next delivery is overdue. It is the time of the last delivery, or of the start. */
   readonly overdueSinceMs: number | null;
@@ -87,7 +89,7 @@ export async function ownerDelivery(facts: OwnerFacts, shortages: Shortages): Pr
   if (obstacle !== null) return failed(obstacle.what, obstacle.remedy);
 
   if (facts.hasDelivered && overdueSinceMs === null) return flowing;
-  if (offer !== null) {
+  if (offer !== null || facts.isAwaited) {
     const why = say`The data is ready, but your partner has not fetched it yet.`;
     return delivery(overdueSinceMs === null ? 'waiting' : 'blocked', 'partner', why, say`Your partner must keep Vouchsafe running.`);
   }

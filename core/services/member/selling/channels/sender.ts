@@ -182,8 +182,9 @@ export class Sender {
     const mayWait = pending.some(({ lastAtMs }) => nowMs - lastAtMs < SLOT_LIFETIME_MS);
     // The watched list can lack an upload that was running when the share ended.
     const listed = mayWait && this.#recalledAtMs === undefined ? await listSlots(member.openHome, stored.pseudonymIndex) : slots;
-    await recallMessages(member, selling, stored, share.shareId, listed);
+    // A failed attempt counts too. Otherwise a node could cause deletions without end, by inventing slots and then failing.
     this.#recalledAtMs = nowMs;
+    await recallMessages(member, selling, stored, share.shareId, listed);
     if (mayWait) return COMPARE_MS;
     this.close();
     return null;

@@ -18,6 +18,7 @@ import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
 import { type Demand, type FeedFacts, type Finding, feedHealth, idleFeed, UNSOLD_MAX } from '../../work/health/rules.ts';
 import { hasLasted, type SeriesFlow } from '../../work/health/silence.ts';
+import { examineChannel } from '../channels/backlog.ts';
 import type { Feed, FeedPorts } from './feed.ts';
 import { lostColumnError } from './listing.ts';
 import { seriesOf } from './records.ts';
@@ -38,6 +39,8 @@ export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
     examine: async (nowMs) => {
       if (state !== 'running') return idleFeed[state];
       const finding = feedHealth(await healthFacts(ports, feed, nowMs), nowMs);
+      const ofChannel = await examineChannel(ports, feed, nowMs);
+      if (ofChannel !== null && (finding.state === 'working' || ofChannel.state === 'stopped')) return ofChannel;
       return (finding.cause === 'flowing' ? await withheldFinding(feed, nowMs) : null) ?? finding;
     },
   };

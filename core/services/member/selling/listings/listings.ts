@@ -19,6 +19,7 @@ import { newestListing, type StoredListing, storedListings } from '../../home/li
 import type { Feature, OnFault } from '../../work/feature.ts';
 import { type MemberContext, whileOnline } from '../../work/member-context.ts';
 import type { ShareRef } from '../channels/acknowledged.ts';
+import { deliveredWithoutSale } from '../channels/delivered-periods.ts';
 import { recallEnded } from '../channels/recall.ts';
 import { Book, type BookState, type RunningOffer } from './book.ts';
 import { latestSeconds, listBuyers } from './buyers.ts';
@@ -192,12 +193,20 @@ export class Selling implements Feature<'listing.'> {
     const holdsData = ({ period }: RunningOffer) => newest.feed === null || period !== null;
     const open = [...book.running.values()].filter((offer) => offer.listingId === listingId && !offer.isSold && holdsData(offer));
 
-    return (await listBuyers(openHome, stored, book, now))
+    const buyers = await listBuyers(openHome, stored, book, now);
+    // A partner can have several accounts, and a channel's periods count for the latest.
+    const sent = new Map<Hex | undefined, number>();
+    for (const [shareId, periods] of await deliveredWithoutSale(openHome, stored, book)) {
+      const latest = buyers.findLast(({ claimed, account }) => claimed?.share.shareId === shareId && account.bought.size > 0);
+      sent.set(latest?.buyer, periods.size);
+    }
+
+    return buyers
       .filter(({ buyer, asks, account }) => asks !== undefined || account.bought.size > 0 || buyer in stored.buyers)
       .map(({ buyer, state, asks, account: { requests, paid, earned } }) => ({
         buyer,
         state,
-        paid,
+        paid: paid + (sent.get(buyer) ?? 0),
         earned: String(earned),
         isActive: asks !== undefined,
         version:
@@ -206,10 +215,15 @@ export class Selling implements Feature<'listing.'> {
       }));
   }
 
-  /** Returns a function that counts the paid sales of a period, one time slice of a feed. */
+  /** Returns a function that counts the paid sales and other deliveries of a period, one time slice of a feed. */
   async salesOf(listingId: Hex): Promise<(period: number) => number> {
-    const accounts = [...((await this.readBook())?.listings.get(listingId)?.accounts.values() ?? [])];
-    return (period) => accounts.filter(({ paidFor }) => paidFor.has(period)).length;
+    const { openHome } = this.#member;
+    const book = await this.readBook();
+    const stored = await loadListing(openHome, listingId);
+    const sent = stored === undefined ? [] : (await deliveredWithoutSale(openHome, stored, book)).values();
+    const accounts = [...(book?.listings.get(listingId)?.accounts.values() ?? [])];
+    const delivered = [...accounts.map(({ paidFor }) => paidFor), ...sent];
+    return (period) => delivered.filter((periods) => periods.has(period)).length;
   }
 
   /** Returns the deposits that the offers for all listings hold. */

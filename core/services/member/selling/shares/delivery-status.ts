@@ -10,11 +10,12 @@ import { calendarOf } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
-import { newestListing } from '../../home/listing-records.ts';
+import { hasChannel, newestListing } from '../../home/listing-records.ts';
 import type { OpenHome } from '../../home/open-home.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
+import { loadSenderState, receiptsOf } from '../channels/acknowledged.ts';
 import type { BookState, BuyerAccount } from '../listings/book.ts';
 import { type Buyer, latestSeconds, listBuyers } from '../listings/buyers.ts';
 import { recordedDeliveries } from '../listings/delivered.ts';
@@ -76,17 +77,26 @@ async function progressOf(openHome: OpenHome, { stored, share }: OwnShare, book:
 
   const { cadence } = listing.feed;
   const paid = sold.filter((period) => typeof period === 'number' && buyers.some(({ account }) => account.paidFor.has(period))) as number[];
-  const latest = paid.reduce((left, right) => Math.max(left, right), -1);
+  const channel = await loadSenderState(openHome, { listingId: listing.listingId, shareId: share.shareId });
+  const usesChannel = hasChannel(stored, share.shareId);
+  const { delivered } = receiptsOf(channel);
+  const isAwaited = usesChannel && channel.pending.length > 0;
+  const latest = paid.reduce((left, right) => Math.max(left, right), delivered.last);
   const { last } = sharedPeriods(cadence, share, { first: 0, last: Number.POSITIVE_INFINITY });
 
-  const times = await Promise.all(buyers.map(({ account }) => lastProgressMs(openHome, account)));
+  // A channel's trades carry only keys, so they do not show that periods arrive.
+  const times =
+    usesChannel && latest >= 0
+      ? [channel.deliveredAtMs ?? 0]
+      : await Promise.all(buyers.map(({ account }) => lastProgressMs(openHome, account)));
   const sinceMs = Math.max(share.fromMs ?? 0, share.createdAtMs, latest < 0 ? 0 : periodRange(cadence, latest).toMs, ...times);
   const nowMs = openHome.clock.nowMs();
   const versions = stored.versions.map((version) => version.listing);
   const timetable = { cadence, calendar: calendarOf(versions, nowMs), promise: promiseOf(listing) };
   const isOverdue = expectedPeriods(timetable, sinceMs, nowMs, OVERDUE_PERIODS) >= OVERDUE_PERIODS;
-  const isComplete = paid.includes(last) || (recorded?.has(last) === true && !sold.includes(last));
-  return { isComplete, hasDelivered: paid.length > 0, overdueSinceMs: isOverdue ? sinceMs : null };
+  const isSold = paid.includes(last) || (recorded?.has(last) === true && !sold.includes(last));
+  const isComplete = !isAwaited && (isSold || delivered.get(last) !== undefined);
+  return { isComplete, isAwaited, hasDelivered: latest >= 0, overdueSinceMs: isOverdue ? sinceMs : null };
 }
 
 /** Returns when the buyer's latest paid period was offered. Before the first one, returns when the buyer first asked. */

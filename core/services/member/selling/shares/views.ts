@@ -9,12 +9,14 @@ import { say } from '../../../../base/sentence.ts';
 import type { ShareReadersView, ShareView } from '../../../../operations/shares.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
+import { viewOfError } from '../../../hosting/link.ts';
 import { newestListing } from '../../home/listing-records.ts';
 import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import { unknown } from '../../market/shares/delivery.ts';
 import { sealedReaders, unsealedReaders } from '../../market/shares/readers.ts';
 import { confirmedNames } from '../../membership/names/directory.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { acknowledgedPeriods } from '../channels/acknowledged.ts';
 import type { BookState } from '../listings/book.ts';
 import { recordedDeliveries } from '../listings/delivered.ts';
 import type { Selling } from '../listings/listings.ts';
@@ -60,7 +62,7 @@ export async function shareView({ openHome }: MemberContext, selling: Selling, o
 
   const sold = book?.listings.get(listingId)?.shared.get(shareId) ?? new Set();
   const recorded = await recordedDeliveries(openHome, listingId, shareId);
-  const delivered = new Set([...sold, ...(recorded?.list() ?? [])]);
+  const delivered = new Set([...sold, ...(recorded?.list() ?? []), ...(await acknowledgedPeriods(openHome, { listingId, shareId }))]);
   const openOffers = book === undefined ? 0 : await countOpenOffers(openHome, own, book, sold);
   const epoch = await loadEpoch(openHome);
   const stateOf = (): ShareView['state'] => {
@@ -70,7 +72,8 @@ export async function shareView({ openHome }: MemberContext, selling: Selling, o
   };
   const state = stateOf();
   const price = acceptedPrice(own, book, openHome);
-  const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? null);
+  const unsent = selling.sendingError(shareId);
+  const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? (unsent ? viewOfError(unsent) : null));
   const readDelivery = () => (book === undefined ? unknown : deliveryOf(openHome, own, book, { price, obstacle }));
 
   return {

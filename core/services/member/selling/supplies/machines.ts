@@ -88,7 +88,9 @@ export async function addMachine(
   const skipped = await earlierPauses(context, supply, request);
   const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
   await context.feeds.setRevising(made.listingId, sendsLateReadings(earlier, request));
+  if (existingMachine !== undefined) await context.member.openHome.membership.noteChannels();
   await supply.save({
+    ...(existingMachine && { replacedMachines: [...(supply.record.replacedMachines ?? []), existingMachine] }),
     machines: [...supply.record.machines.filter((other) => other !== existingMachine), { name: request.machine, ...made }],
   });
 }

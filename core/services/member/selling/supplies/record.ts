@@ -46,6 +46,8 @@ const supplySchema = z.strictObject({
   sent: sentSchema,
   /** Oldest first. The names are unique. */
   machines: z.array(machineSchema),
+  /** The ended machines whose names were used again. The list of what was sent needs them. */
+  replacedMachines: z.array(machineSchema).optional(),
 });
 export type SupplyRecord = z.infer<typeof supplySchema>;
 

@@ -34,6 +34,7 @@ import { type EarlierMachine, earlierMachines } from './consents.ts';
 import { correctMachine, planCorrection } from './corrections.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
 import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
+import { chooseMachines, exportSent, listSent } from './sent-periods.ts';
 import { Supply, type SupplyContext } from './supply.ts';
 import { describeSupply } from './views.ts';
 
@@ -62,6 +63,8 @@ export class Supplies implements Feature<'supply.'> {
     'supply.accept': async (request, caller) => this.#advance(await this.#accepting(() => this.#store(request)), caller),
     'supply.handOver': ({ supply, delegate }) => this.#handOver(this.#require(supply), delegate as Hex),
     'supply.list': () => mapConcurrently(this.#all, 1, (supply) => describeSupply(this.#context, supply)),
+    'supply.sent': (request) => this.#readSent(request, (machines) => listSent(this.#context, machines, request)),
+    'supply.export': (request, caller) => this.#readSent(request, (machines) => exportSent(this.#context, machines, request, caller)),
     'supply.refresh': ({ supply: nameOrId }, caller) =>
       mapConcurrently(nameOrId === undefined ? this.#all : [this.#require(nameOrId)], 1, (supply) => this.#advance(supply, caller)),
     'supply.suggest': async (request) => {
@@ -111,6 +114,12 @@ export class Supplies implements Feature<'supply.'> {
     });
     this.#all.unshift(supply);
     if (this.#hasBegun) supply.task.resume();
+  }
+
+  /** Calls `read` with the chosen machines. It works offline, and its lookups share one reading of the chain. */
+  #readSent<Result>(request: RequestOf<'supply.sent'>, read: (machines: SuppliedMachine[]) => Promise<Result>): Promise<Result> {
+    const machines = chooseMachines(this.#all, this.#require(request.supply), request);
+    return this.#context.member.openHome.index.reading(() => read(machines), { orOld: true });
   }
 
   #earlier(supply: Supply): EarlierMachine[] {

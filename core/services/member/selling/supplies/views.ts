@@ -7,7 +7,10 @@
 import { assert } from '../../../../base/assert.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import type { SuppliedMachineView, SupplyView } from '../../../../operations/invited-fleets.ts';
+import type { ShareDeliveryView } from '../../../../operations/shares.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
+import type { Finding } from '../../work/health/rules.ts';
+import { examineBacklog, readBacklog } from '../channels/backlog.ts';
 import { awaitsConsentToSales } from '../channels/keys.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
@@ -42,7 +45,10 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
   const share = sharesOf(stored).find((each) => each.shareId === shareId);
   assert(share !== undefined, 'a machine is stored after its share');
   const view = await shareView(member, selling, { stored, share });
-  const [, { stored: feed, revisions }] = feeds.find(listingId);
+  const [ports, sendingFeed] = feeds.find(listingId);
+  const { stored: feed, revisions } = sendingFeed;
+  const backlog = await readBacklog(ports, sendingFeed, { stored, share });
+  const finding = await examineBacklog(sendingFeed, backlog, member.openHome.clock.nowMs());
   const state = await supply.stateOfMachine(machine);
   const isLive = state !== 'ended';
   const refusal = isLive ? supply.record.letter.decisions.find((each) => each.shareId === shareId)?.refusal : undefined;
@@ -61,6 +67,15 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
     unanswered: isLive ? supply.template.columns.slice(columns.length).map(({ title }) => title) : [],
     asksForRecords: await awaitsConsentToSales(member.openHome, stored, await selling.readBook(), shareId),
     delivered: view.delivered,
-    delivery: refusal === null && state === 'running' ? view.delivery : null,
+    unconfirmed: backlog.unacknowledged.length,
+    refused: backlog.refused.length,
+    delivery: refusal === null && state === 'running' ? withBacklog(view.delivery, finding) : null,
   } satisfies SuppliedMachineView;
+}
+
+/** A share's delivery follows only its newest period, so an older one can be stuck behind it. A known cause of a delay stays. */
+function withBacklog(delivery: ShareDeliveryView | null, finding: Finding | null): ShareDeliveryView | null {
+  if (delivery === null || finding === null) return delivery;
+  if (finding.state !== 'stopped' && !['flowing', 'delivered', 'partner', 'owner', 'overdue'].includes(delivery.cause)) return delivery;
+  return { state: 'blocked', cause: finding.cause === 'error' ? 'error' : 'partner', why: finding.why, remedy: finding.remedy ?? null };
 }
