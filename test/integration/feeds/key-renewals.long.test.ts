@@ -48,12 +48,12 @@ beforeAll(async () => {
   const columns = [{ title: 'heat', series: 'press1.t', unit: '°C' }];
   const { machines } = await customer.call('supply.add', { supply: 'presses', machine: 'press1', source: 'hall', columns, fromMs: 0 });
   for (const { feed } of machines) await customer.call('feed.change', { name: feed, graceSeconds: 1 });
-  await expect.poll(hours, patiently).toEqual([0]);
-  await expect.poll(trades, patiently).toEqual(['hour paid']);
 });
 afterAll(() => network.end());
 
 test('a key trade that a restored network has lost is repeated, and no hour is sold meanwhile', async () => {
+  await expect.poll(hours, patiently).toEqual([0]);
+  await expect.poll(trades, patiently).toEqual(['hour paid']);
   await network.backUp();
   await whileStopped(customer, async () => {
     customer.backUp();
