@@ -16,7 +16,8 @@ async function paidOffers(): Promise<string[]> {
 async function transactionsOf(work: () => Promise<void>): Promise<string[]> {
   const before = await fleet.scene.transactions();
   await work();
-  return (await fleet.scene.transactions()).slice(before.length);
+  // The authority gives new accounts their first coins at any time, so plain transfers do not count.
+  return (await fleet.scene.transactions()).slice(before.length).filter((transaction) => !transaction.endsWith(' 0x'));
 }
 
 beforeAll(async () => {
@@ -39,6 +40,7 @@ test("hours reach the maker's table, and a working machine causes the same trans
     await expect.poll(paidOffers, patiently).toHaveLength(2);
   });
   expect(ofWorking).toEqual(ofIdle);
+  expect(ofWorking, 'request, record, offer, purchase and confirmation').toHaveLength(5);
   expect(await maker.cli('fleet', 'show', 'presses')).toMatchObject({ paid: 2 });
   await expect.poll(fleet.machine, patiently).toMatchObject({ delivered: 2 });
   await customer.cli('fleet', 'supplied', 'end', 'presses', 'press2');
