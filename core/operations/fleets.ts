@@ -21,6 +21,7 @@ import { exportedView, exportFields, periodFinding, subscriptionView } from './s
 export const MACHINES_MAX = 1000;
 
 export const fleetOnChain = say`Every member can see on the chain how many feeds you receive, and from which member addresses. Periods that are recorded there also show when a machine runs. An invited machine's periods are not recorded, unless you ask for that, or the customer or the network needs an update. Your names for the machines stay private.`;
+export const replacedPeriodsNote = say`Late or corrected readings of an invited machine replace their whole period in the table. Programs must read it as a Delta table, not as a folder of files. A job that copies only new rows misses the changes, so update it as the manual's page "Buckets and nightly jobs" shows. Unless you have set another time, the table's log keeps only the last 30 days.`;
 export const recordedPeriodsNote = say`Each period of an invited machine is recorded on the chain, with its own proof. Every member can then see when the machine runs, and you get neither corrected periods nor live values. A machine whose periods were not recorded sends nothing until its customer agrees.`;
 
 const name = shortName.overwrite(visibleLine);
@@ -105,6 +106,8 @@ export const fleetView = fleetSummaryView.extend({
   checkColumns: z.boolean(),
   /** Whether each period of an invited machine is a sale on the chain. */
   recordsPeriods: z.boolean(),
+  /** Whether late or corrected readings replace their period, unless the table is append-only. */
+  replacesPeriods: z.boolean(),
   /** The total budget of the machines whose subscriptions can still buy. */
   budget: wei,
   budgetLeft: wei,
@@ -135,6 +138,9 @@ const checkColumns = z.literal(true).optional();
 /** Makes each period of an invited machine a sale on the chain, instead of a message under a traded key (docs/spec/key-trades.md). */
 const recordsPeriods = z.boolean().optional();
 
+/** Lets revisions replace rows of the table (docs/spec/deliveries.md, "Replaced periods"). */
+const replacesPeriods = z.boolean().optional();
+
 export const fleetOperations = {
   /**
    * Creates a fleet. The template is derived from the feed `like`, or is read from the text of a template file.
@@ -146,6 +152,7 @@ export const fleetOperations = {
       template: z.string().max(TEMPLATE_LENGTH_MAX).optional(),
       checkColumns,
       recordsPeriods,
+      replacesPeriods,
       path,
       ...destinationFields,
     }),
@@ -184,7 +191,14 @@ export const fleetOperations = {
    * `addColumn` appends an optional column to the template. Repeating it is harmless.
    */
   'fleet.into': delegate.task(
-    fleetRef.extend({ path: path.optional(), ...destinationFields, addColumn: addedColumn.optional(), checkColumns, recordsPeriods }),
+    fleetRef.extend({
+      path: path.optional(),
+      ...destinationFields,
+      addColumn: addedColumn.optional(),
+      checkColumns,
+      recordsPeriods,
+      replacesPeriods,
+    }),
     fleetView,
     {
       windowRequest: (request) => request.omit({ path: true }).extend(windowDestination),

@@ -53,8 +53,27 @@ import { type Sealing, sealedLength, sealPayload } from '../../sharing/seal/payl
 import { exportDeliveries, type FeedStretch } from '../export/deliveries.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from '../export/export-table.ts';
 import { misfitColumn } from '../export/growing/columns.ts';
-import { addDeliveries, checkTable, chooseTable, deliveriesHeld, deliveryFiles, maintainTable } from '../export/growing/growing-table.ts';
-import type { CompactChoice, GrowingTarget, Holdings, ListedSeries, PaidDelivery, TableStatus } from '../export/growing/shapes.ts';
+import {
+  addBatch,
+  addDeliveries,
+  checkTable,
+  chooseTable,
+  deliveriesHeld,
+  deliveryFiles,
+  deliveryOrigin,
+  deliveryRuns,
+  maintainTable,
+} from '../export/growing/growing-table.ts';
+import type {
+  Batch,
+  CompactChoice,
+  GrowingTarget,
+  Holdings,
+  ListedSeries,
+  PaidDelivery,
+  TableStatus,
+  WantedPeriod,
+} from '../export/growing/shapes.ts';
 import { exportSentTables, type SentTable } from '../export/sent-tables.ts';
 import { hashedFiles } from '../import/file-hashes.ts';
 import { type Inputs, loadInputs, originalOf } from '../import/input-file.ts';
@@ -375,8 +394,16 @@ export class TableDatasets extends HomeFolders {
   }
 
   /** Returns which of `periods` are missing from the table that collects a subscription's deliveries. */
-  deliveriesHeld(target: GrowingTarget, periods: readonly number[], { signal }: TransferOptions): Promise<Holdings> {
+  deliveriesHeld(target: GrowingTarget, periods: readonly WantedPeriod[], { signal }: TransferOptions): Promise<Holdings> {
     return deliveriesHeld(target, periods, signal);
+  }
+
+  deliveryRuns(target: GrowingTarget, { signal }: TransferOptions) {
+    return deliveryRuns(target, signal);
+  }
+
+  deliveryOrigin(target: GrowingTarget, period: number, { signal }: TransferOptions) {
+    return deliveryOrigin(target, period, signal);
   }
 
   deliveryFiles(target: GrowingTarget, period: number, { signal }: TransferOptions): Promise<string[]> {
@@ -397,6 +424,10 @@ export class TableDatasets extends HomeFolders {
 
   maintainTable(target: GrowingTarget, { signal }: TransferOptions): Promise<void> {
     return maintainTable(target, signal);
+  }
+
+  addBatch(batch: Batch, { signal }: TransferOptions): Promise<void> {
+    return addBatch(batch, (offerId, work) => withTable(this.receivedFiles(offerId), work), signal);
   }
 
   addDeliveries(target: GrowingTarget, deliveries: readonly PaidDelivery[], { signal }: TransferOptions): Promise<void> {

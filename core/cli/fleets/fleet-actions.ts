@@ -11,7 +11,7 @@ import { tryParseJson } from '../../base/json.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { takes } from '../../dataset/table/cut-choice.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
-import { type AddedColumn, fleetOnChain, recordedPeriodsNote } from '../../operations/fleets.ts';
+import { type AddedColumn, fleetOnChain, recordedPeriodsNote, replacedPeriodsNote } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { isTemplateFormat, readTemplate, templateText } from '../../sharing/listings/template.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
@@ -26,7 +26,7 @@ import { type ExportOptions, parseExport, reportExport } from '../subscriptions/
 import { feedArgument } from './adding.ts';
 import { describeMachineCount, reportFleet } from './fleet-output.ts';
 
-type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true; recordPeriods?: boolean };
+type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true; recordPeriods?: boolean; replacePeriods?: boolean };
 type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: string };
 type CreateOptions = TableOptions & { into: string; like?: string; template?: string; out?: string };
 
@@ -41,6 +41,7 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
         ...shape,
         checkColumns: options.checkColumns,
         recordsPeriods: options.recordPeriods,
+        replacesPeriods: options.replacePeriods,
         path: options.into,
         ...(await parseDestination(options)),
       }),
@@ -96,13 +97,14 @@ export function show(name: string, options: HomeOptions): Promise<void> {
 export function change(typed: string, options: ChangeOptions): Promise<void> {
   const name = nameArgument(typed);
   const addColumn = parseColumn(options);
-  const { checkColumns, recordPeriods: recordsPeriods } = options;
+  const { checkColumns, recordPeriods: recordsPeriods, replacePeriods: replacesPeriods } = options;
   return withMember(options, async (call) => {
     const destination = await parseDestination(options);
-    if (Object.keys(destination).length === 0 && (addColumn ?? checkColumns ?? recordsPeriods) === undefined)
-      throw argumentInvalid('give --into, --compact, --keep-days, --record-periods, --add-column or --check-columns');
-    const fleet = await call('fleet.into', { name, ...destination, addColumn, checkColumns, recordsPeriods });
+    if (Object.keys(destination).length === 0 && (addColumn ?? checkColumns ?? recordsPeriods ?? replacesPeriods) === undefined)
+      throw argumentInvalid('give --into, --compact, --keep-days, --record-periods, --replace-periods, --add-column or --check-columns');
+    const fleet = await call('fleet.into', { name, ...destination, addColumn, checkColumns, recordsPeriods, replacesPeriods });
     reportFleet(fleet);
+    if (replacesPeriods) printMessage('', english(replacedPeriodsNote));
     if (recordsPeriods) printMessage('', english(recordedPeriodsNote));
     if (addColumn === undefined || fleet.machines.every(({ customer }) => customer !== null)) return;
     const saving = command(`fleet template ${shellWord(name)} --out FILE`, options.home);

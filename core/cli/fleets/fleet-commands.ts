@@ -75,7 +75,15 @@ export function fleetCommand(): Command {
     .option(...recordPeriods)
     .option('--no-record-periods', 'stop recording each period of an invited machine on the chain')
     .action(async (name, options) => (await actions()).change(name, options));
-  for (const command of [create, change]) destinationOptions(command);
+  for (const command of [create, change]) {
+    command
+      .option(
+        '--replace-periods',
+        'let late or corrected readings of an invited machine replace their period in the table (the default if you invite a customer while a compacted table is empty)',
+      )
+      .option('--no-replace-periods', 'keep each period as it first arrived');
+    destinationOptions(command);
+  }
   exportOptions(about('export', 'write the received data to one file, with a column for the machine'))
     .option('--machines <names...>', 'only these machines')
     .action(async (name, file, options) => (await actions()).exportMachines(name, file, options));

@@ -36,6 +36,7 @@ export function reportFleet(fleet: FleetView): void {
     ...(fleet.keepDays !== null && { 'days kept in the home': fleet.keepDays }),
     ...(fleet.checkColumns && { 'check columns': 'template_check, template_reason' }),
     ...(fleet.recordsPeriods && { 'periods of invited machines': 'recorded on the chain' }),
+    ...(fleet.replacesPeriods && { 'late or corrected readings': 'replace their period' }),
     machines: describeMachineCount(fleet),
     'delivered periods': fleet.paid,
     ...(!roundsToZero(fleet.spent) && { spent: describeSum(fleet.spent) }),

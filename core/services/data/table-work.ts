@@ -7,7 +7,14 @@
 import { z } from 'zod';
 import { folderName } from '../../adapters/datasets/home-folders.ts';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
-import { compactChoice, growingTarget, paidDeliveries, periodList, writtenCheck } from '../../adapters/export/growing/shapes.ts';
+import {
+  batchShape,
+  compactChoice,
+  growingTarget,
+  paidDeliveries,
+  wantedPeriods,
+  writtenCheck,
+} from '../../adapters/export/growing/shapes.ts';
 import { notationShape } from '../../adapters/import/notation.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
@@ -146,12 +153,15 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names] },
   firstReceivedText: { takes: [offerIdText, z.int().min(0)] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
-  deliveriesHeld: { takes: [growingTarget, periodList] },
+  deliveriesHeld: { takes: [growingTarget, wantedPeriods] },
+  deliveryRuns: { takes: [growingTarget] },
+  deliveryOrigin: { takes: [growingTarget, periodNumber] },
   deliveryFiles: { takes: [growingTarget, periodNumber] },
   misfitColumn: { takes: [offerIdText, growingTarget.shape.columns] },
   checkTable: { takes: [growingTarget] },
   chooseTable: { takes: [growingTarget, compactChoice] },
   maintainTable: { takes: [growingTarget] },
+  addBatch: { takes: [batchShape] },
   addDeliveries: { takes: [growingTarget, paidDeliveries] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, hash] },

@@ -42,6 +42,7 @@ import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { MachineList } from './machine-list.tsx';
 import { RecordedPeriods } from './recorded-periods.tsx';
+import { ReplacedPeriods } from './replaced-periods.tsx';
 
 interface FleetProps {
   readonly fleet: FleetView;
@@ -156,6 +157,7 @@ function Details({ fleet }: { readonly fleet: FleetView }) {
       <Destination holder={fleet} saving={saving} />
       <KeepRunning />
       <TemplateSection fleet={fleet} />
+      {!fleet.recordsPeriods && <ReplacedPeriods fleet={fleet} />}
       <Section title={t('onChain')}>
         <Stack gap={3}>
           <Text>{localize(fleetOnChain)}</Text>

@@ -117,6 +117,10 @@ test('a maker creates a fleet from a template, and invites a list of customers w
   await press('Add the check columns');
   await picture(maker, 'invited-check-columns');
   await agree('Cancel');
+  await press('Replace periods');
+  await picture(maker, 'invited-replace-periods');
+  await agree('Switch');
+  await sees(maker, 'Stop replacing periods');
 
   await press('Invite customers');
   await type({ Customers: 'Acme\nACME' });

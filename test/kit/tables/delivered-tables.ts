@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
-import { addDeliveries, checkTable, maintainTable } from '../../../core/adapters/export/growing/growing-table.ts';
+import { addBatch, addDeliveries, checkTable, maintainTable } from '../../../core/adapters/export/growing/growing-table.ts';
 import type { GrowingTarget, Series } from '../../../core/adapters/export/growing/shapes.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
 import type { Table } from '../../../core/dataset/table/table.ts';
@@ -58,6 +58,25 @@ export const machineOf = (target: GrowingTarget, machine: string | null): Growin
 export function deliver(target: GrowingTarget, periods: readonly number[], tableAt: (period: number) => Table = hourOf): Promise<void> {
   const deliveries = periods.map((period) => ({ offerId: String(period), period, root: id('22'), terms: id('33') }));
   return addDeliveries(target, deliveries, (offerId, work) => work(tableAt(Number(offerId))));
+}
+
+export type Sent = readonly [machine: string, period: number, revision: number];
+/** A revision has 2, 3, 0 or 1 rows, one for each second. Their value is the revision's number. */
+export const rowCountOf = (revision: number) => (revision + 2) % 4;
+export const rootOf = (revision: number) => id(String(10 + revision));
+
+/** Writes revisions of a fleet's periods in one commit. */
+export function send(fleet: GrowingTarget, ...sent: Sent[]): Promise<void> {
+  const batch = sent.map(([machine, period, revision], index) => ({
+    target: machineOf({ replacesPeriods: true, ...fleet }, machine),
+    deliveries: [{ offerId: String(index), period, revision, isEmpty: rowCountOf(revision) === 0, root: rootOf(revision), terms: null }],
+  }));
+  return addBatch(batch, (offerId, work) => {
+    const [, period, revision] = sent[Number(offerId)] as Sent;
+    const seconds = Array.from({ length: rowCountOf(revision) }, (_, second) => BigInt(period * 3600 + second));
+    const values = numbers('oil (in), °C', 'Cel', 0, ...seconds.map(() => BigInt(revision)));
+    return work(tableOf([times(0, ...seconds), values, texts('Time', ...seconds.map(() => 'on'))]));
+  });
 }
 
 /** Returns the rows of the files that a Delta table's log names, by time. */

@@ -12,6 +12,7 @@ import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
 import { csvOf, quoted } from '../../../dataset/table/csv.ts';
 import { nameWithCode, plainText, uniqueNames } from '../../../dataset/table/exported.ts';
+import { PeriodSet } from '../../../sharing/listings/period-set.ts';
 import { sha256OfFile } from '../../proving/artifact-store.ts';
 import { behindLinks, renameDurably, unlessMissing } from '../../system/atomic-file.ts';
 import { fitToColumns, type HeldColumn, heldColumn, TIME_NAME, widenColumns } from './columns.ts';
@@ -52,7 +53,13 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
     compact: false,
     isNew: periods.size === 0,
     otherName: () => null,
-    isFromOtherListing: () => false,
+    isAppendOnly: true,
+    replacesPeriods: false,
+    // Only a fleet takes revisions, and its table is no CSV file. So the revision that was written first stays.
+    stateOf: (period) => (periods.has(period) ? 'held' : 'absent'),
+    isMerged: () => true,
+    runs: () => PeriodSet.of(periods).runs.map(([first, count]) => [first, count, 0]),
+    originOf: async () => ({ revision: 0, root: undefined }),
     lastOfOtherFeeds: () => -1,
     // Nothing remains to verify, because `contentOf` checked the file when it was opened.
     verify: async () => undefined,
@@ -63,18 +70,20 @@ export async function openCsvFile(target: GrowingTarget): Promise<GrowingTable> 
       if (found === null) throw changedByOthers(path);
     },
     async add(deliveries, withReceived) {
-      let { columns, bytes } = before;
-      for (const { offerId } of deliveries) columns = await withReceived(offerId, (table) => widenColumns(columns, target.columns, table));
+      let { columns } = before;
+      const withRows = deliveries.filter(({ isEmpty }) => !isEmpty);
+      for (const { offerId } of withRows) columns = await withReceived(offerId, (table) => widenColumns(columns, target.columns, table));
       try {
         await explainLockErrors(path, beginCopy(path, partial, before, columns));
-        for (const { offerId } of deliveries)
-          bytes = await withReceived(offerId, (table) => writeFlushed(partial, 'a', withoutTitleRow(csvOf(fitToColumns(table, columns)))));
+        for (const { offerId } of withRows)
+          await withReceived(offerId, (table) => writeFlushed(partial, 'a', withoutTitleRow(csvOf(fitToColumns(table, columns)))));
+        const { size: bytes, mtimeMs: modifiedMs } = await stat(partial);
         const after = {
           bytes,
           columns,
           periods: [...periods, ...deliveries.map(({ period }) => period)],
           sha256: await sha256OfFile(partial),
-          modifiedMs: (await stat(partial)).mtimeMs,
+          modifiedMs,
         };
         const note = { version: 1, listing: target.listingId, contents: [before, after] };
         await writeFlushed(`${notePath}.partial`, 'w', [utf8(JSON.stringify(note))]);

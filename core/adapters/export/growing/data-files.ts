@@ -41,8 +41,10 @@ export class DamagedFile extends Error {
 export const mergedFileName = ({ first, last }: FilePeriods) => `periods-${first}-${last}-${randomUUID().slice(0, 8)}.parquet`;
 export const isMerged = (name: string) => /^periods-\d+-\d+-[\da-f]{8}\.parquet$/.test(name);
 
-const PERIOD_FILE = /^period-(\d{10})(?:-([\da-f]{16}))?\.parquet$/;
+const PERIOD_FILE = /^period-(\d{10})(?:-([\da-f]{16}))?(?:-r(\d{1,3}))?\.parquet$/;
 export const isPeriodFile = (name: string) => PERIOD_FILE.test(name);
+
+export const revisionInName = (name: string) => Number(PERIOD_FILE.exec(name)?.[3] ?? 0);
 
 export function periodsInName(name: string): FilePeriods {
   const [, period, machine = ''] = PERIOD_FILE.exec(name) ?? [];
@@ -144,7 +146,9 @@ export async function* rowsOf(
     const isWhole = periodsInFile.values().every((period) => selectedPeriods.has(period));
     for await (const block of readBlocks(store, stored, columns)) {
       signal?.throwIfAborted();
-      yield isWhole ? block : block.map((values) => values.filter((_, row) => selectedPeriods.has(periodOf(block, row))));
+      const isSelected = isWhole ? undefined : block[0]?.map((_, row) => selectedPeriods.has(periodOf(block, row)));
+      if (isSelected === undefined) yield block;
+      else if (isSelected.includes(true)) yield block.map((values) => values.filter((_, row) => isSelected[row]));
     }
   }
 }

@@ -33,6 +33,9 @@ const NEWER_CHECKPOINT = /\/\d{20}\.checkpoint\.[\da-f-]{36}\./;
  * Unlike `commitInfo`, such an action survives other programs' checkpoints.
  */
 const ROW_COUNT = 'vouchsafe-rows';
+/** In the same way, we store the version of the last commit that has changed the table's revisions (revisions.ts). */
+const REVISED = 'vouchsafe-revised';
+export const revisedAt = (version: number): Action => ({ txn: { appId: REVISED, version: BigInt(version) } });
 /** At most this many of the log's newest files are replayed, because a table with many machines can have millions. */
 const NEWEST_FILES = 20_000;
 
@@ -93,6 +96,11 @@ export class DeltaLog {
     const rows = this.#transactions.get(ROW_COUNT)?.txn?.version;
     if (rows === undefined) return undefined;
     return rows < 0n ? null : Number(rows);
+  }
+
+  /** The version that {@link revisedAt} has stored, or -1. Undefined if the log has none of our `txn` actions. */
+  get lastRevising(): number | undefined {
+    return this.#transactions.has(ROW_COUNT) ? Number(this.#transactions.get(REVISED)?.txn?.version ?? -1) : undefined;
   }
 
   /** Returns the action that records the new row count. Each of Vouchsafe's commits must include it. */

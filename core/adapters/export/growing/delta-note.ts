@@ -12,6 +12,7 @@ import { LOG } from './delta-log.ts';
 import { jsonLines } from './files.ts';
 import { listingsShape } from './machine-listings.ts';
 import { FilePeriods } from './machine-periods.ts';
+import { notedRevisions } from './revisions.ts';
 import { runShape } from './shapes.ts';
 import type { StoredFile, TableStore } from './store.ts';
 
@@ -42,6 +43,10 @@ const noteShape = z.object({
   files: z.record(z.string(), z.object({ sha256: z.string().nullable(), runs: runsShape })),
   /** The listings from which each machine's periods came, by the machine's key. */
   machines: z.record(z.string(), listingsShape).optional(),
+  /** The fleet's setting. A fleet that is created again for this table starts with it. */
+  replacesPeriods: z.boolean().optional(),
+  /** The revisions that `files` hold, and those of lost periods. */
+  revisions: notedRevisions.optional(),
 });
 export type Note = z.infer<typeof noteShape>;
 

@@ -7,15 +7,17 @@ import { randomUUID } from 'node:crypto';
 import type { AppError } from '../../../base/app-error.ts';
 import { decodeCommit } from './delta-actions.ts';
 import { commitName, DeltaLog, LOG, ownInfo } from './delta-log.ts';
-import { readNote } from './delta-note.ts';
+import { type Note, readNote } from './delta-note.ts';
 import { acceptsFiles } from './delta-schema.ts';
-import { DeltaTable, type TableState } from './delta-table.ts';
+import { DeltaTable } from './delta-table.ts';
+import type { TableState } from './delta-writer.ts';
 import { Inventory } from './inventory.ts';
 import { LogCleanup } from './log-cleanup.ts';
 import { ORIGINS, Origins } from './origins.ts';
 import { changedByOthers, holdsOtherData, keepsChanging, StaleTable } from './refusals.ts';
 import { ReplacedFiles } from './replaced-files.ts';
-import { contentIdOf, type GrowingTable, type Purpose } from './shapes.ts';
+import { Revisions } from './revisions.ts';
+import { contentIdOf, type GrowingTable, machineKey, type Purpose } from './shapes.ts';
 import { lookUp, type StoredFile, type TableAccess, type TableStore } from './store.ts';
 
 const ATTEMPTS_MAX = 5;
@@ -94,11 +96,27 @@ async function readTableState(access: TableAccess): Promise<TableState | Refused
   if (log.version < 0 ? !isEmpty : !log.isComplete && log.damaged.size === 0) log.damaged.add(LOG);
   const inSubfolders = log.files.keys().filter((name) => name.includes('/'));
   for (const [name, file] of await lookUp(store, inSubfolders)) storedFiles.set(name, file);
-  const inventory = await Inventory.take(access, { log, listing: storedFiles, note, columns });
-  inventory.isNoteOutdated ||= !isIntact;
-  const replaced = new ReplacedFiles(log, inventory);
   const origins = await Origins.read(store, log);
+  const revisions = await readRevisions(store, log, note, origins);
+  const inventory = await Inventory.take(access, { log, listing: storedFiles, note, columns, revisions });
+  inventory.isNoteOutdated ||= !isIntact || revisions.commit !== (note?.revisions?.commit ?? -1);
+  const replaced = new ReplacedFiles(log, inventory);
   return { snapshotId: randomUUID(), log, inventory, replaced, origins, cleanup: new LogCleanup(log, origins), columns, note };
+}
+
+/** Reads the note's revisions, and adds those of later commits. Marks the log as damaged if it lacks a revision that the note has. */
+async function readRevisions(store: TableStore, log: DeltaLog, note: Note | undefined, origins: Origins): Promise<Revisions> {
+  const revisions = new Revisions(note?.revisions);
+  const committed = log.lastRevising ?? revisions.commit;
+  if (committed > revisions.commit) {
+    for await (const { machine, period, revision, empty } of origins.search(store, /"revision":[1-9]/, revisions.commit + 1))
+      revisions.raise([machineKey(machine), period], revision, empty);
+    revisions.commit = committed;
+  } else if (committed < revisions.commit && log.isComplete) {
+    log.isComplete = false;
+    log.damaged.add(commitName(log.version + 1));
+  }
+  return revisions;
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import { DAY_MS } from '../../../base/durations.ts';
-import type { Action } from './delta-actions.ts';
+import type { Action, MetaData } from './delta-actions.ts';
 
 type Table = Pick<Action, 'metaData'>;
 
@@ -27,9 +27,15 @@ export function fileRetentionMs(table: Table): number {
   return text === undefined ? REPLACED_MS : Math.max(HOUR_MS, intervalMs(text));
 }
 
-/** Returns how long commits are kept. This is infinite unless the user has set a retention time. */
+/** Returns how long commits are kept. This is infinite unless the table has a retention time. */
 export function logRetentionMs(table: Table): number {
   return propertyOf(table, 'enableExpiredLogCleanup') === 'false' ? Infinity : intervalMs(propertyOf(table, 'logRetentionDuration') ?? '');
+}
+
+/** Limits the log to Delta's usual 30 days. Returns `metaData` itself if it has a retention time. */
+export function withLogRetention(metaData: MetaData): MetaData {
+  if (propertyOf({ metaData }, 'logRetentionDuration') !== undefined) return metaData;
+  return { ...metaData, configuration: { ...metaData.configuration, 'delta.logRetentionDuration': 'interval 30 days' } };
 }
 
 /**

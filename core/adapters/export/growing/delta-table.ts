@@ -3,79 +3,57 @@
  * A feed is a machine's readings, sold one period (such as an hour) at a time, and a delivery is one bought period.
  * A feed is identified by its listing, its entry in the catalogue. A fleet's table holds the feeds of many machines.
  * The "note" is our own metadata file in the table (delta-note.ts).
- * Invariants: a file is complete before its commit.
- * The state in memory changes only after the store has changed, so it stays valid after a failure.
  */
-import { randomUUID } from 'node:crypto';
-import type { Table } from '../../../dataset/table/table.ts';
+import type { RevisionRun } from '../../../sharing/channels/acknowledgement.ts';
+import type { HeldRevision } from '../../../sharing/channels/receiver-rules.ts';
 import type { PeriodSet } from '../../../sharing/listings/period-set.ts';
-import { systemClock } from '../../system/system-clock.ts';
-import { valuesOf } from '../parquet.ts';
-import { assertFits, fitToColumns, fleetColumns, type HeldColumn, widenColumns } from './columns.ts';
+import { fleetColumns } from './columns.ts';
 import { filesToMerge } from './compaction.ts';
-import { type Block, DamagedFile, type DataFile, hasWholePeriods, mergedFileName, rowsOf, writeDataFile } from './data-files.ts';
-import type { Action } from './delta-actions.ts';
-import type { DeltaLog } from './delta-log.ts';
-import { NOTE, type Note, notedFiles, writeNote } from './delta-note.ts';
+import type { DataFile } from './data-files.ts';
+import { additionsOf, commitAdditions, originOf } from './delta-deliveries.ts';
+import { DeltaHoldings } from './delta-holdings.ts';
 import { isAppendOnly } from './delta-properties.ts';
-import { acceptsFiles, emptyMetaData, PROTOCOL, withColumns } from './delta-schema.ts';
-import type { Inventory } from './inventory.ts';
-import type { LogCleanup } from './log-cleanup.ts';
-import { listingOf, otherNameOf, withPeriod } from './machine-listings.ts';
+import { acceptsFiles, withColumns } from './delta-schema.ts';
+import { DeltaWriter, type TableState } from './delta-writer.ts';
+import { otherNameOf } from './machine-listings.ts';
 import { FilePeriods } from './machine-periods.ts';
-import type { Origins } from './origins.ts';
-import { appendOnly, changedByOthers, StaleTable } from './refusals.ts';
-import type { ReplacedFiles } from './replaced-files.ts';
-import {
-  type CompactChoice,
-  contentIdOf,
-  type GrowingTable,
-  machineKey,
-  type PaidDelivery,
-  periodFileName,
-  type WithReceived,
-} from './shapes.ts';
+import { appendOnly, changedByOthers } from './refusals.ts';
+import type { Batch, CompactChoice, GrowingTable, PaidDelivery, PeriodState, WithReceived } from './shapes.ts';
 import type { TableAccess } from './store.ts';
 
-/** The number of commits between two checkpoints. A reader must open the last checkpoint and every commit after it. */
-const CHECKPOINT_COMMITS = { usual: 100, max: 500 };
-/**
- * A large table gets checkpoints less often: it waits one commit for every 100 files.
- * This limits the average cost of checkpoints per delivery.
- */
-const CHECKPOINT_FILES = 100;
-
-/** The state of a table that this process caches between calls. */
-export interface TableState {
-  readonly snapshotId: string;
-  readonly log: DeltaLog;
-  readonly inventory: Inventory;
-  readonly replaced: ReplacedFiles;
-  readonly origins: Origins;
-  readonly cleanup: LogCleanup;
-  columns: readonly HeldColumn[];
-  note: Note | undefined;
-}
-
 export class DeltaTable implements GrowingTable {
-  compact: boolean;
   readonly snapshotId: string;
   readonly periods: PeriodSet;
   readonly #access: TableAccess;
   readonly #state: TableState;
   readonly #machine: string;
+  readonly #holdings: DeltaHoldings;
+  readonly #writer: DeltaWriter;
 
   /** @throws AppError `TABLE_APPEND_ONLY` if the table is append-only, but needs a repair that would remove files */
   constructor(access: TableAccess, state: TableState) {
     this.#access = access;
     this.#state = state;
-    this.#machine = machineKey(access.target.fleet?.machine);
-    this.compact = state.note?.compact ?? access.target.compact;
+    this.#holdings = new DeltaHoldings(state, access.target);
+    this.#writer = new DeltaWriter(access, state);
+    this.#machine = this.#holdings.machine;
     this.snapshotId = state.snapshotId;
     this.periods = state.inventory.periods.of(this.#machine);
     const [damaged] = this.damaged;
     if (damaged !== undefined && isAppendOnly(state.log) && this.#removedByRepair().length > 0)
       throw appendOnly(access.store.location, damaged);
+  }
+
+  get compact(): boolean {
+    return this.#writer.compact;
+  }
+
+  get isAppendOnly(): boolean {
+    return isAppendOnly(this.#state.log);
+  }
+
+  get replacesPeriods(): boolean {
+    return this.#state.note?.replacesPeriods ?? false;
   }
 
   get damaged(): string[] {
@@ -91,9 +69,22 @@ export class DeltaTable implements GrowingTable {
     return otherNameOf(Object.values(this.#state.note?.machines ?? {}), this.#access.target);
   }
 
-  isFromOtherListing(period: number): boolean {
-    const listings = this.#state.note?.machines?.[this.#machine];
-    return listings !== undefined && listingOf(listings, period) !== this.#access.target.listingId;
+  stateOf(period: number, revision: number): PeriodState {
+    return this.#holdings.stateOf(period, revision);
+  }
+
+  isMerged(period: number): boolean {
+    return this.periods.has(period) && !this.#state.inventory.files.has(this.#holdings.fileNameOf(period));
+  }
+
+  runs(): RevisionRun[] {
+    return this.#holdings.runs();
+  }
+
+  async originOf(period: number): Promise<HeldRevision> {
+    const { store, target } = this.#access;
+    const revision = this.#holdings.revisionOf(period);
+    return { revision, root: await this.#state.origins.rootOf(store, target.listingId, period, revision) };
   }
 
   lastOfOtherFeeds(): number {
@@ -109,7 +100,7 @@ export class DeltaTable implements GrowingTable {
 
   async filesOf(period: number): Promise<string[]> {
     const { inventory } = this.#state;
-    const own = periodFileName(period, this.#machine);
+    const own = this.#holdings.fileNameOf(period);
     const holds = (name: string) => inventory.files.get(name)?.periods.has([this.#machine, period]);
     const names = inventory.listing.has(own) ? [own] : inventory.filesAround(this.#own([period])).filter(holds);
     await inventory.requireUnchanged(this.#access.store, names);
@@ -118,11 +109,11 @@ export class DeltaTable implements GrowingTable {
 
   async choose(compact: CompactChoice): Promise<void> {
     const { isNew } = this;
-    if (typeof compact === 'boolean') this.compact = compact;
-    else if (compact === 'if-new' && isNew) this.compact = true;
+    if (typeof compact === 'boolean') this.#writer.compact = compact;
+    else if (compact === 'if-new' && isNew) this.#writer.compact = true;
     if (!isNew || this.#state.note !== undefined) {
       await this.#repair();
-      await this.#saveNote();
+      await this.#writer.saveNote();
     }
     if (!isNew && this.#access.target.fleet !== undefined) await this.#addFleetColumns();
   }
@@ -138,21 +129,30 @@ export class DeltaTable implements GrowingTable {
     if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
     if (!log.metaData || withColumns(log.metaData, columns) === log.metaData) return;
     this.#state.columns = columns;
-    await this.#saveNote();
-    await this.#commit({ operation: 'ADD COLUMNS' }, [], []);
+    await this.#writer.saveNote();
+    await this.#writer.commit({ operation: 'ADD COLUMNS' }, [], []);
   }
 
   async add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void> {
     await this.#repair();
-    for (const delivery of deliveries) await withReceived(delivery.offerId, (table) => this.#append(delivery, table));
-    await this.#checkpointAfter(CHECKPOINT_COMMITS.usual);
+    for (const addition of additionsOf(this.#state, [{ target: this.#access.target, deliveries }]))
+      await commitAdditions(this.#writer, [addition], originOf(addition), withReceived);
+    await this.#writer.checkpointAfter();
+  }
+
+  async addBatch(batch: Batch, withReceived: WithReceived): Promise<void> {
+    const additions = additionsOf(this.#state, batch);
+    if (additions.length === 0) return;
+    await this.#repair();
+    await commitAdditions(this.#writer, additions, { deliveries: additions.map(originOf) }, withReceived);
+    await this.#writer.checkpointAfter();
   }
 
   needsUpkeep(): boolean {
     const { log, replaced, origins, cleanup } = this.#state;
     if (this.damaged.length > 0) return true;
     if (log.version < 0) return false;
-    if (this.#isNoteOutdated() || origins.isDue || cleanup.isDue) return true;
+    if (this.#writer.isNoteOutdated || origins.isDue || cleanup.isDue) return true;
     return this.#filesToMerge().length > 0 || replaced.expired(this.compact).length > 0;
   }
 
@@ -163,51 +163,13 @@ export class DeltaTable implements GrowingTable {
     await replaced.delete(this.#access, this.compact);
     const sources = this.#filesToMerge();
     if (sources.length > 0) await this.#merge(sources);
-    if (this.#isNoteOutdated()) await this.#saveNote();
+    if (this.#writer.isNoteOutdated) await this.#writer.saveNote();
     if (origins.isDue) await origins.copy(this.#access.store);
     if (cleanup.isDue) await cleanup.step(this.#access.store);
   }
 
   #own(periods: readonly number[]): FilePeriods {
     return FilePeriods.of(periods.map((period) => [this.#machine, period]));
-  }
-
-  async #append({ offerId: offer, period, root, terms, ownerName, check }: PaidDelivery, table: Table): Promise<void> {
-    const { store, target } = this.#access;
-    const { log } = this.#state;
-    const machine = target.fleet?.machine ?? undefined;
-    if (target.fleet) await assertFits(target, machine, table);
-    const columns = target.fleet
-      ? fleetColumns(this.#state.columns, target)
-      : await widenColumns(this.#state.columns, target.columns, table);
-    if (!acceptsFiles(log, columns)) throw changedByOthers(store.location);
-    this.#state.columns = columns;
-    if (machine !== undefined) await this.#noteListing(machine, period);
-    // Save the note before the data file, because a lost log is rebuilt with the help of the note.
-    if (this.#isNoteOutdated()) await this.#saveNote();
-    const blocks = valuesOf({ ...fitToColumns(table, columns, { machine, check }), long: [] }, { doubles: true });
-    const file = await this.#write(periodFileName(period, this.#machine), this.#own([period]), blocks);
-    const info = {
-      operation: 'WRITE',
-      operationParameters: { mode: 'Append' },
-      isBlindAppend: true,
-      listing: target.listingId,
-      machine,
-      period,
-      offer,
-      root,
-      terms,
-      ownerName,
-    };
-    await this.#commit(info, [], [file]);
-  }
-
-  async #noteListing(name: string, period: number): Promise<void> {
-    const { listingId } = this.#access.target;
-    const machines = this.#state.note?.machines;
-    const known = machines?.[this.#machine];
-    const listings = known === undefined ? { name, current: listingId, earlier: {} } : withPeriod(known, this.periods, listingId, period);
-    if (listings !== known) await this.#saveNote({ ...machines, [this.#machine]: listings });
   }
 
   #removedByRepair(): string[] {
@@ -222,17 +184,17 @@ export class DeltaTable implements GrowingTable {
     const { files, damaged, partial, listing } = inventory;
     if (this.damaged.length === 0) return;
     const added = [...files.values()].filter(({ stored }) => !log.files.has(stored.name));
-    for (const [file, kept] of partial) if (kept.size > 0) added.push(await this.#rewrite([file], kept));
+    for (const [file, kept] of partial) if (kept.size > 0) added.push(await this.#writer.rewrite([file], kept));
     // A damaged file may be the last copy of its rows, so we give it a hidden name instead of deleting it.
     for (const name of [...damaged].filter((each) => listing.has(each) && !each.includes('/'))) {
       await store.rename(name, `.vouchsafe-${name}.damaged`);
       inventory.forget(name);
     }
-    await this.#commit({ operation: 'FSCK' }, this.#removedByRepair(), added);
+    await this.#writer.commit({ operation: 'FSCK' }, this.#removedByRepair(), added, { revises: inventory.revisions.hasAny });
     damaged.clear();
     partial.clear();
     if (log.damaged.size > 0) await log.checkpoint(store, listing);
-    await this.#saveNote();
+    await this.#writer.saveNote();
   }
 
   #filesToMerge(): DataFile[] {
@@ -241,93 +203,7 @@ export class DeltaTable implements GrowingTable {
   }
 
   async #merge(sources: readonly DataFile[]): Promise<void> {
-    const merged = await this.#rewrite(sources, FilePeriods.of(sources.values().flatMap(({ periods }) => periods.values())));
-    const removed = sources.map(({ stored }) => stored.name);
-    try {
-      await this.#commit({ operation: 'OPTIMIZE' }, removed, [merged]);
-    } catch (error) {
-      // Make the next clean-up search for the uncommitted file. Otherwise each retry would add one more file to a disk that may be full.
-      this.#state.replaced.searchedMs = 0;
-      throw error;
-    }
-    if (this.#filesToMerge().length === 0) await this.#checkpointAfter(1);
-  }
-
-  /** Copies the rows of `periods` into a new file. */
-  async #rewrite(sources: readonly DataFile[], periods: FilePeriods): Promise<DataFile> {
-    const { inventory, columns } = this.#state;
-    const names = sources.map(({ stored }) => stored.name);
-    await inventory.requireUnchanged(this.#access.store, names);
-    const name = names.every(hasWholePeriods) ? mergedFileName(periods) : `part-${randomUUID()}.parquet`;
-    try {
-      return await this.#write(name, periods, rowsOf(this.#access, sources, columns, periods));
-    } catch (error) {
-      if (!(error instanceof DamagedFile)) throw error;
-      inventory.markDamaged(error.file);
-      throw new StaleTable();
-    }
-  }
-
-  async #write(name: string, periods: FilePeriods, blocks: AsyncIterable<Block>): Promise<DataFile> {
-    const file = await writeDataFile(this.#access.store, { name, periods }, this.#state.columns, blocks);
-    this.#state.inventory.listing.set(name, file.stored);
-    return file;
-  }
-
-  async #commit(info: { readonly operation: string }, removed: readonly string[], added: readonly DataFile[]): Promise<void> {
-    const { store, target } = this.#access;
-    const { log, inventory, columns } = this.#state;
-    const timestamp = systemClock.nowMs();
-    const dataChange = info.operation !== 'OPTIMIZE';
-    const metaData = withColumns(log.metaData ?? emptyMetaData(timestamp), columns);
-    const vouchsafe = { version: log.version + 1, tableId: metaData.id, createdTime: metaData.createdTime, columns };
-    const owner = target.fleet ? { fleet: target.fleet.tableId } : { listing: target.listingId };
-    const actions: Action[] = [{ commitInfo: { timestamp, ...info, engineInfo: 'Vouchsafe', ...owner, vouchsafe } }];
-    if (!log.protocol) actions.push({ protocol: PROTOCOL });
-    if (metaData !== log.metaData) actions.push({ metaData });
-    const removedEntries = removed.flatMap((name) => log.files.get(name) ?? []);
-    const addedEntries = added.map(({ add }) => ({ ...add, dataChange }));
-    actions.push(log.rowCountAfter(removedEntries, addedEntries));
-    // Write the removals before the additions, so a truncated commit cannot duplicate rows.
-    for (const { path, size, partitionValues } of removedEntries) {
-      // Readers of Delta's change data feed need the size.
-      const remove = { path, deletionTimestamp: timestamp, dataChange, extendedFileMetadata: true, partitionValues, size };
-      actions.push({ remove });
-    }
-    for (const add of addedEntries) actions.push({ add });
-    await log.commit(store, actions);
-    for (const name of removed) inventory.exclude(name);
-    for (const file of added) inventory.include(file);
-  }
-
-  async #checkpointAfter(commits: number): Promise<void> {
-    const { log, inventory } = this.#state;
-    const commitsForTableSize = Math.min(CHECKPOINT_COMMITS.max, (log.files.size + log.tombstones.size) / CHECKPOINT_FILES);
-    if (log.version - log.checkpointVersion < Math.max(commits, commitsForTableSize)) return;
-    await this.#saveNote();
-    await log.checkpoint(this.#access.store, inventory.listing);
-  }
-
-  #isNoteOutdated(): boolean {
-    const { inventory, columns, note } = this.#state;
-    return inventory.isNoteOutdated || columns.length !== note?.columns.length;
-  }
-
-  async #saveNote(machines = this.#state.note?.machines): Promise<void> {
-    const { store, target } = this.#access;
-    const { log, inventory, columns } = this.#state;
-    const note: Note = {
-      version: 1,
-      listing: contentIdOf(target),
-      compact: this.compact,
-      columns: [...columns],
-      rows: log.version >= 0 && log.committedRows === undefined ? log.rows : null,
-      checkedMs: inventory.checkedMs,
-      files: notedFiles(inventory.files),
-      machines,
-    };
-    inventory.listing.set(NOTE, await writeNote(store, note));
-    inventory.isNoteOutdated = false;
-    this.#state.note = note;
+    await this.#writer.rearrange(sources, [FilePeriods.of(sources.values().flatMap(({ periods }) => periods.values()))]);
+    if (this.#filesToMerge().length === 0) await this.#writer.checkpointAfter(1);
   }
 }

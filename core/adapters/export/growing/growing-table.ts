@@ -8,10 +8,24 @@ import { dirname } from 'node:path';
 import { isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { isCsvPath } from '../../../operations/destination.ts';
+import type { RevisionRun } from '../../../sharing/channels/acknowledgement.ts';
+import type { HeldRevision } from '../../../sharing/channels/receiver-rules.ts';
 import { writeFailure } from '../../system/atomic-file.ts';
 import { folderStore } from './folder-store.ts';
 import { holdsOtherData } from './refusals.ts';
-import type { CompactChoice, GrowingTable, GrowingTarget, Holdings, PaidDelivery, Purpose, TableStatus, WithReceived } from './shapes.ts';
+import type {
+  Batch,
+  CompactChoice,
+  GrowingTable,
+  GrowingTarget,
+  Holdings,
+  PaidDelivery,
+  PeriodState,
+  Purpose,
+  TableStatus,
+  WantedPeriod,
+  WithReceived,
+} from './shapes.ts';
 
 /**
  * Prepares a table that was chosen as a destination: checks that it can be written, and sets whether its small files are merged.
@@ -33,15 +47,41 @@ export function checkTable(target: GrowingTarget, signal?: AbortSignal): Promise
 }
 
 /** Reports which of `periods` the table lacks, without creating or repairing it. The periods of a damaged file count as missing. */
-export function deliveriesHeld(target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
+export function deliveriesHeld(target: GrowingTarget, periods: readonly WantedPeriod[], signal?: AbortSignal): Promise<Holdings> {
   return withOpenTable(target, 'read', signal, async (table) => {
-    const isHeld = (period: number) => table.periods.has(period) && !table.isFromOtherListing(period);
-    await table.verify(periods.filter(isHeld));
-    const missing = periods.filter((period) => !isHeld(period));
-    const taken = missing.filter((period) => table.periods.has(period));
-    const ofMachine = { otherName: table.otherName(), lastOfOtherFeeds: table.lastOfOtherFeeds() };
-    return { ...statusOf(table), ...ofMachine, held: table.periods.size, missing, taken, isNew: table.isNew };
+    const found: Record<PeriodState, number[]> = { held: [], absent: [], taken: [], outdated: [], superseded: [] };
+    const missing: number[] = [];
+    for (const wanted of periods) {
+      const [period, revision] = typeof wanted === 'number' ? [wanted, 0] : wanted;
+      const state = table.stateOf(period, revision);
+      found[state].push(period);
+      if (state !== 'held') missing.push(period);
+    }
+    await table.verify(found.held);
+    return {
+      ...statusOf(table),
+      held: table.periods.size,
+      missing,
+      taken: found.taken,
+      outdated: found.outdated,
+      merged: found.outdated.filter((period) => table.isMerged(period)),
+      superseded: found.superseded,
+      otherName: table.otherName(),
+      lastOfOtherFeeds: table.lastOfOtherFeeds(),
+      isNew: table.isNew,
+      replacesPeriods: table.replacesPeriods,
+    };
   });
+}
+
+/** Returns the periods that the table has from the target's listing, with their revisions. */
+export function deliveryRuns(target: GrowingTarget, signal?: AbortSignal): Promise<RevisionRun[]> {
+  return withOpenTable(target, 'read', signal, async (table) => table.runs());
+}
+
+/** Returns the revision and root of a period, or null if the table does not have it from the target's listing. */
+export function deliveryOrigin(target: GrowingTarget, period: number, signal?: AbortSignal): Promise<HeldRevision | null> {
+  return withOpenTable(target, 'read', signal, async (table) => (table.stateOf(period, 0) === 'held' ? table.originOf(period) : null));
 }
 
 /** Returns the names of existing files with the rows of a period. There are none if the table lacks it. */
@@ -50,8 +90,8 @@ export function deliveryFiles(target: GrowingTarget, period: number, signal?: Ab
 }
 
 /**
- * Adds the deliveries whose periods the table lacks. The caller must have checked each delivery with `matchesDelivery`, and also with
- * `misfitColumn` if the table collects a fleet of machines.
+ * Adds the deliveries that the table lacks, each in a commit of its own. The caller must have checked each delivery with
+ * `matchesDelivery`, and also with `misfitColumn` if the table collects a fleet of machines.
  */
 export function addDeliveries(
   target: GrowingTarget,
@@ -61,13 +101,27 @@ export function addDeliveries(
 ): Promise<void> {
   return withOpenTable(target, 'write', signal, async (table) => {
     await table.verify(deliveries.map(({ period }) => period).filter((period) => table.periods.has(period)));
-    const lacking = new Map(deliveries.filter(({ period }) => !table.periods.has(period)).map((delivery) => [delivery.period, delivery]));
-    if (lacking.size === 0) return;
-    await table.add([...lacking.values()], (offerId, work) => {
-      signal?.throwIfAborted();
-      return withReceived(offerId, work);
-    });
+    const lacking = deliveries.filter(({ period, revision = 0 }) => ['absent', 'outdated'].includes(table.stateOf(period, revision)));
+    const byPeriod = new Map(lacking.map((delivery) => [delivery.period, delivery]));
+    if (byPeriod.size > 0) await table.add([...byPeriod.values()], cancellable(withReceived, signal));
   });
+}
+
+/** Like {@link addDeliveries}, but one commit takes the deliveries of several machines of a fleet. */
+export function addBatch(batch: Batch, withReceived: WithReceived, signal?: AbortSignal): Promise<void> {
+  const first = batch[0]?.target;
+  assert(first !== undefined && batch.every(({ target }) => target.path === first.path), 'a batch is for one table');
+  return withOpenTable(first, 'write', signal, (table) => {
+    assert(table.addBatch !== undefined, 'a fleet has a Delta table');
+    return table.addBatch(batch, cancellable(withReceived, signal));
+  });
+}
+
+function cancellable(withReceived: WithReceived, signal: AbortSignal | undefined): WithReceived {
+  return (offerId, work) => {
+    signal?.throwIfAborted();
+    return withReceived(offerId, work);
+  };
 }
 
 /** Takes damaged files out of the table, and does one step of its compaction and clean-up. */
@@ -76,8 +130,8 @@ export function maintainTable(target: GrowingTarget, signal?: AbortSignal): Prom
 }
 
 function statusOf(table: GrowingTable): TableStatus {
-  const { snapshotId, damaged, compact } = table;
-  return { snapshotId, damaged, compact, needsUpkeep: table.needsUpkeep() };
+  const { snapshotId, damaged, compact, isAppendOnly } = table;
+  return { snapshotId, damaged, compact, isAppendOnly, needsUpkeep: table.needsUpkeep() };
 }
 
 async function withOpenTable<Result>(

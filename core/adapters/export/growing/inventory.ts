@@ -4,13 +4,24 @@
  * To avoid reading every file, it uses their names and the "note", our metadata file in the table. It writes nothing.
  */
 import type { HeldColumn } from './columns.ts';
-import { type Content, type DataFile, hashOf, hasWholePeriods, isMerged, isPeriodFile, periodsInName, scanFile } from './data-files.ts';
+import {
+  type Content,
+  type DataFile,
+  hashOf,
+  hasWholePeriods,
+  isMerged,
+  isPeriodFile,
+  periodsInName,
+  revisionInName,
+  scanFile,
+} from './data-files.ts';
 import type { Add } from './delta-actions.ts';
 import type { DeltaLog } from './delta-log.ts';
 import { NOTE, type Note, notedContents } from './delta-note.ts';
 import { rowsIn } from './delta-schema.ts';
-import { FilePeriods, MachinePeriods } from './machine-periods.ts';
+import { type FilePeriods, type MachinePeriod, MachinePeriods } from './machine-periods.ts';
 import { StaleTable } from './refusals.ts';
+import type { Revisions } from './revisions.ts';
 import { periodFileName } from './shapes.ts';
 import { PAGE_FILES, requireUnchanged, type StoredFile, type TableAccess, type TableStore } from './store.ts';
 
@@ -26,6 +37,7 @@ interface FoundTable {
   readonly listing: Map<string, StoredFile>;
   readonly note: Note | undefined;
   readonly columns: readonly HeldColumn[];
+  readonly revisions: Revisions;
 }
 
 export class Inventory {
@@ -39,8 +51,9 @@ export class Inventory {
   readonly partial = new Map<DataFile, FilePeriods>();
   /** The periods that have all their rows in sound files. */
   readonly periods = new MachinePeriods();
+  readonly revisions: Revisions;
   checkedMs: number;
-  /** Whether saving the note again would spare us from reading some files next time. */
+  /** Whether the note lacks a revision, or saving it again would spare us from reading some files next time. */
   isNoteOutdated = false;
   readonly #log: DeltaLog;
   readonly #columns: readonly HeldColumn[];
@@ -50,7 +63,8 @@ export class Inventory {
   /** The names of the files that `checkPage` still has to check in this round, in ascending order. */
   #unchecked: string[] = [];
 
-  private constructor(location: string, { log, listing, note, columns }: FoundTable) {
+  private constructor(location: string, { log, listing, note, columns, revisions }: FoundTable) {
+    this.revisions = revisions;
     this.listing = listing;
     this.checkedMs = note?.checkedMs ?? 0;
     this.#log = log;
@@ -64,6 +78,8 @@ export class Inventory {
 
   static async take(access: TableAccess, table: FoundTable): Promise<Inventory> {
     const inventory = new Inventory(access.store.location, table);
+    for (const name of (table.log.isComplete ? table.log.files : table.listing).keys())
+      if (revisionInName(name) > 0) for (const period of periodsInName(name).values()) table.revisions.raise(period, revisionInName(name));
     await (table.log.isComplete ? inventory.#followLog(access) : inventory.#salvage(access));
     return inventory;
   }
@@ -106,7 +122,9 @@ export class Inventory {
 
   /** Returns the table's files that hold one of these periods, and possibly others of the same time. */
   filesAround(wanted: FilePeriods): string[] {
-    const names = wanted.values().map(([machine, period]) => periodFileName(period, machine));
+    const names = wanted
+      .values()
+      .map(([machine, period]) => periodFileName(period, machine, this.revisions.of([machine, period]).revision));
     const found = [...names.filter((name) => this.files.has(name))];
     if (found.length === wanted.size) return found;
     for (const [name, { periods }] of this.files)
@@ -114,8 +132,20 @@ export class Inventory {
     return found;
   }
 
+  /** Whether the table has all rows of a period. A corrected period may have none. */
+  holds(period: MachinePeriod): boolean {
+    return this.periods.has(period) || this.revisions.of(period).isEmpty;
+  }
+
   covers(periods: FilePeriods): boolean {
-    return periods.values().every((period) => this.periods.has(period));
+    return periods.values().every((period) => this.holds(period));
+  }
+
+  /** Whether this is the file of one delivery, which a revision has replaced. */
+  isSuperseded(name: string): boolean {
+    return periodsInName(name)
+      .values()
+      .some((period) => !this.#isNewest(name, period));
   }
 
   /**
@@ -154,7 +184,10 @@ export class Inventory {
       for (const [machine, period] of periods.values()) this.periods.of(machine).delete(period);
     for (const file of foreign.filter(({ periods }) => !this.covers(periods))) {
       this.files.delete(file.stored.name);
-      this.partial.set(file, FilePeriods.of(file.periods.values().filter((period) => this.periods.has(period))));
+      this.partial.set(
+        file,
+        file.periods.filter((period) => this.periods.has(period)),
+      );
     }
   }
 
@@ -163,27 +196,43 @@ export class Inventory {
     // Use another program's files only if all are intact, because a period may be spread over them.
     const foreign: (DataFile | null)[] = [];
     for (const name of this.#noted.keys()) if (!hasWholePeriods(name)) foreign.push(await this.#soundFile(access, name));
-    if (foreign.every((file) => file !== null)) for (const file of foreign) this.include(file);
+    if (foreign.every((file) => file !== null)) for (const file of foreign) this.#keep(file, this.#newestIn(file));
     const names = [...this.listing.keys()];
     const merged = names.filter((name) => isMerged(name) && !this.#log.tombstones.has(name));
     await this.#salvageFrom(access, merged);
-    const single = names.filter((name) => isPeriodFile(name) && !this.covers(periodsInName(name)));
+    const single = names.filter((name) => isPeriodFile(name) && !this.isSuperseded(name) && !this.covers(periodsInName(name)));
     await this.#salvageFrom(access, single);
   }
 
   async #salvageFrom(access: TableAccess, names: readonly string[]): Promise<void> {
-    const sound: DataFile[] = [];
+    const sound: { file: DataFile; newest: FilePeriods }[] = [];
     for (const name of names) {
       const file = await this.#soundFile(access, name);
       if (file === null) this.damaged.add(name);
-      else sound.push(file);
+      else sound.push({ file, newest: this.#newestIn(file) });
     }
-    for (const file of sound.sort((left, right) => right.periods.size - left.periods.size)) {
-      const lacking = FilePeriods.of(file.periods.values().filter((period) => !this.periods.has(period)));
-      if (lacking.size === file.periods.size) this.include(file);
-      else this.partial.set(file, lacking);
-      this.periods.add(lacking.values());
+    sound.sort((left, right) => right.newest.size - left.newest.size || left.file.periods.size - right.file.periods.size);
+    for (const { file, newest } of sound) {
+      const lacking = newest.filter((period) => !this.periods.has(period));
+      this.#keep(file, lacking);
     }
+  }
+
+  #keep(file: DataFile, periods: FilePeriods): void {
+    if (periods.size === file.periods.size) this.include(file);
+    else this.partial.set(file, periods);
+    this.periods.add(periods.values());
+  }
+
+  #newestIn({ stored, periods }: DataFile): FilePeriods {
+    return periods.filter((period) => this.#isNewest(stored.name, period));
+  }
+
+  /** Whether a file is known, without the log, to have the newest revision of one of its periods. */
+  #isNewest(name: string, period: MachinePeriod): boolean {
+    const { revision } = this.revisions.of(period);
+    if (revision === 0) return true;
+    return isPeriodFile(name) ? revisionInName(name) >= revision : this.#noted.has(name) && this.revisions.wasNoted(period);
   }
 
   /** Checks a file and returns its description, or null if the file is missing or damaged. */

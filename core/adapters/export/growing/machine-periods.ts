@@ -66,6 +66,10 @@ export class FilePeriods {
     return this.runs().some(([key, first, count]) => key === machine && period >= first && period < first + count);
   }
 
+  filter(isKept: (period: MachinePeriod) => boolean): FilePeriods {
+    return FilePeriods.of(this.values().filter(isKept));
+  }
+
   *runs(): Generator<MachineRun> {
     for (const [, machine = '', first, count] of this.text.matchAll(/(\w*):(\d+):(\d+)/g)) yield [machine, Number(first), Number(count)];
   }

@@ -5,30 +5,44 @@
  */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
-import { utf8 } from '../../../base/bytes.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
+import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { COMMIT, commitName, type DeltaLog, LOG, versionOf } from './delta-log.ts';
 import { logRetentionMs } from './delta-properties.ts';
 import { jsonLines } from './files.ts';
-import { lookUp, type TableStore } from './store.ts';
+import { lookUp, type StoredFile, type TableStore } from './store.ts';
 
 /** The folder of the copies. Delta readers skip a folder whose name begins with `_`. So does VACUUM, except in Trino. */
 export const ORIGINS = '_vouchsafe';
 const STEP_COMMITS = 500;
+/** A copy ends early at this size, because one commit can have hundreds of deliveries. */
+const STEP_BYTES = 4 << 20;
 
-const deliveryCommit = z.object({
-  commitInfo: z.object({
-    timestamp: z.int(),
-    machine: z.string().optional(),
-    listing: z.string(),
-    period: z.int(),
-    offer: z.string(),
-    root: z.string(),
-    terms: z.string().nullable(),
-    ownerName: z.string().optional(),
-  }),
+const originShape = z.object({
+  machine: z.string().optional(),
+  listing: z.string(),
+  period: z.int(),
+  offer: z.string(),
+  root: hexOfLength(32),
+  terms: z.string().nullable(),
+  ownerName: z.string().optional(),
+  /** Only a period that was sent without a sale has a revision. */
+  revision: z.int().optional(),
+  empty: z.boolean().optional(),
 });
+export type Origin = z.infer<typeof originShape>;
+
+const commitShape = z.object({ commitInfo: z.looseObject({ timestamp: z.int(), deliveries: z.array(z.unknown()).optional() }) });
+const textOf = (bytes: Uint8Array | null) => new TextDecoder().decode(bytes ?? undefined);
+const parseOrigins = (values: readonly unknown[]) => values.flatMap((value) => originShape.safeParse(value).data ?? []);
+const lastVersionIn = (name: string) => Number(/(\d+)\.json$/.exec(name)?.[1] ?? -1);
+
+function originsInCommit(text: string) {
+  const info = commitShape.safeParse(jsonLines(text.split('\n', 1)[0])[0]).data?.commitInfo;
+  return info === undefined ? [] : parseOrigins(info.deliveries ?? [info]).map((origin) => ({ timestamp: info.timestamp, ...origin }));
+}
 
 /** File names include a hash of the table's id, because after the loss of a whole log the versions restart under a new id. */
 const prefixOf = ({ metaData }: DeltaLog) => `${ORIGINS}/deliveries-${hash('sha256', metaData?.id ?? '').slice(0, 8)}-`;
@@ -51,7 +65,7 @@ export class Origins {
     if (log.version < 0) return origins;
     const prefix = prefixOf(log);
     for await (const { name, modifiedMs } of store.list(`${ORIGINS}/`)) {
-      const last = Number(/(\d+)\.json$/.exec(name)?.[1] ?? -1);
+      const last = lastVersionIn(name);
       if (!name.startsWith(prefix) || last < origins.uncopied) continue;
       // The log may have lost its last commits.
       origins.uncopied = Math.min(last, log.version) + 1;
@@ -68,15 +82,39 @@ export class Origins {
 
   async copy(store: TableStore): Promise<void> {
     const first = await this.#firstUncopied(store);
-    const last = Math.min(this.#log.version, first + STEP_COMMITS - 1);
+    const lastMax = Math.min(this.#log.version, first + STEP_COMMITS - 1);
+    let last = first - 1;
     let lines = '';
-    for (let version = first; version <= last; version++) {
-      const commit = deliveryCommit.safeParse(jsonLines(await store.read(commitName(version)))[0]).data;
-      if (commit !== undefined) lines += `${JSON.stringify({ version, ...commit.commitInfo })}\n`;
+    while (last < lastMax && lines.length < STEP_BYTES) {
+      last++;
+      for (const origin of originsInCommit(textOf(await store.read(commitName(last)))))
+        lines += `${JSON.stringify({ version: last, ...origin })}\n`;
     }
     if (lines !== '') await store.write(originsName(this.#log, first, last), [utf8(lines)]);
     this.uncopied = last + 1;
     if (last === this.#log.version) this.#copiedMs = systemClock.nowMs();
+  }
+
+  /** Returns the root of a delivery, or undefined if its origin is lost. */
+  async rootOf(store: TableStore, listing: string, period: number, revision: number): Promise<Hex | undefined> {
+    for await (const origin of this.search(store, new RegExp(`"period":${period},`)))
+      if (origin.listing === listing && origin.period === period && (origin.revision ?? 0) === revision) return origin.root;
+    return undefined;
+  }
+
+  /**
+   * Yields at least the origins from the version `first` on whose JSON matches `pattern`, beginning with the newest files.
+   * The pattern saves parsing the others, of which a large fleet has millions.
+   */
+  async *search(store: TableStore, pattern: RegExp, first = 0): AsyncGenerator<Origin> {
+    for (let version = this.#log.version; version >= Math.max(first, this.uncopied); version--) {
+      const text = textOf(await store.read(commitName(version)));
+      if (pattern.test(text)) yield* originsInCommit(text);
+    }
+    const copies: StoredFile[] = [];
+    for await (const file of store.list(`${ORIGINS}/`)) if (lastVersionIn(file.name) >= first) copies.push(file);
+    for (const { name } of copies.sort((left, right) => right.modifiedMs - left.modifiedMs))
+      for (const line of textOf(await store.read(name)).split('\n')) if (pattern.test(line)) yield* parseOrigins(jsonLines(line));
   }
 
   /** Skips the commits that are deleted already. */

@@ -1,6 +1,6 @@
 /**
- * Deletes obsolete data files from a subscriber's Delta Lake table: small files that were merged longer ago than the retention time, and
- * leftovers of a crash. Each file holds some periods of a feed, such as hours of readings.
+ * Deletes obsolete data files from a subscriber's Delta Lake table: files that were merged or revised longer ago than the retention time,
+ * and leftovers of a crash. Each file holds some periods of a feed, such as hours of readings.
  * Invariant: a file is deleted only if the table has all its periods in other files.
  */
 import { systemClock } from '../../system/system-clock.ts';
@@ -37,9 +37,11 @@ export class ReplacedFiles {
       const removedMs = tombstones.get(name)?.deletionTimestamp ?? (isMerged(name) ? 0 : modifiedMs);
       return removedMs <= untilMs && !files.has(name) && hasWholePeriods(name) && this.#inventory.mayCover(stored);
     };
-    // If Vouchsafe does not merge this table's files, another program has replaced them.
+    // If Vouchsafe does not merge this table's files, another program has replaced those without a newer revision.
     // We do not delete them, because that program's VACUUM does.
-    const expired = compact || listing.keys().some(isMerged) ? [...listing.values().filter(isExpired).take(STEP_FILES)] : [];
+    const merges = compact || listing.keys().some(isMerged);
+    const isOurs = ({ name }: StoredFile) => merges || this.#inventory.isSuperseded(name);
+    const expired = [...listing.values().filter(isExpired).filter(isOurs).take(STEP_FILES)];
     if (expired.length === 0) this.searchedMs = nowMs;
     return expired;
   }

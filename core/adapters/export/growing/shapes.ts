@@ -10,6 +10,9 @@ import { COLUMNS_MAX, KINDS } from '../../../dataset/table/constants.ts';
 import type { Table } from '../../../dataset/table/table.ts';
 import { bucketAccess, destinationFields } from '../../../operations/destination.ts';
 import { offerIdText, path } from '../../../operations/shapes.ts';
+import type { RevisionRun } from '../../../sharing/channels/acknowledgement.ts';
+import { revisionNumber } from '../../../sharing/channels/data-message.ts';
+import type { HeldRevision } from '../../../sharing/channels/receiver-rules.ts';
 import { cadenceSchema } from '../../../sharing/listings/periods.ts';
 import { checkResults } from '../../../sharing/listings/template-check.ts';
 import { hexOfLength } from '../../../sharing/membership/enrolment.ts';
@@ -47,6 +50,8 @@ export const growingTarget = z.object({
   columns: z.array(listedSeries).max(COLUMNS_MAX),
   /** Whether to add the columns for {@link WrittenCheck} to a fleet's table. Once a table has them, they are always filled. */
   checkColumns: z.boolean().optional(),
+  /** Whether a revision replaces its period's rows. Such a table also limits its log to 30 days. */
+  replacesPeriods: z.boolean().optional(),
   cadence: cadenceSchema,
   /** Whether small files are merged. A setting that is stored in the table takes precedence. */
   compact: z.boolean(),
@@ -69,12 +74,19 @@ export const folded = (name: string) => name.normalize().toLowerCase();
 export const machineKey = (name: string | null | undefined) => (name ? hash('sha256', name).slice(0, 16) : '');
 
 /** Returns the name of the Parquet file that holds one period of one machine. `key` comes from {@link machineKey}. */
-export const periodFileName = (period: number, key = '') => `period-${String(period).padStart(10, '0')}${key && `-${key}`}.parquet`;
+export function periodFileName(period: number, key = '', revision = 0): string {
+  return `period-${String(period).padStart(10, '0')}${key && `-${key}`}${revision > 0 ? `-r${revision}` : ''}.parquet`;
+}
 
 /** A run of consecutive periods: the first period, and their number. */
 export const runShape = z.tuple([z.int(), z.int().min(1).max(1_000_000)]);
 
 export const periodList = z.array(z.int().min(0));
+
+/** A period, or a period with the lowest revision that counts. */
+export const wantedPeriods = z.array(z.union([z.int().min(0), z.tuple([z.int().min(0), revisionNumber])]));
+export type WantedPeriod = z.infer<typeof wantedPeriods>[number];
+export const wantedPeriod = (period: number, revision = 0): WantedPeriod => (revision === 0 ? period : [period, revision]);
 
 export const paidDeliveries = z.array(
   z.object({
@@ -84,9 +96,20 @@ export const paidDeliveries = z.array(
     terms: hexOfLength(32).nullable(),
     ownerName: z.string().max(NAME_LENGTH_MAX).optional(),
     check: writtenCheck.optional(),
+    /** A sold period has none, which counts as 0. */
+    revision: revisionNumber.optional(),
+    /** Whether a correction has left no rows. There is no data to open then. */
+    isEmpty: z.boolean().optional(),
   }),
 );
 export type PaidDelivery = z.infer<typeof paidDeliveries>[number];
+
+/** Deliveries of several machines for one table. */
+export const batchShape = z.array(z.object({ target: growingTarget, deliveries: paidDeliveries.readonly() })).min(1);
+export type Batch = z.infer<typeof batchShape>;
+
+/** What a table has of a wanted revision. {@link Holdings} explains the last three. */
+export type PeriodState = 'held' | 'absent' | 'taken' | 'outdated' | 'superseded';
 
 export interface TableStatus {
   /** Changes whenever the table is read again. While it stays the same, no period was found to be lost. */
@@ -94,6 +117,7 @@ export interface TableStatus {
   /** The names of the table's files that are missing or damaged. */
   readonly damaged: readonly string[];
   readonly compact: boolean;
+  readonly isAppendOnly: boolean;
   /** Whether `maintainTable` has work to do. */
   readonly needsUpkeep: boolean;
 }
@@ -106,6 +130,14 @@ export interface Holdings extends TableStatus {
   readonly missing: readonly number[];
   /** The missing periods for which the table already has this machine's rows from another listing. They cannot be added. */
   readonly taken: readonly number[];
+  /** The missing periods of which the table has an older revision. */
+  readonly outdated: readonly number[];
+  /** The outdated periods whose rows are in a merged file, which is expensive to rewrite. */
+  readonly merged: readonly number[];
+  /** The missing periods of which the table has lost a newer revision. They cannot be added. */
+  readonly superseded: readonly number[];
+  /** Whether the table was last written with `replacesPeriods`. */
+  readonly replacesPeriods: boolean;
   /** Set if the table knows the listing or the machine under another name. Adding its periods would then duplicate rows. */
   readonly otherName: string | null;
   /** The machine's highest period, if any of its periods come from another listing. Otherwise -1. */
@@ -130,9 +162,15 @@ export interface GrowingTable {
   readonly damaged: readonly string[];
   readonly compact: boolean;
   readonly isNew: boolean;
+  readonly isAppendOnly: boolean;
+  readonly replacesPeriods: boolean;
   choose(compact: CompactChoice): Promise<void>;
   otherName(): string | null;
-  isFromOtherListing(period: number): boolean;
+  stateOf(period: number, revision: number): PeriodState;
+  isMerged(period: number): boolean;
+  runs(): RevisionRun[];
+  /** The table must hold the period. */
+  originOf(period: number): Promise<HeldRevision>;
   lastOfOtherFeeds(): number;
   /** Checks that the files of these periods are unchanged. @throws StaleTable */
   verify(periods: readonly number[]): Promise<void>;
@@ -144,4 +182,6 @@ export interface GrowingTable {
   needsUpkeep(): boolean;
   maintain(): Promise<void>;
   add(deliveries: readonly PaidDelivery[], withReceived: WithReceived): Promise<void>;
+  /** A CSV file lacks this method. */
+  addBatch?(batch: Batch, withReceived: WithReceived): Promise<void>;
 }

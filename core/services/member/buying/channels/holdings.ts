@@ -59,7 +59,7 @@ export class Holdings {
 
   /** Records the revisions that the table has and the home lacks, as after a restore of the home. */
   async adoptTable(checks: TemplateChecks): Promise<void> {
-    const inTable = await this.#collector.heldRuns(0);
+    const inTable = await this.#collector.heldRuns();
     const adopted = new PeriodMap(inTable.map(([first, count, revision]) => ({ first, count, value: this.#valueOf(revision, 'adopted') })));
     for (const { first, count, value } of this.#known(0).runs)
       for (const run of adopted.within(first, first + count))

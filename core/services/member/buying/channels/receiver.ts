@@ -155,7 +155,7 @@ export class Receiver {
       first,
       last: limitsOf(snapshot).last,
       firstRevisable: firstRevisable(cadence, new ClockWatch(openHome.home, openHome.clock).trustedMs()),
-      takesRevisions: await collector.takesRevisions(),
+      takesRevisions: await collector.takesRevisions(record),
     };
     const buyer = openHome.keysOf(record.pseudonymIndex).account.address;
     return { snapshot, terms, caller, holdings: new Holdings(openHome, collector, snapshot, buyer, terms.firstRevisable) };

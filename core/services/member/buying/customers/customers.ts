@@ -174,7 +174,7 @@ export class Customers implements Feature<'customer.'> {
       return known;
     }
     if (known !== undefined) await this.#withdraw(known, caller);
-    if (this.#ofFleet(request.name).length === 0) await this.#context.fleets.addCheckColumnsIfNew(request.name);
+    if (this.#ofFleet(request.name).length === 0) await this.#context.fleets.prepareForCustomers(request.name);
     const customer = await this.#create(request, { terms, machinesMax }, known?.record);
     this.#task.wake(POLL_MS);
     await customer.mutex(() => customer.step(true, caller));

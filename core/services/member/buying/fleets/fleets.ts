@@ -94,18 +94,22 @@ export class Fleets implements Feature<'fleet.'> {
   }
 
   /**
-   * Adds the columns that show whether the readings met the template, but only if the fleet's table is still empty, because no program
-   * depends on its layout yet. Returns whether the fleet now has these columns.
+   * Adds the columns that show whether the readings met the template, and lets late readings replace their period.
+   * It does so only if the fleet's table is still empty, because no program depends on it yet.
    */
-  addCheckColumnsIfNew(name: string): Promise<boolean> {
+  prepareForCustomers(name: string): Promise<void> {
     return this.#subscriptions.mutex(async () => {
       const fleet = this.#require(name);
-      if (fleet.checkColumns) return true;
-      const target = { ...fleetTable(fleet, null), path: fleet.into, bucket: fleet.bucket ?? null, compact: fleet.compact ?? false };
-      const { isNew } = await withTableLock(this.#member.openHome, target, (tables) => tables.deliveriesHeld(target, [], {}));
-      if (isNew) await this.#save({ ...fleet, checkColumns: true }, fleet.machines);
-      return isNew;
+      // Without compaction, a script may read all files of the folder. It would get a replaced period twice.
+      const replacesPeriods = fleet.replacesPeriods ?? (fleet.compact || undefined);
+      if (fleet.checkColumns && replacesPeriods === fleet.replacesPeriods) return;
+      if ((await this.#inspectTable(fleet)).isNew) await this.#save({ ...fleet, checkColumns: true, replacesPeriods }, fleet.machines);
     });
+  }
+
+  #inspectTable(fleet: FleetShape & Pick<FleetRecord, 'into' | 'bucket' | 'compact'>) {
+    const target = { ...fleetTable(fleet, null), path: fleet.into, bucket: fleet.bucket ?? null, compact: fleet.compact ?? false };
+    return withTableLock(this.#member.openHome, target, (tables) => tables.deliveriesHeld(target, [], {}));
   }
 
   #require(name: string): FleetRecord {
@@ -126,8 +130,14 @@ export class Fleets implements Feature<'fleet.'> {
       if (hasGrownFrom(known.template, template) && known.into === checkedPath(request.path)) return this.#changeTable(request);
       throw cannotBuy('FLEET_EXISTS', say`You have a fleet "${known.name}" already.`, say`Choose another name.`);
     }
-    const shape = { template, tableId: tableIdOf(template), ...(request.checkColumns && { checkColumns: request.checkColumns }) };
+    const shape = {
+      template,
+      tableId: tableIdOf(template),
+      replacesPeriods: request.replacesPeriods,
+      ...(request.checkColumns && { checkColumns: request.checkColumns }),
+    };
     const destination = await this.#chooseTable(shape, { ...request, compact: request.compact ?? 'if-new' });
+    shape.replacesPeriods ??= (await this.#inspectTable({ ...shape, ...destination })).replacesPeriods || undefined;
     const recordsPeriods = request.recordsPeriods || undefined;
     await this.#save(
       { version: 1, name, recordsPeriods, sinceMs: this.#member.openHome.clock.nowMs(), ...shape, ...destination, machines: [] },
@@ -148,7 +158,8 @@ export class Fleets implements Feature<'fleet.'> {
     const template = addColumn === undefined ? known.template : withColumn(known.template, addColumn);
     requireStillFitting(this.#subscriptions, known, template);
     const recordsPeriods = (request.recordsPeriods ?? known.recordsPeriods) || undefined;
-    const fleet = { ...known, template, recordsPeriods, ...(checkColumns && { checkColumns }) };
+    const replacesPeriods = request.replacesPeriods ?? known.replacesPeriods;
+    const fleet = { ...known, template, recordsPeriods, replacesPeriods, ...(checkColumns && { checkColumns }) };
     const compact = request.compact ?? (fleet.compact ? 'if-new' : undefined);
     await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...request, compact }, fleet)) }, fleet.machines);
     this.#subscriptions.cleanup.wake();
@@ -162,7 +173,13 @@ export class Fleets implements Feature<'fleet.'> {
     // Inspecting the table is not enough, because an empty table does not show which feed it belongs to.
     if (into !== current?.into && this.#subscriptions.tables().includes(into))
       throw invalidDestination(say`Another fleet or subscription keeps its table there.`);
-    return { ...(await chooseDestination(this.#member, fleetTable(shape, null), request, current)), into };
+    const destination = { ...(await chooseDestination(this.#member, fleetTable(shape, null), request, current)), into };
+    if (request.replacesPeriods && (await this.#inspectTable({ ...shape, ...destination })).isAppendOnly)
+      throw invalidDestination(
+        say`The table's property delta.appendOnly forbids replacing rows.`,
+        say`Set that property to false, and try again.`,
+      );
+    return destination;
   }
 
   async #remove(request: RequestOf<'fleet.remove'>, caller: CallContext): Promise<void> {
@@ -181,7 +198,7 @@ export class Fleets implements Feature<'fleet.'> {
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
     if (isNewFormat(fleet)) await this.#member.openHome.membership.noteAdaptedFeeds();
-    if (fleet.recordsPeriods) await this.#member.openHome.membership.noteChannels();
+    if (fleet.recordsPeriods || fleet.replacesPeriods !== undefined) await this.#member.openHome.membership.noteChannels();
     await this.#subscriptions.fleets.save(fleet);
     this.#refill(changed);
   }

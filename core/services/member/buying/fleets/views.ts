@@ -73,6 +73,7 @@ export function fleetView(context: FleetContext, fleet: FleetRecord): Promise<Fl
       template: fleet.template,
       checkColumns: fleet.checkColumns ?? false,
       recordsPeriods: fleet.recordsPeriods ?? false,
+      replacesPeriods: fleet.replacesPeriods ?? false,
       budget: sumWei(machines.map(({ budget }) => BigInt(budget ?? 0))),
       budgetLeft: sumWei(machines.map(({ budgetLeft }) => BigInt(budgetLeft ?? 0))),
       machines: machines.sort(worstFirst),

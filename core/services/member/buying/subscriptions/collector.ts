@@ -8,7 +8,7 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { keepsChanging, knownAs } from '../../../../adapters/export/growing/refusals.ts';
-import { type GrowingTarget, machineKey, periodFileName } from '../../../../adapters/export/growing/shapes.ts';
+import { type GrowingTarget, machineKey, periodFileName, wantedPeriod } from '../../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { type LocalizedText, say, sentenceOf } from '../../../../base/sentence.ts';
@@ -30,10 +30,11 @@ import { refusalOfSealed } from '../purchases/delivery-check.ts';
 import { refusalOfKept } from '../purchases/kept-deliveries.ts';
 import { feedOffer } from './bookkeeper.ts';
 import { readBoughtVersion } from './bought-versions.ts';
-import { type Delivered, withTableLock, writeDeliveries } from './delivery-table.ts';
+import { type Delivered, describeDelivery, withTableLock, writeDeliveries } from './delivery-table.ts';
 import { type Destination, targetOf } from './destination.ts';
 import { type FleetRequirements, misfitIn, suppliedColumns } from './fleet-rules.ts';
 import type { SubscriptionRecord } from './record.ts';
+import { BATCH_MAX, type QueuedDelivery } from './table-batches.ts';
 import { TableWatcher, type TableWriter } from './table-watcher.ts';
 import type { TemplateChecks } from './template-checks.ts';
 
@@ -42,6 +43,8 @@ const WRITES_MAX = 4;
 const STEPS_MAX = 100;
 
 const takenText = say`The table already has this period from another feed of the machine.`;
+const outdatedText = say`The table keeps an earlier version of this period, because it is append-only or set not to replace periods.`;
+const supersededText = say`The table has lost a newer version of this period than this computer has. The earlier version is not written again.`;
 
 interface WatchedTable {
   readonly target: GrowingTarget;
@@ -64,6 +67,10 @@ export class Collector implements TableWriter {
   readonly #repeated = new Set<number>();
   /** The paid periods that the table has. */
   #held = new PeriodSet();
+  /** The newest revision of each revised period. `#held` has the period only once the table has that revision. */
+  readonly #revisions = new Map<number, number>();
+  /** The value of `books.sent.changes` when `#revisions` was updated. */
+  #seenChanges = 0;
   /** The unarchived offers that have been fetched, or that cannot be. */
   #fetched = new Set<string>();
   /** The other versions of the listing under which periods were bought, or why they cannot be read. */
@@ -101,7 +108,8 @@ export class Collector implements TableWriter {
     const held = this.#held;
     if (this.#watched === undefined || snapshotId === this.#snapshotId || held.size === 0) return false;
     const { target, watcher } = this.#watched;
-    const { missing, damaged } = await watcher.holdings(this, target, held.list(), signal);
+    const wanted = held.list().map((period) => wantedPeriod(period, this.#revisions.get(period)));
+    const { missing, damaged } = await watcher.holdings(this, target, wanted, signal);
     // The user may have chosen another table meanwhile.
     if (held !== this.#held) return false;
     this.#snapshotId = snapshotId;
@@ -125,18 +133,31 @@ export class Collector implements TableWriter {
     };
   }
 
-  /** Whether the table replaces the rows of a revised period. */
-  async takesRevisions(): Promise<boolean> {
-    return false;
+  /** Whether the table replaces the rows of a revised period. While the table cannot be read, the fleet's setting decides. */
+  async takesRevisions(record: SubscriptionRecord): Promise<boolean> {
+    const watched = await this.#follow(record);
+    if (!watched?.target.replacesPeriods) return false;
+    const { target, watcher } = watched;
+    try {
+      if (watcher.isAppendOnly === undefined) await watcher.holdings(this, target, [], this.#member.closing);
+    } catch (error) {
+      // The next fill gets the same error, and shows it.
+      if (!isAppError(error)) throw error;
+    }
+    return !watcher.isAppendOnly;
   }
 
-  /** Returns this feed's periods in the table, from the period `from` on. */
-  async heldRuns(from: number): Promise<RevisionRun[]> {
-    return PeriodSet.of(this.#held.list([from, Infinity])).runs.map(([first, count]) => [first, count, 0]);
+  /** Returns this feed's periods in the table. Call {@link takesRevisions} first, which selects the table. */
+  async heldRuns(): Promise<RevisionRun[]> {
+    if (this.#watched === undefined) return [];
+    const { target, watcher } = this.#watched;
+    return watcher.read(this, (tables) => tables.deliveryRuns(target, { signal: this.#member.closing }));
   }
 
-  async heldOrigin(period: number): Promise<HeldRevision | undefined> {
-    return this.#held.has(period) ? { revision: 0, root: undefined } : undefined;
+  async heldOrigin(period: number): Promise<HeldRevision | null> {
+    if (this.#watched === undefined) return null;
+    const { target, watcher } = this.#watched;
+    return watcher.read(this, (tables) => tables.deliveryOrigin(target, period, { signal: this.#member.closing }));
   }
 
   isBehind(books: FeedBooks): boolean {
@@ -151,16 +172,17 @@ export class Collector implements TableWriter {
 
   /** Returns the full paths or bucket addresses of the table files that hold a delivery, or null if it is not written yet. */
   async filesOf(payment: PaidPeriod, { into }: Destination): Promise<string[] | null> {
-    const { period } = payment;
+    const { period, revision = 0, isEmpty } = payment;
     if (!this.#isFetched(payment)) return null;
     if (into === null) return [];
     const target = this.#table?.target;
-    if (target?.path !== into || !this.#held.has(period)) return null;
+    if (target?.path !== into || !this.#held.has(period) || revision > (this.#revisions.get(period) ?? 0)) return null;
+    if (isEmpty) return [];
     if (isCsvPath(into)) return [into];
     const { openHome, closing: signal } = this.#member;
     // Ask the table about a delivery from an earlier run, because a compaction may have merged its file into another.
     const names = this.written.has(period)
-      ? [periodFileName(period, machineKey(target.fleet?.machine))]
+      ? [periodFileName(period, machineKey(target.fleet?.machine), revision)]
       : await withTableLock(openHome, target, (tables) => tables.deliveryFiles(target, period, { signal }));
     return names.length === 0 ? null : names.map((name) => (target.bucket === null ? join(into, name) : `${into}/${name}`));
   }
@@ -172,6 +194,7 @@ export class Collector implements TableWriter {
     this.#versions.clear();
     this.#checks.reset();
     this.#watched?.watcher.forgetFailures();
+    this.#watched?.watcher.batches.drop(this);
     this.#forgetTable();
   }
 
@@ -185,6 +208,7 @@ export class Collector implements TableWriter {
     await this.#checks.update(snapshot, (payment) => this.#isFetched(payment), caller.signal);
 
     const watched = await this.#follow(record);
+    this.#noteRevisions(snapshot.books);
     if (this.#fillTask !== undefined) watched?.watcher.start();
     const fresh = watched === undefined ? [] : this.#lacking(snapshot).filter(({ period }) => !this.gaps.get(period));
     // Mark the new periods as gaps first, so that they show even if the table cannot be reached.
@@ -197,6 +221,7 @@ export class Collector implements TableWriter {
   async inspect(snapshot: SubscriptionSnapshot, record: SubscriptionRecord): Promise<void> {
     const watched = await this.#follow(record);
     if (watched === undefined) return;
+    this.#noteRevisions(snapshot.books);
     const payments = paymentsCovered(snapshot, this.#held);
     if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, snapshot, record);
   }
@@ -212,9 +237,29 @@ export class Collector implements TableWriter {
     return this.#watched;
   }
 
-  /** Returns the fetched payments that the table is not known to have. Those paid since the fetch wait for the next fill. */
+  /** Makes the next comparison include the periods with a new revision, and those that the table may replace by now. */
+  #noteRevisions(books: FeedBooks): void {
+    for (const { period, revision = 0 } of books.revisedSince(this.#seenChanges)) {
+      if (revision === this.#revisions.get(period)) continue;
+      this.#revisions.set(period, revision);
+      this.#held.delete(period);
+      this.gaps.delete(period);
+    }
+    this.#seenChanges = books.sent.changes;
+    if (this.#mayReplace) for (const [period, reason] of this.gaps) if (reason === outdatedText) this.gaps.delete(period);
+  }
+
+  get #mayReplace(): boolean {
+    return this.#watched?.target.replacesPeriods === true && !this.#watched.watcher.isAppendOnly;
+  }
+
+  /**
+   * Returns the fetched payments that the table is not known to have, except those that wait for a batch.
+   * Those paid since the fetch wait for the next fill.
+   */
   #lacking(snapshot: SubscriptionSnapshot): PaidPeriod[] {
-    return paymentsCovered(snapshot, this.#held).filter((payment) => this.#isFetched(payment) && !this.#repeated.has(payment.period));
+    const fetched = paymentsCovered(snapshot, this.#held).filter((payment) => this.#isFetched(payment));
+    return fetched.filter((payment) => !this.#repeated.has(payment.period) && !this.#watched?.watcher.batches.isWaiting(this, payment));
   }
 
   #isFetched(payment: PaidPeriod): boolean {
@@ -227,16 +272,13 @@ export class Collector implements TableWriter {
    */
   async #reconcile(watched: WatchedTable, snapshot: SubscriptionSnapshot, record: SubscriptionRecord, caller: Caller): Promise<void> {
     const { target, watcher } = watched;
-    const { openHome } = this.#member;
     const { signal } = caller;
-    const { fleet } = record;
-    const checkOf = fleet && ((delivery: Delivered) => this.#checks.written(delivery, fleet.template));
     let writes = 0;
     this.#isStale = true;
     for (let step = 0; step < STEPS_MAX; step++) {
       signal.throwIfAborted();
       const payments = this.#lacking(snapshot);
-      const { damaged, needsUpkeep, snapshotId } = await this.#compare(watched, payments, snapshot, record, signal);
+      const { damaged, needsUpkeep, snapshotId, merged } = await this.#compare(watched, payments, snapshot, record, signal);
       if (damaged.length > 0) watcher.reportDamage(damaged);
       if (await this.findLosses(snapshotId, signal)) continue;
 
@@ -244,8 +286,7 @@ export class Collector implements TableWriter {
       if (paid.length > 0 || damaged.length > 0) writes++;
       if (writes > WRITES_MAX) throw keepsChanging(target.path);
       for (const { period } of paid) this.written.add(period);
-      const options = { signal, onProgress: progressOf('copy', caller.onProgress), checkOf };
-      if (paid.length > 0) await writeDeliveries(openHome, target, paid, options);
+      if (paid.length > 0) await this.#write(watched, paid, new Set(merged), record, caller);
       else if (needsUpkeep) {
         await this.#beforeUpkeep(snapshot);
         if (!(await watcher.maintain(this, target, signal))) break;
@@ -253,6 +294,29 @@ export class Collector implements TableWriter {
     }
     this.#isStale = false;
     this.#member.changed('subscriptions');
+  }
+
+  /** A sale gets a commit of its own. So does a sent period, unless the fleet replaces periods. */
+  async #write(
+    { target, watcher }: WatchedTable,
+    paid: readonly PaidPeriod[],
+    merged: ReadonlySet<number>,
+    { fleet }: SubscriptionRecord,
+    { signal, onProgress }: Caller,
+  ): Promise<void> {
+    const { openHome } = this.#member;
+    const checkOf = fleet && ((delivery: Delivered) => this.#checks.written(delivery, fleet.template));
+    const { single = [], batched = [] } = Object.groupBy(paid, ({ isSent }) => (isSent && target.replacesPeriods ? 'batched' : 'single'));
+    await writeDeliveries(openHome, target, single, { signal, onProgress: progressOf('copy', onProgress), checkOf });
+    while (batched.length > 0) {
+      const queued: QueuedDelivery[] = [];
+      for (const payment of batched.splice(0, BATCH_MAX)) {
+        const delivery = await describeDelivery(openHome, payment, checkOf);
+        queued.push({ writer: this, target, delivery, rewrites: merged.has(payment.period) });
+      }
+      // A one-off command must not leave deliveries waiting.
+      await watcher.batches.add(this, queued, this.#fillTask?.isActive ?? false, signal);
+    }
   }
 
   async #fetch({ offerId, period }: PaidPeriod, caller: Caller): Promise<void> {
@@ -278,7 +342,8 @@ export class Collector implements TableWriter {
     signal?: AbortSignal,
   ) {
     const periods = payments.map(({ period }) => period);
-    const holdings = await watcher.holdings(this, target, periods, signal);
+    const wanted = payments.map(({ period, revision }) => wantedPeriod(period, revision));
+    const holdings = await watcher.holdings(this, target, wanted, signal);
     const missing = new Set(holdings.missing);
     this.#table = { target, compact: holdings.compact };
     if (this.#held.size === 0) this.#snapshotId = holdings.snapshotId;
@@ -288,6 +353,8 @@ export class Collector implements TableWriter {
       this.gaps.delete(period);
     }
     if (holdings.otherName !== null) for (const period of missing) this.gaps.set(period, knownAs(holdings.otherName));
+    if (!this.#mayReplace) for (const period of holdings.outdated) this.gaps.set(period, outdatedText);
+    for (const period of holdings.superseded) this.gaps.set(period, supersededText);
     for (const period of holdings.taken) {
       this.gaps.set(period, takenText);
       if (!snapshot.subscribed.isFree) continue;
@@ -296,7 +363,7 @@ export class Collector implements TableWriter {
       missing.delete(period);
     }
     for (const payment of payments.filter(({ period }) => missing.has(period) && !this.gaps.get(period)))
-      this.gaps.set(payment.period, await this.whyLeftOut(payment, snapshot, record, record.fleet));
+      this.gaps.set(payment.period, payment.isEmpty ? null : await this.whyLeftOut(payment, snapshot, record, record.fleet));
     return holdings;
   }
 

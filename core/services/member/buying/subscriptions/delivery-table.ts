@@ -8,6 +8,7 @@ import type { GrowingTarget, PaidDelivery, WrittenCheck } from '../../../../adap
 import { assert } from '../../../../base/assert.ts';
 import { toBigEndian, toHex } from '../../../../base/bytes.ts';
 import { createKeyedQueue } from '../../../../base/task-queue.ts';
+import { EMPTY_ROOT } from '../../../../sharing/channels/data-message.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { TransferOptions } from '../../../../sharing/messages/service-ports.ts';
 import { statedIn } from '../../../../sharing/trade/terms-of-use.ts';
@@ -20,6 +21,8 @@ import { nameAtPayment } from '../purchases/owner-names.ts';
 const BATCH = 200;
 const mutex = createKeyedQueue<string>();
 
+export type Tables = Awaited<LocalHome['tables']>;
+type Paid = Pick<PaidPeriod, 'offerId' | 'period' | 'kept' | 'isSent' | 'revision' | 'isEmpty'>;
 export type Delivered = Pick<PaidDelivery, 'offerId' | 'period'>;
 
 interface WriteOptions extends TransferOptions {
@@ -34,7 +37,7 @@ interface WriteOptions extends TransferOptions {
 export function withTableLock<Result>(
   openHome: LocalHome,
   { bucket, path }: GrowingTarget,
-  work: (tables: Awaited<LocalHome['tables']>) => Promise<Result>,
+  work: (tables: Tables) => Promise<Result>,
 ): Promise<Result> {
   return mutex(bucket === null ? 'disk' : path, async () => work(await openHome.tables));
 }
@@ -46,22 +49,27 @@ export function withTableLock<Result>(
 export async function writeDeliveries(
   openHome: ReadingHome,
   target: GrowingTarget,
-  paid: readonly Pick<PaidPeriod, 'offerId' | 'period' | 'kept' | 'isSent'>[],
+  paid: readonly Paid[],
   { signal, onProgress, checkOf }: WriteOptions = {},
 ): Promise<void> {
   const sorted = paid.toSorted((left, right) => left.period - right.period);
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
-    for (const { offerId, period, kept, isSent } of sorted.slice(done, done + BATCH)) {
-      const message = isSent && (await describeMessage(openHome, offerId));
-      const ownerName = message ? message.ownerName : (await nameAtPayment(openHome, offerId))?.name;
-      const { root, terms } = message ?? (await (kept ? describeKept : describeSale)(openHome, offerId));
-      const check = await checkOf?.({ offerId, period });
-      batch.push({ offerId, period, ownerName, check, root, terms });
-    }
+    for (const payment of sorted.slice(done, done + BATCH)) batch.push(await describeDelivery(openHome, payment, checkOf));
     await withTableLock(openHome, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
+}
+
+/** Returns what the table records of a delivery besides its rows. */
+export async function describeDelivery(openHome: ReadingHome, payment: Paid, checkOf: WriteOptions['checkOf']): Promise<PaidDelivery> {
+  const { offerId, period, kept, isSent, revision, isEmpty } = payment;
+  if (isEmpty) return { offerId, period, revision, isEmpty, root: EMPTY_ROOT, terms: null };
+  const check = await checkOf?.({ offerId, period });
+  if (isSent) return { offerId, period, check, ...(await describeMessage(openHome, offerId)) };
+  const ownerName = (await nameAtPayment(openHome, offerId))?.name;
+  const { root, terms } = await (kept ? describeKept : describeSale)(openHome, offerId);
+  return { offerId, period, ownerName, check, root, terms };
 }
 
 async function describeSale(openHome: ReadingHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {

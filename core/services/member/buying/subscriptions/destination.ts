@@ -30,6 +30,7 @@ export interface FleetMembership extends FleetRequirements {
   readonly tableId: Hex;
   readonly checkColumns?: true | undefined;
   readonly recordsPeriods?: true | undefined;
+  readonly replacesPeriods?: boolean | undefined;
   /** The first period (numbered time span) to buy from this feed. The machine's earlier feeds have supplied the periods before it. */
   readonly firstPeriod?: number | undefined;
 }
@@ -61,11 +62,11 @@ export function feedTable({ listingId, columns, feed }: Listing): TableContent {
   return { listingId, columns: columns.map(seriesOf), cadence: feed.cadence };
 }
 
-export type FleetShape = Pick<FleetMembership, 'tableId' | 'template' | 'checkColumns'>;
+export type FleetShape = Pick<FleetMembership, 'tableId' | 'template' | 'checkColumns' | 'replacesPeriods'>;
 
-export function fleetTable({ tableId, template, checkColumns }: FleetShape, machine: string | null): TableContent {
+export function fleetTable({ tableId, template, checkColumns, replacesPeriods }: FleetShape, machine: string | null): TableContent {
   const { columns, cadence } = template;
-  return { listingId: tableId, fleet: { tableId, machine }, columns: columns.map(seriesOf), cadence, checkColumns };
+  return { listingId: tableId, fleet: { tableId, machine }, columns: columns.map(seriesOf), cadence, checkColumns, replacesPeriods };
 }
 
 /**

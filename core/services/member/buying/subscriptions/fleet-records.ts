@@ -41,6 +41,8 @@ const fleetSchema = z.strictObject({
   checkColumns: z.literal(true).optional(),
   /** If set, each period of an invited machine is a sale on the chain, and no channel is used. */
   recordsPeriods: z.literal(true).optional(),
+  /** Whether late or corrected readings replace their period in the table. Absent means no, but an invitation may switch it on. */
+  replacesPeriods: z.boolean().optional(),
   into: z.string(),
   ...storedDestination,
   machines: z.array(machineSchema),
@@ -103,7 +105,19 @@ export class FleetRecords {
   #set(records: readonly FleetRecord[]): void {
     this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs);
     this.#destinations.clear();
-    for (const { name, tableId, template, checkColumns, recordsPeriods, machines, into, compact, bucket, keepDays } of records)
+    for (const {
+      name,
+      tableId,
+      template,
+      checkColumns,
+      recordsPeriods,
+      replacesPeriods,
+      machines,
+      into,
+      compact,
+      bucket,
+      keepDays,
+    } of records)
       for (const machine of machines)
         for (const listingId of listingsOf(machine)) {
           const firstPeriod = listingId === machine.listingId ? machine.firstPeriod : undefined;
@@ -113,6 +127,7 @@ export class FleetRecords {
             template,
             checkColumns,
             recordsPeriods,
+            replacesPeriods,
             machine: machine.name,
             customer: machine.customer,
             firstPeriod,

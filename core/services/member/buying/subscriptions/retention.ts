@@ -6,6 +6,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { hasReceived } from '../../../../adapters/datasets/received-files.ts';
+import { wantedPeriod } from '../../../../adapters/export/growing/shapes.ts';
 import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { deleteSummaries } from '../../../../adapters/viewer/summaries.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
@@ -123,7 +124,8 @@ async function copiesNotNeededBy(
   const old = [...needed].filter((period) => period < before && announced.has(period));
   const target = targetOf(record.listing, record);
   if (target !== null && old.length > 0) {
-    const { missing, damaged } = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, old, { signal }));
+    const wanted = old.map((period) => wantedPeriod(period, snapshot.books.sent.get(period)?.revision));
+    const { missing, damaged } = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, wanted, { signal }));
     const lacking = new Set(missing);
     if (damaged.length === 0) for (const period of old) if (!lacking.has(period)) needed.delete(period);
   }

@@ -4,14 +4,21 @@
  * missing, and one writer if the table needs *upkeep* (repair or compaction). See docs/spec/deliveries.md, "Repair".
  */
 
-import { contentIdOf, type GrowingTarget, type Holdings, type TableStatus } from '../../../../adapters/export/growing/shapes.ts';
+import {
+  contentIdOf,
+  type GrowingTarget,
+  type Holdings,
+  type TableStatus,
+  type WantedPeriod,
+} from '../../../../adapters/export/growing/shapes.ts';
 import { type AppError, isAppError, isCancelled } from '../../../../base/app-error.ts';
 import { english, type LocalizedText, say } from '../../../../base/sentence.ts';
 import { isCsvPath } from '../../../../operations/destination.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
 import type { MemberContext } from '../../work/member-context.ts';
-import { withTableLock } from './delivery-table.ts';
+import { type Tables, withTableLock } from './delivery-table.ts';
 import type { SubscriptionRecord } from './record.ts';
+import { TableBatches } from './table-batches.ts';
 
 /** The time between two checks. A bucket is checked rarely, because each request to it costs money. */
 const CHECK_MS = { disk: 40_000, bucket: 30 * 60_000 };
@@ -36,6 +43,9 @@ const watchersOfMembers = new WeakMap<MemberContext, Map<string, TableWatcher>>(
 const keyOf = (target: GrowingTarget) => JSON.stringify([target.path, target.bucket, contentIdOf(target)]);
 
 export class TableWatcher {
+  readonly batches: TableBatches;
+  /** Undefined until the table has been read. */
+  isAppendOnly: boolean | undefined;
   readonly #member: MemberContext;
   readonly #target: GrowingTarget;
   readonly #name: string;
@@ -57,6 +67,7 @@ export class TableWatcher {
     this.#member = member;
     this.#target = target;
     this.#name = fleet ? `table of fleet ${fleet.name}` : `table of subscription ${id}`;
+    this.batches = new TableBatches(member, this.#name);
     const title = fleet ? say`Fleet "${fleet.name}"` : say`Subscription "${listing.title}"`;
     this.#notice = { about: { kind: 'subscription', id, side: 'consumer' }, title };
     this.#pauseMs = target.bucket === null ? CHECK_MS.disk : CHECK_MS.bucket;
@@ -72,10 +83,12 @@ export class TableWatcher {
 
   async leave(writer: TableWriter): Promise<void> {
     this.#writers.delete(writer);
+    this.batches.drop(writer);
     this.forgetFailures();
     if (this.#writers.size > 0) return;
     watchersOfMembers.get(this.#member)?.delete(keyOf(this.#target));
     await this.#task?.stop();
+    await this.batches.close();
   }
 
   start(): void {
@@ -86,16 +99,19 @@ export class TableWatcher {
     this.#failures.clear();
   }
 
-  /**
-   * Looks up which of the given periods (numbered time spans of a feed) the table holds.
-   * If another writer has just failed to read the table, this throws that writer's error.
-   */
-  async holdings(writer: TableWriter, target: GrowingTarget, periods: readonly number[], signal?: AbortSignal): Promise<Holdings> {
-    const holdings = await withTableLock(this.#member.openHome, target, (tables) => {
+  /** Runs a query of the table. If another writer has just failed to read the table, this throws that writer's error. */
+  read<Result>(writer: TableWriter, query: (tables: Tables) => Promise<Result>): Promise<Result> {
+    return withTableLock(this.#member.openHome, this.#target, (tables) => {
       const failure = this.#failureOfOther('read', writer);
       if (failure !== undefined) throw failure;
-      return this.#attempt('read', writer, tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
+      return this.#attempt('read', writer, query(tables));
     });
+  }
+
+  /** Looks up which of the given periods (numbered time spans of a feed) the table holds. It fails as {@link read} does. */
+  async holdings(writer: TableWriter, target: GrowingTarget, periods: readonly WantedPeriod[], signal?: AbortSignal): Promise<Holdings> {
+    const holdings = await this.read(writer, (tables) => tables.deliveriesHeld(target, periods, signal ? { signal } : {}));
+    this.#noteAppendOnly(holdings);
     // The table has changed, so check it soon: the other writers may have lost data too.
     if (holdings.snapshotId !== this.#snapshotId) this.#task?.wake(CHECK_MS.disk);
     return holdings;
@@ -124,6 +140,7 @@ export class TableWatcher {
     const reports = this.#reports;
     try {
       const status = await withTableLock(this.#member.openHome, target, (tables) => tables.checkTable(target, { signal }));
+      this.#noteAppendOnly(status);
       await this.#wakeWriters(status, signal);
       if (this.#reports === reports) this.#reports = 0;
     } catch (error) {
@@ -141,6 +158,12 @@ export class TableWatcher {
     if (damaged.length > 0) this.reportDamage(damaged);
     for (const writer of this.#writers) if (await writer.findLosses(snapshotId, signal)) writer.wake();
     if (needsUpkeep) this.#nextWriter()?.wake();
+  }
+
+  /** Wakes all writers after a change, because they tell their customers whether the table takes revisions. */
+  #noteAppendOnly({ isAppendOnly }: TableStatus): void {
+    if (this.isAppendOnly === !isAppendOnly) for (const writer of this.#writers) writer.wake();
+    this.isAppendOnly = isAppendOnly;
   }
 
   /** Picks the writers in rotation, because a particular writer may keep failing at an earlier step, and never reach the table. */

@@ -1,6 +1,6 @@
 /** Tests a Delta table that several machines share. */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readdirSync, renameSync, rmSync, truncateSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -9,7 +9,14 @@ import { misfitColumn } from '../../../../../core/adapters/export/growing/column
 import { commitName } from '../../../../../core/adapters/export/growing/delta-log.ts';
 import { REPLACED_MS } from '../../../../../core/adapters/export/growing/delta-properties.ts';
 import { folderStore } from '../../../../../core/adapters/export/growing/folder-store.ts';
-import { addDeliveries, chooseTable, deliveriesHeld, deliveryFiles } from '../../../../../core/adapters/export/growing/growing-table.ts';
+import {
+  addDeliveries,
+  chooseTable,
+  deliveriesHeld,
+  deliveryFiles,
+  deliveryOrigin,
+  deliveryRuns,
+} from '../../../../../core/adapters/export/growing/growing-table.ts';
 import { type GrowingTarget, machineKey, periodFileName } from '../../../../../core/adapters/export/growing/shapes.ts';
 import type { TableStore } from '../../../../../core/adapters/export/growing/store.ts';
 import {
@@ -22,11 +29,15 @@ import {
   machineOf,
   maintain,
   numbers,
+  rootOf,
+  rowCountOf,
+  type Sent,
+  send,
   targetAt,
   texts,
   times,
 } from '../../../../kit/tables/delivered-tables.ts';
-import { cleanLog, logOf, optimize, vacuumLikeTrino } from '../../../../kit/tables/other-delta-writer.ts';
+import { cleanLog, logOf, optimize, setProperties, vacuumLikeTrino } from '../../../../kit/tables/other-delta-writer.ts';
 import { tableOf } from '../../../../kit/tables/small-table.ts';
 import { readTable } from '../../../../simulator/members/tables.ts';
 
@@ -99,7 +110,7 @@ const events: Record<string, (fleet: GrowingTarget, pick: number) => Promise<unk
   'Trino vacuums': ({ path }) => vacuumLikeTrino(real.folderStore(path)),
   'the log is lost': async ({ path }) => rmSync(join(path, '_delta_log'), { recursive: true }),
   'a commit is cut': async (fleet, pick) =>
-    truncateSync(join(fleet.path, commitName(Math.max(0, (await logOf(fleet)).version - (pick % 3)))), 20),
+    writeFileSync(join(fleet.path, commitName(Math.max(0, (await logOf(fleet)).version - (pick % 3)))), '{"commitInfo":{"time'),
 };
 
 async function fileOf(fleet: GrowingTarget, pick: number): Promise<string> {
@@ -136,6 +147,131 @@ test("has each machine's period once under damage, crashes and compaction", { ti
     }
   });
   await fc.assert(property, { seed: 1, numRuns: 12, endOnFailure: true });
+});
+
+const sentRows = (...sent: Sent[]) =>
+  sent
+    .flatMap(([machine, period, revision]) =>
+      Array.from({ length: rowCountOf(revision) }, (_, row) => `${machine} ${period * 3_600_000 + 1000 * row} ${revision}`),
+    )
+    .sort();
+const firstVersions = (machine: string, hours: number) => firstHours(hours).map((period): Sent => [machine, period, 0]);
+
+const revisionEvents: typeof events = {
+  ...events,
+  'the last commit is lost': async (fleet) => rmSync(join(fleet.path, commitName((await logOf(fleet)).version)), { force: true }),
+  'the note and its copy are lost': async ({ path }) => {
+    for (const name of ['.vouchsafe-table', '_delta_log/_vouchsafe_table']) rmSync(join(path, name));
+  },
+};
+
+test('has the newest revision of each period once under damage, crashes, compaction and a restored home', {
+  timeout: 600_000,
+}, async () => {
+  const round = fc.record({
+    event: fc.constantFrom(...Object.keys(revisionEvents)),
+    pick: fc.nat(),
+    changed: fc.subarray([...firstVersions('A', 7), ...firstVersions('B', 7)], { minLength: 1 }),
+    crash: fc.nat(50),
+    restarts: fc.boolean(),
+  });
+  const property = fc.asyncProperty(fc.array(round, { minLength: 5, maxLength: 8 }), async (rounds) => {
+    let fleet = fresh();
+    const history = [...firstVersions('A', 5), ...firstVersions('B', 5), ...firstVersions('C', 2)];
+    const newest = () => [...new Map(history.map((sent) => [`${sent[0]} ${sent[1]}`, sent])).values()];
+    const fill = async (sent: Sent[]) => {
+      await maintain(fleet);
+      await send(fleet, ...sent);
+      await maintain(fleet);
+    };
+    await fill(history);
+    for (const { event, pick, changed, crash, restarts } of rounds) {
+      const before = newest();
+      await revisionEvents[event]?.(fleet, pick);
+      for (const [machine, period] of changed)
+        history.push([machine, period, history.filter((sent) => sent[0] === machine && sent[1] === period).length]);
+      crashAt(crash);
+      await fill(newest()).catch((error: unknown) => expect(error).toBeInstanceOf(Crash));
+      vi.mocked(folderStore).mockReset();
+      if (restarts) fleet = restarted(fleet);
+      await fill(history.filter(([, , revision]) => revision === 0));
+      expect(sentRows(...before, ...newest()), 'a restored home').toEqual(expect.arrayContaining(await rowsOf(fleet)));
+      await fill(newest());
+      expect(await rowsOf(fleet)).toEqual(sentRows(...newest()));
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: 15, endOnFailure: true });
+});
+
+/** Of twelve merged hours, the first is replaced, and the second is corrected to no rows. */
+async function revised() {
+  const target = machineOf(fresh(), 'A');
+  const revisions: Sent[] = [
+    ['A', FIRST, 1],
+    ['A', FIRST + 1, 2],
+  ];
+  await send(target, ...firstVersions('A', 12));
+  await maintain(target);
+  await send(target, ...revisions);
+  return { target, rows: sentRows(...revisions, ...firstVersions('A', 12).slice(2)) };
+}
+
+test("rebuilds a lost log with the newest revisions, without the home's help", async () => {
+  const { target, rows } = await revised();
+  const later = firstVersions('B', 12);
+  await send(target, ...later);
+  await maintain(target);
+  rmSync(join(target.path, periodFileName(FIRST, machineKey('A'), 1)));
+  rmSync(join(target.path, '_delta_log'), { recursive: true });
+  await maintain(target);
+  expect(await rowsOf(target)).toEqual([...rows, ...sentRows(...later)]);
+});
+
+test("tells a restored home its revisions and roots, also after another program's merge and a cleaned log", async () => {
+  const { target } = await revised();
+  const other = { ...target, listingId: id('44') };
+  await send(other, ['A', FIRST + 1, 3], ['A', FIRST + 12, 0]);
+  expect(await deliveryOrigin(target, FIRST + 2)).toEqual({ revision: 0, root: rootOf(0) });
+  expect([await deliveryRuns(other), await deliveryOrigin(other, FIRST)]).toEqual([[[FIRST + 12, 1, 0]], null]);
+  vi.setSystemTime(Date.now() + REPLACED_MS);
+  await maintain(target);
+  await optimize(target, ['a', 'b']);
+  await cleanLog(folderStore(target.path));
+  const moved = restarted(target);
+  expect(await deliveryRuns(moved)).toEqual([
+    [FIRST, 1, 1],
+    [FIRST + 1, 1, 2],
+    [FIRST + 2, 10, 0],
+  ]);
+  expect(await deliveryOrigin(moved, FIRST)).toEqual({ revision: 1, root: rootOf(1) });
+  expect(
+    await deliveriesHeld(moved, [
+      [FIRST, 3],
+      [FIRST + 1, 2],
+    ]),
+  ).toMatchObject({ missing: [FIRST], merged: [FIRST], replacesPeriods: true });
+});
+
+test.each(['append-only', 'not opted in'])('a table that is %s takes only the revisions of periods that it lacks', async (kind) => {
+  const target = { ...fresh(), replacesPeriods: kind === 'append-only' };
+  await send(target, ['A', FIRST, 0]);
+  if (kind === 'append-only') await setProperties(target, { 'delta.appendOnly': 'true' });
+  await send(target, ['A', FIRST, 1], ['A', FIRST + 1, 1], ['A', FIRST + 2, 2]);
+  expect(await rowsOf(target)).toEqual(sentRows(['A', FIRST, 0], ['A', FIRST + 1, 1]));
+  expect((await logOf(target)).metaData?.configuration['delta.logRetentionDuration']).toBe(
+    target.replacesPeriods ? 'interval 30 days' : undefined,
+  );
+});
+
+test("deletes a replaced period's file after the retention, also without compaction", async () => {
+  const target = { ...fresh(), compact: false };
+  const file = join(target.path, periodFileName(FIRST, machineKey('A')));
+  for (const revision of [0, 2]) await send(target, ['A', FIRST, revision]);
+  await maintain(target);
+  expect(existsSync(file)).toBe(true);
+  vi.setSystemTime(Date.now() + REPLACED_MS);
+  await maintain(target);
+  expect(existsSync(file)).toBe(false);
 });
 
 test("keeps the other machines' rows when the log is lost after another program's merge", async () => {
