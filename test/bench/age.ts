@@ -4,6 +4,8 @@
  *   --sales 10000,100000   the sizes
  *   --feeds 10             the owner's hourly feeds; each has three subscribers
  *   --rows node,buyer      only these rows; `crowd` and `index` run only if they are named
+ *   --machines 200         the row `fleet` has a network of its own, with a year of this many invited machines
+ *   --days 14              the days of that year whose data the maker's home gets; the others are projected
  *   --resume               reuses the figures of each row that an earlier run has finished
  *   --folder build/age     keeps the networks for later runs
  *
@@ -20,6 +22,7 @@ import { parseArgs } from 'node:util';
 import { releasedCheckout } from '../kit/released/released-program.ts';
 import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
 import { projectRoot } from '../tidy/project.ts';
+import { measureFleet } from './age/fleet.ts';
 import { copyFolder, keep } from './age/folders.ts';
 import { generate } from './age/generate.ts';
 import { measureIndex } from './age/index-costs.ts';
@@ -45,7 +48,7 @@ const rows: Record<string, (scene: Scene) => Promise<void>> = {
   restore,
   company,
 };
-const rowNames = [...Object.keys(rows), 'index'];
+const rowNames = [...Object.keys(rows), 'index', 'fleet'];
 /** With fewer sales, a new validator would execute the generated blocks instead of copying them. */
 const SALES_MIN = 2000;
 
@@ -54,15 +57,19 @@ const { values } = parseArgs({
     sales: { type: 'string', default: '10000,100000' },
     feeds: { type: 'string', default: '10' },
     rows: { type: 'string', default: rowNames.filter((name) => !['crowd', 'index'].includes(name)).join() },
+    machines: { type: 'string', default: '200' },
+    days: { type: 'string', default: '14' },
     resume: { type: 'boolean' },
     folder: { type: 'string', default: join(projectRoot, 'build/age') },
   },
 });
 const feeds = Number(values.feeds);
 const generated = values.sales.split(',').map(Number);
+const fleet = { machines: Number(values.machines), days: Number(values.days) };
 const asked = values.rows.split(',');
-if (![feeds, ...generated].every((count) => Number.isInteger(count) && count > 0))
-  refuse('--sales and --feeds need whole numbers above 0.');
+if (![feeds, fleet.machines, fleet.days, ...generated].every((count) => Number.isInteger(count) && count > 0))
+  refuse('--sales, --feeds, --machines and --days need whole numbers above 0.');
+if (fleet.days > 365) refuse('--days allows at most 365.');
 if (Math.max(...generated) > feeds * buyers.length * HOURS_MAX)
   refuse(`A feed has room for ${buyers.length * HOURS_MAX} sales. Raise --feeds.`);
 if (!asked.every((name) => rowNames.includes(name))) refuse(`The rows are ${rowNames.join(', ')}.`);
@@ -74,6 +81,7 @@ const root = resolve(values.folder, `${feeds}-feeds`);
 const minutesFor = (size: number) => 15 + size / 1000;
 
 if (asked.includes('index') && !(await measureIndex())) process.exitCode = 1;
+if (asked.includes('fleet')) await measureFleet(resolve(values.folder, 'fleet'), fleet);
 if (askedRows.length > 0) await measureNetworks();
 
 function refuse(reason: string): never {

@@ -64,10 +64,16 @@ export async function timed<Result>({ note }: Scene, what: string, work: () => P
   return result;
 }
 
+export async function saveBackup(programs: Programs, home: string): Promise<{ seconds: number; megabytes: number }> {
+  const file = programs.at(`${home}.backup`);
+  rmSync(file, { force: true });
+  const command = programs.start(home, ['backup', 'save', file, '--backup-passphrase-file', programs.at('passphrase'), '--json']);
+  return { seconds: (await command.cost()).seconds, megabytes: JSON.parse(await command.output()).bytes / 1e6 };
+}
+
 /** Saves a backup, and notes its cost and size. */
 export async function backUp({ programs, note }: Scene, home: string, what: string): Promise<void> {
-  const args = ['backup', 'save', programs.at(`${home}.backup`), '--backup-passphrase-file', programs.at('passphrase'), '--json'];
-  const command = programs.start(home, args);
-  note(what, (await command.cost()).seconds, 's');
-  note(what, JSON.parse(await command.output()).bytes / 1e6, 'MB');
+  const { seconds, megabytes } = await saveBackup(programs, home);
+  note(what, seconds, 's');
+  note(what, megabytes, 'MB');
 }

@@ -15,22 +15,28 @@ export type Way = 'sales' | 'channel';
 export type Scene = Awaited<ReturnType<typeof startScene>>;
 export type Customer = Scene[Way];
 
-export async function startScene(programs: Programs) {
+/** Starts a node, and admits these members. */
+export async function startNode(programs: Programs, members: readonly string[]) {
   await createNode({ lock, host: '127.0.0.1', port: 0, validatorPort: 0, home: programs.at('node'), name: 'Maker' });
   const node = programs.start('node', ['node', 'up', '--found']);
   await node.says('The node is running');
-  for (const name of ['maker', 'observer']) {
+  for (const name of members) {
     const file = programs.at(`${name}.vouchsafe-invitation`);
     const { networkCode } = await programs.run('node', 'node', 'invite', '--for', name, '--out', file);
     await programs.run(name, 'join', '--network', file, '--network-code', networkCode);
   }
+  return node;
+}
+
+export async function startScene(programs: Programs) {
+  const node = await startNode(programs, ['maker', 'observer']);
   const maker = await startRun(programs, 'maker');
   const sales = await startCustomer(programs, maker, 'sales');
   return { programs, node, maker, sales, channel: await startCustomer(programs, maker, 'channel') };
 }
 
 /** The customer has an empty cache of proving keys, and all its traffic passes a relay. */
-async function startCustomer(programs: Programs, maker: Run, name: Way) {
+export async function startCustomer(programs: Programs, maker: Run, name: Way) {
   const { network } = JSON.parse(readFileSync(programs.at('node', 'network.json'), 'utf8'));
   const nodePort = Number(new URL(network.nodes[0].url).port);
   const relay = await startRelay(nodePort);

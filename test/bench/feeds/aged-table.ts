@@ -61,5 +61,5 @@ async function generate(path: string): Promise<void> {
   }
   await store.write(originsName(log, 0, log.version), []);
   await log.checkpoint(store, new Map());
-  writeFileSync(join(path, NOTE), JSON.stringify({ ...(await readNote(store)), files: notedFiles(contents) }));
+  writeFileSync(join(path, NOTE), JSON.stringify({ ...(await readNote(store)).note, files: notedFiles(contents) }));
 }

@@ -6,7 +6,20 @@ import { expect, onTestFinished, test } from 'vitest';
 import { commitPath, DeltaLog } from '../../../core/adapters/export/growing/delta-log.ts';
 import { folderStore } from '../../../core/adapters/export/growing/folder-store.ts';
 import { shiftDate } from '../../kit/runner/shifted-clock.ts';
-import { deliver, FIRST, firstHours, id, machineOf, maintain, numbers, targetAt, texts, times } from '../../kit/tables/delivered-tables.ts';
+import {
+  deliver,
+  FIRST,
+  firstHours,
+  id,
+  machineOf,
+  maintain,
+  numbers,
+  type Sent,
+  send,
+  targetAt,
+  texts,
+  times,
+} from '../../kit/tables/delivered-tables.ts';
 import { tableOf } from '../../kit/tables/small-table.ts';
 import { readInPython } from '../../kit/tables/table-readers.ts';
 import { readProjectFile } from '../../tidy/project.ts';
@@ -94,4 +107,41 @@ test.each([
   rmSync(path, { recursive: true });
   await fill(31);
   expect(await night(), 'a new table').toMatchObject({ rows: rowsOf(31), printed: expect.stringContaining('whole table') });
+});
+
+test('deltalake and the job follow replaced and emptied hours', { timeout: 1_800_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'nightly-job-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const fleet = machineOf({ ...targetAt(join(folder, 'press')), compact: true }, null);
+  const python = (code: string) => readInPython(folder, `os.chdir(path)\n${code}`);
+  // A row's value is its revision, and the revisions 0 to 4 have 2, 3, 0, 1 and 2 rows.
+  const query = `SELECT machine, epoch(time)::BIGINT // 3600 - ${FIRST}, oil_in_C, count(*) FROM readings WHERE oil_in_C > 0 GROUP BY ALL ORDER BY ALL`;
+  const night = (after = '') => python(`${checkedJob}\nresult["revised"] = db.sql("${query}").fetchall()\n${after}`);
+
+  await send(fleet, ...['A', 'B'].flatMap((machine) => firstHours(6).map((period): Sent => [machine, period, 0])));
+  await maintain(fleet);
+  expect(await python(`${setUp}\n${checkedJob}`)).toMatchObject({ rows: 24 });
+  const { version } = await DeltaLog.read(folderStore(fleet.path));
+
+  await send(fleet, ['A', FIRST, 1], ['A', FIRST + 1, 1], ['B', FIRST + 2, 4]);
+  await send(fleet, ['A', FIRST, 3], ['A', FIRST + 1, 2]);
+  const countAndOptimize = `table = deltalake.DeltaTable("press")
+result["changes"] = table.load_cdf(${version + 1}).read_all().num_rows
+table.optimize.compact()
+table.create_checkpoint()`;
+  const revised = [
+    ['A', 0, 3, 1],
+    ['B', 2, 4, 2],
+  ];
+  expect(await night(countAndOptimize)).toEqual({ rows: 21, revised, changes: 6 + 8 + 6 + 1, printed: '' });
+
+  await send(fleet, ['A', FIRST, 1], ['A', FIRST + 1, 0], ['B', FIRST + 3, 4]);
+  revised.push(['B', 3, 4, 2]);
+  expect(await night(), 'old revisions after OPTIMIZE').toEqual({ rows: 21, revised, printed: '' });
+
+  await send(fleet, ['B', FIRST + 4, 4]);
+  revised.push(['B', 4, 4, 2]);
+  rmSync(join(fleet.path, '_delta_log'), { recursive: true });
+  await maintain(fleet);
+  expect(await night(), 'a lost log').toEqual({ rows: 21, revised, printed: expect.stringContaining('whole table') });
 });

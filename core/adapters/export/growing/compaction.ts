@@ -8,7 +8,7 @@ import { rowsIn } from './delta-schema.ts';
 const FILES_MIN = 10;
 /** These limits keep one merge short. A file with that many cells or bytes is not merged again. */
 const FILES_MAX = 1000;
-const FULL_CELLS = 2 ** 22;
+export const FULL_CELLS = 2 ** 22;
 const FULL_BYTES = 2 ** 25;
 
 /**

@@ -18,6 +18,7 @@ import type { HeldRevision } from '../../../../sharing/channels/receiver-rules.t
 import { coveredRange, paymentsCovered, refusalOfPaid, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import { type FeedBooks, isWanted, type PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
+import { PeriodMap } from '../../../../sharing/listings/period-map.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { transientErrors } from '../../../../sharing/messages/service-ports.ts';
 import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
@@ -210,6 +211,7 @@ export class Collector implements TableWriter {
     const watched = await this.#follow(record);
     this.#noteRevisions(snapshot.books);
     if (this.#fillTask !== undefined) watched?.watcher.start();
+    if (watched !== undefined) await this.#compareRuns(watched, snapshot);
     const fresh = watched === undefined ? [] : this.#lacking(snapshot).filter(({ period }) => !this.gaps.get(period));
     // Mark the new periods as gaps first, so that they show even if the table cannot be reached.
     if (this.#table !== undefined) for (const { period } of fresh) this.gaps.set(period, null);
@@ -222,6 +224,7 @@ export class Collector implements TableWriter {
     const watched = await this.#follow(record);
     if (watched === undefined) return;
     this.#noteRevisions(snapshot.books);
+    await this.#compareRuns(watched, snapshot);
     const payments = paymentsCovered(snapshot, this.#held);
     if (payments.some(({ period }) => !this.gaps.has(period))) await this.#compare(watched, payments, snapshot, record);
   }
@@ -247,6 +250,17 @@ export class Collector implements TableWriter {
     }
     this.#seenChanges = books.sent.changes;
     if (this.#mayReplace) for (const [period, reason] of this.gaps) if (reason === outdatedText) this.gaps.delete(period);
+  }
+
+  /** Makes the first comparison of the sent periods run by run, because a fleet has millions of them after a year. */
+  async #compareRuns({ target, watcher }: WatchedTable, { books, subscribed }: SubscriptionSnapshot): Promise<void> {
+    if (this.#table !== undefined || this.#held.size > 0 || books.sent.last < 0) return;
+    const { snapshotId } = await watcher.holdings(this, target, [], this.#member.closing);
+    const inTable = new PeriodMap((await this.heldRuns()).map(([first, count, revision]) => ({ first, count, value: { revision } })));
+    this.#snapshotId = snapshotId;
+    for (const sent of books.sent.runs.filter(({ value }) => value.subscriptionId === subscribed.subscriptionId))
+      for (const { first, count, value } of inTable.within(sent.first, sent.first + sent.count))
+        if (value.revision >= sent.value.revision) for (let period = first; period < first + count; period++) this.#held.add(period);
   }
 
   get #mayReplace(): boolean {
