@@ -507,6 +507,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'supply.suggest': { supply: name, machine: name, source: name },
   'supply.plan': { supply: name, machine: name, source: name, columns: [] },
   'supply.add': { supply: name, machine: name, source: name, columns: [] },
+  'supply.allowRecords': { supply: name },
   'supply.pause': { supply: name },
   'supply.resume': { supply: name, withPaused: false },
   'supply.end': { supply: name },

@@ -375,6 +375,26 @@ test('a gateway counts as a second use of the invitation until the app signs it,
   await picture(maker, 'invited-ended');
 });
 
+test('the maker asks for a record of each period, and the customer agrees', async () => {
+  const makerHands = handsAt(maker.window);
+  await openTab(maker, 'Table and template');
+  await makerHands.press('Record each period');
+  await picture(maker, 'invited-records');
+  await makerHands.agree('Switch');
+  await sees(maker, 'Stop recording each period');
+  await picture(maker, 'invited-records-on');
+  await openTab(maker, 'Customers');
+
+  const { press, agree } = handsAt(customer.window);
+  await sees(customer, /^The maker now wants each period recorded/);
+  await picture(customer, 'invited-records-asked');
+  await press('Decide');
+  await picture(customer, 'invited-records-consent');
+  await agree('Agree');
+  await dialogGone(customer);
+  expect((await supplied())?.machines).toMatchObject([{ state: 'ended' }, { state: 'running', asksForRecords: false }]);
+});
+
 test('the maker readmits a machine, and withdraws and reissues invitations; the customer needs no second code', async () => {
   const { pick, agree, row } = handsAt(maker.window);
   await ask(maker.window, 'fleet.remove', { ...fleet, machine: 'Acme/press2' });

@@ -59,8 +59,8 @@ test('a key trade says what it is, and is neither a dataset nor data for an evid
 
 test('the plan for a further partner warns that it shows when the machine runs', async () => {
   const { feed } = await fleet.machine();
-  const plan = await fleet.customer.cli('share', 'add', feed, '--with', 'Insurer', '--dry-run');
-  expect(plan.warnings).toContainEqual(expect.stringContaining('Each period of this share is recorded'));
+  const plan = await fleet.customer.run('share', 'add', feed, '--with', 'Insurer', '--dry-run');
+  expect(plan.errors).toContain('Each period of this share is recorded');
 });
 
 test('hours are sold only after the customer agrees, and those that the maker has are not sold again', async () => {

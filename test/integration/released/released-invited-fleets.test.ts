@@ -101,6 +101,14 @@ test('the press delivers the next hour in °C into the same table, and the expor
   await expectSameExport('maker');
 });
 
+test('the fleet trades a key without any command', async () => {
+  async function newestPurchase() {
+    const [{ offerId }] = await homes.json('maker', 'purchase', 'received');
+    return homes.json('maker', 'purchase', 'protection', offerId);
+  }
+  await expect.poll(newestPurchase, patiently).toMatchObject({ isKeyTrade: true });
+});
+
 test('the unused invitation admits its customer with the same code', async () => {
   const { code } = homes.contents;
   await homes.run('birch', 'fleet', 'supply', homes.at('invitations', 'Birch.vouchsafe-invitation'), '--code', code);

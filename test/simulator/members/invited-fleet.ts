@@ -98,7 +98,7 @@ export class InvitedFleet {
   async begin(): Promise<void> {
     const { maker, customer } = this;
     const invited = { name: INVITED_FLEET, customer: CUSTOMER };
-    await maker.call('fleet.create', { name: INVITED_FLEET, template: templateText(template), path: this.#table });
+    await maker.call('fleet.create', { name: INVITED_FLEET, template: templateText(template), path: this.#table, recordsPeriods: true });
     const { code } = await maker.call('customer.invite', invited);
     await maker.call('customer.save', { ...invited, path: this.#invitation });
 
