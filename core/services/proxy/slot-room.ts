@@ -2,10 +2,11 @@
  * Decides whether a storage node has room for a message (docs/spec/slots.md, "Room").
  * Every limit is charged to the sender. The recipient has none, so one sender cannot keep another's messages from reaching it.
  */
+import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import { PIECE_BYTES, slotKey, WAITING_MESSAGES_MAX } from '../../sharing/channels/slots.ts';
 import type { DiskSpace } from './disk-space.ts';
-import { fairRoom } from './fair-share.ts';
+import { requireFairRoom } from './fair-share.ts';
 import { type ChannelSlot, SLOT_OVERHEAD_BYTES, type SlotStore } from './slot-store.ts';
 import type { StorageUsage } from './usage.ts';
 
@@ -16,6 +17,8 @@ export interface SlotLimits {
 }
 
 export interface SlotRoom {
+  /** The node's main database, which keeps the fair shares. */
+  readonly database: DatabaseSync;
   readonly slots: SlotStore;
   readonly disk: Pick<DiskSpace, 'requireRoom'>;
   readonly usage: Pick<StorageUsage, 'requireRoomForMessage'>;
@@ -48,12 +51,11 @@ export function acceptPiece(room: SlotRoom, slot: ChannelSlot, position: number,
   if (slot.kind !== 'data') for (const old of siblings.slice(0, 1 - REPORTS_MAX)) slots.remove(old, null);
 }
 
-function requireFreeSlot({ slots, limits }: SlotRoom, slot: ChannelSlot): void {
-  const { totalSlotsMax, pairSlotsMax } = limits;
-  // A sender's waiting data does not count against its other messages.
-  const own = slots.usageOf(slot.sender, slot.kind === 'data' ? undefined : slot.kind).slots;
-  const share = fairRoom(totalSlotsMax, totalSlotsMax - slots.totals().slots, own);
-  if (share === 0 || slots.countBetween(slot) >= pairSlotsMax) throw tooManyMessages();
+function requireFreeSlot({ database, slots, limits }: SlotRoom, slot: ChannelSlot): void {
+  if (slots.countBetween(slot) >= limits.pairSlotsMax) throw tooManyMessages();
+  const capacity = limits.totalSlotsMax;
+  const held = () => slots.usageOf(slot.sender).slots;
+  requireFairRoom({ database, resource: 'slots', capacity, free: capacity - slots.totals().slots, owner: slot.sender, held }, 1);
 }
 
 function requireBytes({ slots, disk, usage }: SlotRoom, { kind, sender }: ChannelSlot, growth: number): void {

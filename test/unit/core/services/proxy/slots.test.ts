@@ -133,9 +133,11 @@ test.each([
   [{ totalBytesMax: 1e6 }, 100_000, 7],
 ])('with %o, a sender that has used up its room can still report, and others can send', async (limits, bytes, fitting) => {
   const { channel, tradeKey, enrol } = await startScene(limits);
+  const status = { kind: 'status', name: hex(16) } as const;
+  await channel.put(status);
   for (let index = 0; index < fitting; index++) await tradeKey().put({}, randomBytes(bytes));
   expect(await codeOf(channel.put({}, randomBytes(bytes)))).toBe('SLOTS_FULL');
-  await channel.put({ kind: 'status' }, randomBytes(bytes));
+  await channel.put(status, randomBytes(bytes));
   await tradeKey(await enrol()).put();
 });
 
