@@ -10,6 +10,7 @@ import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { deletePeriodDataset } from '../deletion/delete-dataset.ts';
 import { type ClosingContext, withDataset } from './close-period.ts';
+import type { ClosedPeriods } from './closed-periods.ts';
 import { columnsAt, latestCorrection, needsCorrection } from './corrected-columns.ts';
 import { type PeriodTable, periodTable } from './period-table.ts';
 import { revisionDatasets } from './period-versions.ts';
@@ -26,16 +27,19 @@ export interface RevisingContext extends ClosingContext {
 /** `out-of-reach`: the journal lacks readings of the period. `not-taken`: the period needs a revision, and the maker takes none. */
 export type RevisionOutcome = 'done' | 'out-of-reach' | 'not-taken';
 
+export type Reach = (closed: ClosedPeriod) => Promise<boolean>;
+
 /**
- * Returns the first period that can be built again. A journal that is younger than its feed has lost readings, because they have expired or
+ * Finds out which periods can be built again. A journal that is younger than its feed has lost readings, because they have expired or
  * a backup was restored. The maker may then hold more of an earlier period than this home has ever seen.
  */
-export async function firstInReach(journal: Journal, { cadence, createdAtMs }: StoredFeed): Promise<number> {
+export async function readReach(journal: Journal, { cadence, createdAtMs }: StoredFeed, closed: ClosedPeriods): Promise<Reach> {
   const arrivalMs = await journal.oldestArrivalMs();
-  if (arrivalMs === null) return Infinity;
-  if (arrivalMs > createdAtMs) return periodAt(cadence, arrivalMs) + 1;
+  if (arrivalMs === null) return async () => false;
   const oldestMs = (await journal.series()).reduce((least, { firstMs }) => Math.min(least, firstMs), arrivalMs);
-  return periodAt(cadence, oldestMs);
+  const first = arrivalMs > createdAtMs ? periodAt(cadence, arrivalMs) + 1 : periodAt(cadence, oldestMs);
+  // A first version replaces nothing at the maker, so an unsent one only has to come from this journal.
+  return async ({ period, revision, closedAtMs }) => period >= first || (!revision && closedAtMs >= arrivalMs && closed.isUnsent(period));
 }
 
 /** Gives a period its late readings and its corrections. An error may leave an unused dataset behind. */
@@ -43,7 +47,8 @@ export async function revisePeriod(context: RevisingContext, earlier: ClosedPeri
   const { member, selling, closed, journal, feed, isTaken } = context;
   const { period, revision = 0, closedAtMs, series } = earlier;
   if (!(await closed.isIntact(earlier))) return 'done';
-  if (revision >= REVISION_MAX || period < (await firstInReach(journal, feed))) return 'out-of-reach';
+  const isInReach = await readReach(journal, feed, closed);
+  if (revision >= REVISION_MAX || !(await isInReach(earlier))) return 'out-of-reach';
   if (!isTaken && !(await closed.isUnsent(period))) return 'not-taken';
 
   const built = await rebuild(context, earlier);

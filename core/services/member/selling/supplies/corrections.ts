@@ -18,7 +18,7 @@ import { columnsAt, hasLostCorrection, latestCorrection, needsCorrection, withCo
 import type { Feed } from '../feeds/feed.ts';
 import { presentValue, rangeWarnings, unitSuffix } from '../feeds/present-values.ts';
 import { type FeedColumn, type StoredFeed, seriesOf } from '../feeds/records.ts';
-import { firstInReach } from '../feeds/revise-period.ts';
+import { type Reach, readReach } from '../feeds/revise-period.ts';
 import { uncorrectedTexts } from '../feeds/revision-queue.ts';
 import { templatedColumns, withAbsentColumns } from '../feeds/template-plan.ts';
 import { currentListing, requireListing } from '../listings/own-listings.ts';
@@ -55,7 +55,7 @@ export async function planCorrection(context: SupplyContext, supply: Supply, cho
   const journal = await sources.journalOf(stored.source);
   const known = await journal.series();
   const isTaken = (await readChannelUse(member.openHome, own)).revisionsFor !== 'none';
-  const counts = await countPeriods(feed, correction, await firstInReach(journal, stored), isTaken);
+  const counts = await countPeriods(feed, correction, await readReach(journal, stored, feed.closed), isTaken);
 
   const warnings = rangeWarnings(supply.template, corrected.columns, known);
   if (counts.outOfReach > 0) warnings.push(uncorrectedTexts['out-of-reach'](counts.outOfReach));
@@ -95,16 +95,17 @@ async function prepare(
   const nowMs = member.openHome.clock.nowMs();
   const { fromMs = nowMs } = choice;
   if (fromMs > nowMs) throw invalid(say`A correction cannot start in the future.`);
-  const share = sharesOf(await requireListing(member.openHome, listingId)).find((each) => each.shareId === shareId);
+  const own = await requireListing(member.openHome, listingId);
+  const share = sharesOf(own).find((each) => each.shareId === shareId);
   assert(share !== undefined, 'a machine is stored after its share');
   const { first } = sharedPeriods(cadence, share, { first: firstPeriod, last: Infinity });
 
-  // A backup from before a correction has the wrong columns, so no further period may close with them.
-  const isLost = hasLostCorrection(stored, listing);
-  const firstOpen = (closed.numbers.at(-1) ?? -1) + 1;
-  const fromPeriod = Math.max(first, Math.min(periodAt(cadence, fromMs), isLost ? firstOpen : Infinity));
+  // A backup from before a correction has the wrong columns, so they must not apply to any later or open period.
+  const lost = own.versions.find((version) => hasLostCorrection(stored, version.listing))?.listing;
+  const latestStart = lost ? Math.min(periodAt(cadence, 1000 * lost.sinceSeconds), (closed.numbers.at(-1) ?? -1) + 1) : Infinity;
+  const fromPeriod = Math.max(first, Math.min(periodAt(cadence, fromMs), latestStart));
   const chosen = chosenColumns(supply, stored, choice.columns, await (await sources.journalOf(stored.source)).series());
-  const changed = chosen.filter((column) => isLost || differingColumn(stored, column, fromPeriod));
+  const changed = chosen.filter((column) => lost || differingColumn(stored, column, fromPeriod));
   if (changed.length === 0) return { fromPeriod, changed, corrected: stored };
 
   const number = Math.max(latestCorrection(stored), listing.corrections ?? 0) + 1;
@@ -153,12 +154,12 @@ function differingColumn(feed: StoredFeed, column: FeedColumn, fromPeriod: numbe
     );
 }
 
-async function countPeriods(feed: Feed, { fromPeriod, corrected }: Correction, firstReached: number, isTaken: boolean) {
+async function countPeriods(feed: Feed, { fromPeriod, corrected }: Correction, isInReach: Reach, isTaken: boolean) {
   const counts = { periods: 0, outOfReach: 0, notTaken: 0 };
   for (const period of feed.closed.numbers) {
     const closed = period < fromPeriod || feed.isSkipped(period) ? undefined : await feed.closed.get(period);
     if (closed === undefined || !needsCorrection(corrected, closed)) continue;
-    if (period < firstReached) counts.outOfReach++;
+    if (!(await isInReach(closed))) counts.outOfReach++;
     else if (isTaken || (await feed.closed.isUnsent(period))) counts.periods++;
     else counts.notTaken++;
   }

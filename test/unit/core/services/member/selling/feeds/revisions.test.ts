@@ -200,6 +200,16 @@ test('a restored home neither revises nor corrects an earlier hour', async () =>
   expect(queue.describe().map(english)).toEqual([expect.stringContaining('does not have all their readings')]);
 });
 
+test('an hour that a restored home has closed is corrected only until it is sent, because the maker may hold more of it', async () => {
+  const scene = await closedHour();
+  scene.feed = { ...scene.feed, createdAtMs: 0 };
+  scene.correct(fahrenheit);
+  expect(await scene.step()).toEqual([0, [10]]);
+  await scene.closed.markSent(HOUR);
+  scene.correct(heat);
+  expect(await scene.step()).toEqual([0, [10]]);
+});
+
 test('an hour keeps its values if its series was reset', async () => {
   const { add, step, correct, journal } = await sentHour();
   await add(0, 1, 'b');
