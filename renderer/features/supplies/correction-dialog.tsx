@@ -73,17 +73,18 @@ function useCorrectedColumns({ template }: SupplyView, { source, columns: stored
 }
 
 const starts = ['now', 'time', 'past'] as const;
+type Start = (typeof starts)[number];
 
 /** Asks from when the correction applies. `fromMs` is undefined for now, and null while the typed time is invalid. */
 function useStart() {
   const t = useTexts('supplies');
-  const [start, setStart] = useState<(typeof starts)[number]>('now');
+  const [start, setStart] = useState<Start>('now');
   const [typed, setTyped] = useState(() => `${typedDay(Date.now())} 00:00`);
   const read = readBeginning(typed);
   const options = starts.map((id) => ({ id, label: t(`correct.start.${id}`) }));
   const field = (
     <Fields>
-      <Select label={t('correct.start')} value={start} onChange={setStart} options={options} />
+      <Select label={t('correct.start')} value={start} onChange={(id) => setStart(id as Start)} options={options} />
       {start === 'time' && (
         <TextField label={t('correct.time')} value={typed} onChange={setTyped} problem={read.ok ? null : t('correct.time.invalid')} />
       )}

@@ -54,6 +54,9 @@ test('a plan warns of values far outside the range, and a correction needs agree
 });
 
 test('°F that were stated as °C are corrected from the chosen hour on, and an incomplete hour does not wait', async () => {
+  // After its first few commits, a running maker writes its table only once a minute.
+  await fleet.maker.stop();
+  await fleet.maker.start();
   const options = ['--unit', 'heat=°F', '--from', startOf(1), '--yes'];
   const columns = [{ before: expect.stringContaining('149 °C'), after: expect.stringContaining('65 °C') }];
   expect(await correct(...options)).toMatchObject({ plan: { columns, periods: 1, warnings: [] } });
