@@ -23,7 +23,6 @@ import {
   roomForShare,
   staleOffers,
 } from '../../../../sharing/listings/owner-rules.ts';
-import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
 import { sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { type SaleWork, saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
@@ -35,7 +34,7 @@ import { fundShare } from '../../market/shares/coins.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { MemberContext } from '../../work/member-context.ts';
-import { loadSenderState } from '../channels/acknowledged.ts';
+import { loadSenderState, receiptsOf } from '../channels/acknowledged.ts';
 import { KeyOffers } from '../channels/key-offers.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';
@@ -256,9 +255,9 @@ export class Responder {
     const offered = new Set(open.map(({ period }) => period));
     // Selling a period that has arrived through a channel would only publish that the machine ran.
     const share = claimed && { listingId: listing.listingId, shareId: claimed.share.shareId };
-    const sent = new PeriodSet(share && (await loadSenderState(this.#member.openHome, share)).delivered);
+    const sent = share && receiptsOf(await loadSenderState(this.#member.openHome, share)).delivered;
     const isDue = (period: number) =>
-      isPeriodDue(period, { first, last }, offered, account.bought) && !sent.has(period) && !isPaused(period);
+      isPeriodDue(period, { first, last }, offered, account.bought) && sent?.get(period) === undefined && !isPaused(period);
     const wanted = { listing, first, last, bought: account.bought, isDue, count, narrower };
     const items = (await this.stocks.get(listing.listingId)?.next(wanted)) ?? [];
     return items.filter(({ delivery }) => delivery !== null && isDue(delivery.period)).slice(0, count);
