@@ -144,6 +144,9 @@ test('a second backup and restore do not shorten the time for which the customer
 });
 
 test('a new invitation settles neither a pause nor the hours since a backup', async () => {
+  // A backup has no readings, and a plan needs some.
+  await acme.start();
+  await send(0);
   await acme.cli('fleet', 'supplied', 'pause', 'presses', 'press2');
   await invite('presses', '--again');
   const { plan } = await supply('presses', 'press2', '--past', '--dry-run');
