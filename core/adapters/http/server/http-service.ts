@@ -315,6 +315,8 @@ function errorResponse(error: unknown, options: HttpServiceOptions): { status: n
 }
 
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, options: HttpServiceOptions): FastifyReply {
+  // A client that leaves in the middle of its body is no failure of the service. Logging it would let a stranger fill the disk.
+  if (error === request.raw.errored) return reply.code(400).send();
   const { status, body, retryAfterSeconds } = errorResponse(error, options);
   if (retryAfterSeconds !== null) reply.header('retry-after', String(retryAfterSeconds));
   // Node.js discards the rest of the request body, so the client can read the response. If that body is too large, close the connection.

@@ -3,7 +3,7 @@
  * Each stage has its own slots, so a client that sends or reads slowly holds only memory, which it loses if others need it.
  */
 import { Readable } from 'node:stream';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { ClientSlots, type SlotLimits } from './client-slots.ts';
@@ -12,9 +12,9 @@ import { holdBodyBytes, holdSlots, onResponseEnd, UNCOUNTED_BYTES_MAX } from './
 
 const MIB = 2 ** 20;
 const bodyBytes: SlotLimits = { total: 128 * MIB, perAddress: 32 * MIB };
-const responseBytes: SlotLimits = { total: 64 * MIB, perAddress: 16 * MIB };
-/** A file is streamed, so only its buffers count. */
-const STREAM_BYTES = MIB / 2;
+const responseBytes: SlotLimits = { total: 256 * MIB, perAddress: 32 * MIB };
+/** A file is streamed, but the operating system buffers about this much of it for a client that does not read. */
+const STREAM_BYTES_MAX = 4 * MIB;
 /** A running handler cannot be evicted. So there is a reserve of slots, of which each client gets only this many. */
 const RESERVED_HANDLERS = 4;
 
@@ -63,14 +63,14 @@ function limitResponses(app: FastifyInstance, name: Sentence): void {
   app.addHook('onSend', (request, reply, payload, done) => {
     if (payload instanceof Readable) onResponseEnd(reply.raw, () => payload.destroy());
     // A response that exceeds a client's whole share can still be sent alone.
-    const bytes = Math.min(memoryOf(payload), responseBytes.perAddress);
+    const bytes = Math.min(memoryOf(payload, reply), responseBytes.perAddress);
     if (bytes <= UNCOUNTED_BYTES_MAX || holdSlots(slots, request.ip, reply.raw, bytes)) done();
     else done(busy(name, say`The request may not have been carried out. It is safe to repeat.`));
   });
 }
 
-function memoryOf(payload: unknown): number {
-  if (payload instanceof Readable) return STREAM_BYTES;
+function memoryOf(payload: unknown, reply: FastifyReply): number {
+  if (payload instanceof Readable) return Math.min(Number(reply.getHeader('content-length') ?? STREAM_BYTES_MAX), STREAM_BYTES_MAX);
   return typeof payload === 'string' || payload instanceof Uint8Array ? payload.length : 0;
 }
 

@@ -80,7 +80,7 @@ describe.each<Way>(['directly', 'through the front', 'through a reverse proxy'])
   it('a slow member and a newcomer get a proving key while strangers stall their downloads', async () => {
     const key = `${(await startServices(way)).storage}/v1/keys/${KEY_NAME}`;
     const begunEarlier = await ask(key, member);
-    for (const stranger of strangers(5)) await slow.open(key, senderFor(stranger), 32, [requestHead('GET', key, from(stranger))]);
+    for (const stranger of strangers(9)) await slow.open(key, senderFor(stranger), 32, [requestHead('GET', key, from(stranger))]);
     const downloads = await Promise.all([buffer(begunEarlier), ask(key, member).then(buffer)]);
     expect(downloads.map(({ length }) => length)).toEqual([KEY_BYTES, KEY_BYTES]);
   });
@@ -91,6 +91,7 @@ describe.each<Way>(['directly', 'through the front', 'through a reverse proxy'])
     for (const stranger of strangers(33)) await slow.open(url, senderFor(stranger), 64, [announceBody('POST', url, 99, from(stranger))]);
     expect((await ask(`${authority}/v1/info`, member)).statusCode).toBe(200);
     await expect.poll(watchWaitingClients()).toBeLessThanOrEqual(2048);
+    expect(world.events.map(({ event }) => event)).not.toContain('request-failed');
   });
 });
 
