@@ -1,12 +1,13 @@
-import { Writable } from 'node:stream';
+import { IncomingMessage, ServerResponse } from 'node:http';
+import { Socket } from 'node:net';
 import { expect, test } from 'vitest';
 import { UnreadResponses } from '../../../../../core/adapters/ledger/unread-responses.ts';
 
 test('cuts off the longest unread response at the limit, and frees the room of those that have ended', async () => {
   const unread = new UnreadResponses(100);
   const cutOff = async (lengths: number[]) => {
-    const responses = lengths.map((length) => ({ length, stream: new Writable() }));
-    const waits = responses.map(({ stream, length }) => unread.untilClosed(stream, length));
+    const responses = lengths.map((length) => ({ length, stream: new Socket() }));
+    const waits = responses.map(({ stream, length }) => unread.untilClosed(new ServerResponse(new IncomingMessage(stream)), length));
     const states = responses.map(({ stream }) => stream.destroyed);
     for (const { stream } of responses) stream.destroy();
     await Promise.all(waits);
