@@ -3,7 +3,7 @@
  * The strangers stall downloads and request bodies throughout, while the member sends useless transactions from fresh keys.
  * After each further step, another customer's next hour must reach the maker's table. The tests build on each other.
  *
- * Only the storage nodes' total quota differs from the defaults: it stands in for a small disk.
+ * The storage nodes' total quota stands in for a small disk. The fleet records each period, so every delivery needs the chain too.
  */
 import { globSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -139,7 +139,7 @@ test('a maker and two customers join, and the first hour arrives', async () => {
   await maker.cli('join', '--network', invitations[0].file, '--network-code', networkCode);
   await makeOpeningCheap(maker.home, passphrase);
   writeFileSync(at('presses.json'), templateText(template));
-  await maker.cli('fleet', 'create', 'presses', '--template', at('presses.json'), '--into', at('table'));
+  await maker.cli('fleet', 'create', 'presses', '--template', at('presses.json'), '--into', at('table'), '--record-periods');
   programs.push(await serve(['run', '--home', maker.home], 1, run));
   expectNextDelivery = await startHonestCustomer('Acme');
   greedyHome = await unlockMemberHome({ home: (await joinAsCustomer('Greedy')).home, lock: run });
