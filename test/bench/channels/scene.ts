@@ -1,11 +1,10 @@
 /** Starts one company's node, a maker, and two customers. One customer's fleet records each hour as a sale, and the other's uses channels. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { createNode } from '../../../core/services/node/creation.ts';
 import { templateText } from '../../../core/sharing/listings/template.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
-import { lock, type Programs } from '../age/programs.ts';
+import type { Programs } from '../age/programs.ts';
 import { closingRules, type Run, startRun } from '../feeds/fleet-scene.ts';
 import { type Row, template } from './readings.ts';
 import { connectThroughRelay, startRelay } from './relay.ts';
@@ -17,8 +16,8 @@ export type Customer = Scene[Way];
 
 /** Starts a node, and admits these members. */
 export async function startNode(programs: Programs, members: readonly string[]) {
-  await createNode({ lock, host: '127.0.0.1', port: 0, validatorPort: 0, home: programs.at('node'), name: 'Maker' });
-  const node = programs.start('node', ['node', 'up', '--found']);
+  const address = ['--host', '127.0.0.1', '--port', '0', '--validator-port', '0'];
+  const node = programs.start('node', ['node', 'up', '--found', '--name', 'Maker', ...address]);
   await node.says('The node is running');
   for (const name of members) {
     const file = programs.at(`${name}.vouchsafe-invitation`);
