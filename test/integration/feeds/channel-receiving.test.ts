@@ -1,6 +1,6 @@
 /** A real maker receives messages that the test builds with the customer's keys. The tests continue one story. */
 import { cpSync, readFileSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
 import { assert } from '../../../core/base/assert.ts';
 import { concatBytes, toHex } from '../../../core/base/bytes.ts';
@@ -39,7 +39,7 @@ async function startMaker() {
 beforeAll(async () => {
   fleet = await startChannelFleet({ cadence: { periodSeconds: 3600, zone: null, every: { ms: 60_000, take: 'mean' } } });
   await fleet.supply();
-  await expect.poll(() => fleet.maker.cli('purchase', 'list'), patiently).toMatchObject([{ state: 'ended' }]);
+  await vi.waitUntil(async () => (await fleet.maker.cli('purchase', 'list'))[0]?.state === 'ended', patiently);
   const [{ offerId, requestId }] = await fleet.maker.cli('purchase', 'list');
   await Promise.all([fleet.customer.stop(), fleet.maker.stop()]);
   cpSync(fleet.maker.home, fleet.scene.at('backup'), { recursive: true });
