@@ -23,7 +23,8 @@ type BoxPurpose =
   | 'sealed-listing'
   | 'inner-key'
   | 'channel-key'
-  | 'fleet-letter';
+  | 'fleet-letter'
+  | 'fleet-status';
 
 export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;

@@ -14,6 +14,7 @@ import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/templat
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing } from './listings.ts';
+import { machineStatusView } from './machine-status.ts';
 import { delegate } from './operation.ts';
 import { address, done, id32, line, localizedText, nothing, path, shortName, wei } from './shapes.ts';
 import { exportedView, exportFields, periodFinding, subscriptionView } from './subscriptions.ts';
@@ -49,6 +50,8 @@ export const fleetMachineView = z.strictObject({
   sealedCode: line(40).nullable(),
   readers: subscriptionView.shape.readers,
   health: healthView,
+  /** How the machine is doing now, whereas `health` is about its deliveries. Null unless its customer sends status messages. */
+  status: machineStatusView.nullable(),
   /** Whether the machine's health or one of its findings needs attention, or paid periods cannot be written to the table. */
   needsAttention: z.boolean(),
   /** The problems found in the periods of the last 30 days: the latest of each kind, with the number of affected periods. */
@@ -94,6 +97,8 @@ export const fleetSummaryView = z.strictObject({
   needAttention: z.int(),
   /** The machines whose health is `working`. */
   working: z.int(),
+  /** The machines whose status has a problem. */
+  statusProblems: z.int(),
   paid: z.int(),
   spent: wei,
 });

@@ -53,6 +53,8 @@ export const customerView = z.strictObject({
   bound: address.nullable(),
   secondUses: z.array(address),
   machines: z.array(customerMachineView),
+  /** The versions of Vouchsafe on the customer's computers. Empty unless the customer sends status messages. */
+  versions: z.array(line(32)),
   obstacle: errorView.nullable(),
 });
 export type CustomerView = z.infer<typeof customerView>;
@@ -168,6 +170,10 @@ export const supplyView = z.strictObject({
   terms: z.string().nullable(),
   machinesMax: z.int(),
   machines: z.array(suppliedMachineView),
+  /** Whether the customer has agreed to status messages. Null if it has not answered, and then none are sent. */
+  sendsStatus: z.boolean().nullable(),
+  /** Whether the maker can receive status messages, and the customer should answer with `supply.status`. */
+  asksForStatus: z.boolean(),
   /** The keys for proofs that this computer must download before its first delivery. Null if it has them. */
   download: z.strictObject({ bytes: z.int(), doneBytes: z.int() }).nullable(),
   obstacle: errorView.nullable(),
@@ -306,6 +312,8 @@ export const supplyOperations = {
   'supply.correct': delegate.action(correctionChoice, supplyView),
   /** Sets whether a period that was sent is sent again with its late readings. */
   'supply.revise': delegate.action(machinesRef.extend({ isOn: z.boolean() }), supplyView),
+  /** Turns the status messages of all machines on or off. */
+  'supply.status': delegate.action(supplyRef.extend({ isOn: z.boolean() }), supplyView),
   /** Confirms after a restore from a backup that all machines should deliver to the same maker again. */
   'supply.confirm': delegate.action(supplyRef.extend({ sinceBackup }), supplyView),
 } as const;

@@ -144,6 +144,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'fleet supplied allow-records': ['supply.allowRecords'],
   'fleet supplied correct': ['supply.planCorrection', 'supply.correct'],
   'fleet supplied revise': ['supply.revise'],
+  'fleet supplied status': ['supply.status'],
   'fleet supplied confirm': ['supply.confirm'],
   'subscription add': ['subscription.add'],
   'subscription list': ['subscription.list'],

@@ -202,10 +202,16 @@ export class Journal implements JournalReader {
     return { cursor, minutes: [...minutes.values()].sort((left, right) => left.minuteMs - right.minuteMs) };
   }
 
-  async read(series: readonly string[], fromMs: number, toMs: number, until: Cursor = Infinity): Promise<readonly SeriesReadings[]> {
+  async read(
+    series: readonly string[],
+    fromMs: number,
+    toMs: number,
+    until: Cursor = Infinity,
+    since: Cursor = 0,
+  ): Promise<readonly SeriesReadings[]> {
     const found = new Map(series.map((name) => [name, { ms: [], ns: [], values: [], held: [] } as Unsorted]));
     let count = 0;
-    await this.#visit({ series, fromMs, toMs, since: 0, until }, (frame, isWanted) => {
+    await this.#visit({ series, fromMs, toMs, since, until }, (frame, isWanted) => {
       const targets = frame.head.series.map(({ name }, seriesIndex) => (isWanted[seriesIndex] ? found.get(name) : undefined));
       frame.each(
         (seriesIndex, ms, at) => {

@@ -9,6 +9,7 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
+import { statusLabel, statusNotes } from '../../operations/machine-status.ts';
 import type { TemplateColumn } from '../../sharing/listings/template.ts';
 import { describeCompleteness, describeDeadline, describeRows } from '../listings/listing-text.ts';
 import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output/output.ts';
@@ -18,9 +19,20 @@ import { keepDaysWarning } from '../subscriptions/destination.ts';
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
 const FINDING_LABELS = { outside: 'out of range', incomplete: 'with missing readings', skipped: 'skipped' };
+const STATUS_LABELS = {
+  silent: 'machine silent',
+  'off-hours': 'off hours',
+  'source-broken': 'source broken',
+  paused: 'paused by the customer',
+  waiting: 'not sending yet',
+  unreachable: 'computer not reachable',
+  unknown: 'status unknown',
+  outside: 'out of range now',
+};
 
-export function describeMachineCount({ machineCount, working, needAttention }: FleetSummaryView): string {
-  return `${machineCount} (working: ${working}, needing attention: ${needAttention})`;
+export function describeMachineCount({ machineCount, working, needAttention, statusProblems }: FleetSummaryView): string {
+  const problems = statusProblems === 0 ? '' : `, with a problem now: ${statusProblems}`;
+  return `${machineCount} (working: ${working}, needing attention: ${needAttention}${problems})`;
 }
 
 export function reportFleet(fleet: FleetView): void {
@@ -85,8 +97,10 @@ export function printMachines(machines: readonly FleetMachineView[]): void {
 }
 
 /** Returns a machine's state together with any urgent finding, because a machine that delivers data can still need attention. */
-function describeState({ health, findings }: FleetMachineView): string {
-  const state = ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state;
+function describeState({ health, status, findings }: FleetMachineView): string {
+  const ofDeliveries = ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state;
+  const label = status === null ? 'running' : statusLabel(status);
+  const state = label === 'running' ? ofDeliveries : `${health.needsAttention ? `${ofDeliveries}, ` : ''}${STATUS_LABELS[label]}`;
   const urgent = findings.find(({ needsAttention }) => needsAttention);
   return urgent === undefined ? state : `${state}, period ${FINDING_LABELS[urgent.kind]}`;
 }
@@ -130,5 +144,15 @@ function machineMessages(machine: FleetMachineView): string[] {
   const heldUp =
     heldUpBy === null ? [] : [`The owner sends no more data until you accept the waiting delivery of ${heldUpBy}, or remove that machine.`];
   const others = warnings.map(english).filter((warning) => !warning.startsWith(english(why)));
-  return [...vouched, ...confirmation, ...heldUp, ...trouble, ...periodMessages(machine), ...others, ...columnMessages(machine)];
+  const present = statusNotes(machine.status).map(english);
+  return [
+    ...vouched,
+    ...confirmation,
+    ...heldUp,
+    ...present,
+    ...trouble,
+    ...periodMessages(machine),
+    ...others,
+    ...columnMessages(machine),
+  ];
 }

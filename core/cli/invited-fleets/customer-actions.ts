@@ -68,7 +68,8 @@ function customerArgument(text: string): string {
 
 function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions): void {
   const { customer, state, machines, machinesMax, secondUses, admissionId } = view;
-  print(`${customer}  ${state}  limit of machines: ${machinesMax}`, ...machines.map(machineLine));
+  const versions = view.versions.length === 0 ? '' : `  version: ${view.versions.join(', ')}`;
+  print(`${customer}  ${state}  limit of machines: ${machinesMax}${versions}`, ...machines.map(machineLine));
   if (secondUses.length === 0 || state === 'withdrawn') return;
   // If the invitation also admits its user to the network, suggest `--network-home`.
   // Without it, the old admission would stay valid, and the new file would have none.

@@ -171,6 +171,10 @@ function addSuppliedCommands(supplied: Command): void {
   machines('revise', 'send a period again if readings arrive late, including those that the source has already; new machines do so')
     .option('--off', 'send each period only once')
     .action(async (fleet, names, options) => (await customer()).revise(fleet, names, options));
+  about('status', 'decide whether the maker gets a status message with the states and latest values of your machines every few minutes')
+    .option('--on', 'send status messages, without being asked')
+    .option('--off', 'send no status messages')
+    .action(async (fleet, options) => (await customer()).status(fleet, options));
   about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again')
     .option(
       '--since-backup',

@@ -7,6 +7,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
 import { recordsAsked, recordsNote, type SupplyView } from '../../operations/invited-fleets.ts';
+import { statusNote } from '../../operations/machine-status.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
@@ -92,6 +93,24 @@ export async function revise(fleet: string, names: readonly string[], options: M
       ? 'Readings that arrive after their period was sent are not sent.'
       : "A period is sent again with its late readings, provided that the maker's table accepts replaced periods.",
   );
+}
+
+export async function status(fleet: string, options: HomeOptions & { on?: boolean; off?: boolean }): Promise<void> {
+  if (options.on && options.off) throw argumentInvalid('give either --on or --off');
+  if (options.on) printMessage(english(statusNote));
+  const isOn = options.on ?? (options.off ? false : await askForStatus());
+  report(await withMember(options, (call) => call('supply.status', { supply: nameArgument(fleet), isOn })), options);
+}
+
+async function askForStatus(): Promise<boolean> {
+  warn(english(statusNote));
+  const answer = (await ask('Send status messages? Type yes or no.')) ?? '';
+  if (/^(y|yes|n|no)$/i.test(answer)) return /^y/i.test(answer);
+  throw new AppError('ANSWER_NEEDED', {
+    what: 'You have not said whether the maker gets status messages.',
+    consequence: 'Nothing was changed.',
+    remedy: 'To answer without a question, add --on or --off.',
+  });
 }
 
 export async function confirm(fleet: string, options: HomeOptions & SinceBackupOption): Promise<void> {

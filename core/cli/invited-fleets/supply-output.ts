@@ -63,6 +63,9 @@ export function printSupply(view: SupplyView, home: string): void {
     print(
       `  The maker asks for new columns: ${[...unanswered].join(', ')}. Decide whether to send them with: ${command(`fleet supplied answer ${supplyId}`, home)}`,
     );
+  if (view.sendsStatus !== null) print(`  Status messages: ${view.sendsStatus ? 'on' : 'off'}`);
+  if (view.asksForStatus)
+    print(`  Decide whether the maker may see how your machines are doing now with: ${command(`fleet supplied status ${supplyId}`, home)}`);
   if (machines.some(({ asksForRecords }) => asksForRecords))
     print(`  Decide whether each period may be recorded on the chain with: ${command(`fleet supplied allow-records ${supplyId}`, home)}`);
   if (machines.some((machine) => machine.state === 'restored'))

@@ -804,7 +804,7 @@ const declarations = {
   'fleet list': list(fleetSummaryView.shape),
   'fleet show': object(
     fleetView.shape,
-    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived.',
+    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived. `health` and `needsAttention` are about deliveries. `status` says how an invited machine is doing now, and is null unless its customer sends [status messages](spec/status-messages.md).',
   ),
   'fleet template': object({ file }),
   'fleet change': fleetView,
@@ -844,6 +844,7 @@ const declarations = {
   'fleet supplied answer': supplyView,
   'fleet supplied correct': supplyView.extend({ plan: correctionPlanView }),
   'fleet supplied revise': supplyView,
+  'fleet supplied status': supplyView,
   'fleet supplied confirm': supplyView,
 
   'share add': object(

@@ -78,10 +78,16 @@ export interface JournalReader {
   ): Promise<{ readonly cursor: Cursor; readonly minutes: readonly MinuteArrivals[] }>;
   /**
    * Returns one entry for each of `series`, in the same order, with the readings from `fromMs` up to but without `toMs`.
-   * For a doubled time, the later value wins. With `untilCursor`, what arrived after that cursor is left out.
+   * For a doubled time, the later value wins. What arrived after `untilCursor`, or before `sinceCursor`, is left out.
    * @throws AppError `JOURNAL_STRETCH_TOO_LARGE`, `JOURNAL_DAMAGED`
    */
-  read(series: readonly string[], fromMs: number, toMs: number, untilCursor?: Cursor): Promise<readonly SeriesReadings[]>;
+  read(
+    series: readonly string[],
+    fromMs: number,
+    toMs: number,
+    untilCursor?: Cursor,
+    sinceCursor?: Cursor,
+  ): Promise<readonly SeriesReadings[]>;
 }
 
 /**

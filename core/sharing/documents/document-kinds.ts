@@ -204,6 +204,8 @@ export const memberKinds = {
   'fleet-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A customer's invitation to a fleet: its key, who has accepted it, and its machines. Inviting again finds a first invitation. */
   'customer-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The newest status message from one computer of a customer. */
+  'machine-status-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** An accepted invitation to a share. */
   'invitation-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
 

@@ -68,7 +68,11 @@ export function CustomerList({ fleet, customers }: { readonly fleet: string; rea
     {
       id: 'customer',
       header: t('customer'),
-      cell: ({ customer, machinesMax }) => <TitleCell title={customer}>{t('limit.of', { count: machinesMax })}</TitleCell>,
+      cell: ({ customer, machinesMax, versions }) => (
+        <TitleCell title={customer}>
+          {[...versions.map((version) => t('version', { version })), t('limit.of', { count: machinesMax })].join(' · ')}
+        </TitleCell>
+      ),
     },
     { id: 'state', header: t('state'), cell: (customer) => <CustomerState customer={customer} /> },
     {

@@ -7,6 +7,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { FleetMachineView, FleetView } from '../../../core/operations/fleets.ts';
+import { statusLabel, statusNotes } from '../../../core/operations/machine-status.ts';
 import type { InvitationView } from '../../../core/operations/shares.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -166,21 +167,37 @@ function MachineReaders({ machine }: { readonly machine: MachineRow }) {
   return readers === null ? '–' : <Readers level={readers.level} />;
 }
 
-/** Shows a machine's state. A machine can need attention even while its data arrives, and then gets a warning instead of "working". */
-function MachineBadge({ machine: { health, needsAttention, findings, notInTable } }: { readonly machine: MachineRow }) {
+/** Shows the state of the deliveries. A machine can need attention even while its data arrives, and then gets a warning instead of "working". */
+function DeliveryBadge({ machine: { health, needsAttention, findings, notInTable } }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   if (!needsAttention || health.needsAttention) return <HealthBadge health={health} />;
   const urgent = findings.find((finding) => finding.needsAttention);
   return <Badge tone="warning">{urgent === undefined ? t('notInTable', { count: notInTable }) : t(`badge.${urgent.kind}`)}</Badge>;
 }
 
+/** Shows how a machine is doing now, and also the state of its deliveries if they have another problem. */
+function MachineBadge({ machine }: { readonly machine: MachineRow }) {
+  const t = useTexts('fleets');
+  const { status, health, needsAttention, findings } = machine;
+  const label = status === null ? 'running' : statusLabel(status);
+  const isSame = !health.needsAttention && findings.find((finding) => finding.needsAttention)?.kind === label;
+  if (label === 'running' || isSame) return <DeliveryBadge machine={machine} />;
+  return (
+    <>
+      <Badge tone={status?.hasProblem ? 'warning' : 'neutral'}>{t(`badge.${label}`)}</Badge>{' '}
+      {needsAttention && <DeliveryBadge machine={machine} />}
+    </>
+  );
+}
+
 /** Returns the lines below a machine's badge. */
-function useNotes({ health, warnings, heldUpBy, findings, metTemplate, absentColumns, conversions }: MachineRow): string[] {
+function useNotes({ health, status, warnings, heldUpBy, findings, metTemplate, absentColumns, conversions }: MachineRow): string[] {
   const t = useTexts('fleets');
   const language = useLanguage();
   const localize = useLocalizedText();
   const converted = conversions.map(({ title, from }) => t('converted', { title, unit: unitForPeople(from) }));
   return [
+    ...statusNotes(status).map(localize),
     ...(heldUpBy === null ? [] : [t('heldUp', { machine: heldUpBy })]),
     ...(health.needsAttention ? [localize(health.why)] : []),
     ...findings.map(({ kind, count, startMs, why }) =>

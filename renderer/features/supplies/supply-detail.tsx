@@ -19,6 +19,7 @@ import { useGatewayEntries } from './gateway-entries.ts';
 import { KeyDownload } from './key-download.tsx';
 import { AddMachineDialog } from './machine-dialogs.tsx';
 import { RecordsQuestion } from './records-question.tsx';
+import { StatusQuestion, StatusSwitch } from './status-consent.tsx';
 import { type Steering, SuppliedMachines, useMachineActions } from './supplied-machines.tsx';
 
 interface SupplyProps {
@@ -71,6 +72,7 @@ export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClo
       <KeyDownload supply={supply} />
       {isOpen && <Questions supply={supply} steering={steering} />}
       <RecordsQuestion supply={supply} />
+      <StatusQuestion supply={supply} />
       <Tabs
         label={t('fleet')}
         selected={tab}
@@ -154,6 +156,7 @@ function Details({ supply }: SupplyProps) {
   return (
     <Stack gap={5}>
       <KeyValueList items={[...(supply.invitee === null ? [] : [{ label: t('invitee'), value: supply.invitee }]), ...asked]} />
+      {takesMachines(supply) && supply.machines.length > 0 && <StatusSwitch supply={supply} />}
       {takesMachines(supply) && <KeepRunning />}
     </Stack>
   );

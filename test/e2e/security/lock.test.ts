@@ -515,6 +515,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'supply.planCorrection': { supply: name, machine: name, columns: [{ title: name, series: null }] },
   'supply.correct': { supply: name, machine: name, columns: [{ title: name, series: null }] },
   'supply.revise': { supply: name, isOn: true },
+  'supply.status': { supply: name, isOn: true },
   'supply.confirm': { supply: name },
   'link.checkMachine': { name, machine: name, file },
   'link.addMachine': { name, machine: name, file },

@@ -271,6 +271,18 @@ test('the customer sees the effect of a correction before it agrees, and stops l
   expect((await supplied())?.machines).toMatchObject([{ revises: true }, { revises: false, columns: [{}, { unit: '[psi]' }, {}] }]);
 });
 
+test("the customer turns status messages off, and the maker's list then shows no version", async () => {
+  await sees(maker, /^Version \d.* · /);
+  await openTab(customer, 'Details');
+  await expectGoodLayout(customer, 'invited-status');
+  await customer.window.getByText('Send status messages', { exact: true }).click();
+  await maker.window.getByText(/^Version \d.* · /).waitFor({ state: 'hidden' });
+  expect(await supplied()).toMatchObject({ sendsStatus: false });
+  await customer.window.getByText('Send status messages', { exact: true }).click();
+  await expect.poll(supplied).toMatchObject({ sendsStatus: true });
+  await openTab(customer, 'Machines');
+});
+
 test('the customer accepts or declines the new column for each machine, pauses, and confirms after a restore', async () => {
   const { window, userData } = customer;
   const { open, press, pick, agree, row } = handsAt(window);
@@ -304,6 +316,9 @@ test('the customer accepts or declines the new column for each machine, pauses, 
   await sees(customer, /^Also send the readings since/);
   await picture(customer, 'invited-restored');
   await press('Confirm again');
+  await sees(customer, 'Send status messages to the maker?');
+  await expectGoodLayout(customer, 'invited-status-question');
+  await press('Do not send');
   await row(/press2.*Paused/).waitFor();
   await open('Shares');
   await row(/Presses.*Fleet of Maker GmbH/).waitFor();

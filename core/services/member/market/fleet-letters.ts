@@ -1,6 +1,6 @@
 /**
  * Definitions for both sides of a fleet invitation, with which a machine maker asks a customer to send its machines' readings.
- * The two programs exchange status messages, called letters, through a mailbox at the storage nodes.
+ * The two programs exchange messages, called letters, through a mailbox at the storage nodes.
  * This file says which pseudonym and mailbox they use, how they remember their last letter, and how the refusal of a machine is worded.
  */
 import { hash } from 'node:crypto';

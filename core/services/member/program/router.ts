@@ -43,9 +43,10 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const feeds = feature(async () => (await import('../selling/feeds/feeds.ts')).openFeeds(member, await sources(), await listings()));
   feature(async () => (await import('../selling/channels/senders.ts')).openSenders(member, await listings(), await feeds()));
   const subscriptions = feature(async () => (await import('../buying/subscriptions/subscriptions.ts')).openSubscriptions(member));
+  const statuses = feature(async () => (await import('../buying/status/statuses.ts')).openStatuses(member, await subscriptions()));
   const fleets: () => Promise<Fleets> = feature(async () => {
     const { Fleets } = await import('../buying/fleets/fleets.ts');
-    const context = { member, subscriptions: await subscriptions(), invitations: await invitations() };
+    const context = { member, subscriptions: await subscriptions(), invitations: await invitations(), statuses: await statuses() };
     return new Fleets(context, async (fleet, machine, caller) => (await customers()).keepOut(fleet, machine, caller));
   });
   const shares = feature(async () =>
@@ -57,7 +58,13 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   });
   const customers = feature(async () => {
     const { openCustomers } = await import('../buying/customers/customers.ts');
-    return openCustomers({ member, subscriptions: await subscriptions(), invitations: await invitations(), fleets: await fleets() });
+    return openCustomers({
+      member,
+      subscriptions: await subscriptions(),
+      invitations: await invitations(),
+      fleets: await fleets(),
+      statuses: await statuses(),
+    });
   });
   const supplies = feature(async () => {
     const { openSupplies } = await import('../selling/supplies/supplies.ts');

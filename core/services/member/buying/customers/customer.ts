@@ -1,6 +1,6 @@
 /**
  * A machine maker's background work for one customer that it has invited to a fleet (a table with the readings of many similar machines).
- * The two sides exchange encrypted status messages, called letters, through a mailbox at the storage nodes.
+ * The two sides exchange encrypted messages, called letters, through a mailbox at the storage nodes.
  * The customer offers each machine as a share: a feed of readings that is given to the maker, and described in a signed listing.
  * Each step reads the customer's letters, adds the offered machines to the fleet, and sends the maker's reply.
  * The invitation is bound to the first blockchain account that writes a letter.
@@ -58,6 +58,10 @@ export class Customer {
   /** The fleet to which the customer is invited, or undefined while that fleet is dissolved. */
   get fleet(): FleetRecord | undefined {
     return this.#context.subscriptions.fleets.all.find(({ tableId }) => tableId === this.record.tableId);
+  }
+
+  get versions(): string[] {
+    return this.#context.statuses.versionsOf(this.invitationId);
   }
 
   get isWithdrawn(): boolean {

@@ -1,6 +1,6 @@
 /**
  * Adds a machine that an invited customer has offered to the machine maker's fleet. The customer offers each machine as a share (a feed
- * that is given to one partner), in a status message called a letter. This code runs in the maker's program: it checks the feed's listing
+ * that is given to one partner), in a message called a letter. This code runs in the maker's program: it checks the feed's listing
  * (its signed description) against the fleet's template (the required columns and period), adds the machine, and accepts the share.
  */
 import { isAppError } from '../../../../base/app-error.ts';
@@ -20,6 +20,7 @@ import { savePartnerName } from '../../membership/names/private-names.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Fleets } from '../fleets/fleets.ts';
 import type { Invitations } from '../invitations/invitations.ts';
+import type { Statuses } from '../status/statuses.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import type { CustomerRecord } from './record.ts';
@@ -29,6 +30,7 @@ export interface CustomerContext {
   readonly subscriptions: Subscriptions;
   readonly invitations: Invitations;
   readonly fleets: Fleets;
+  readonly statuses: Statuses;
 }
 
 /** An offered machine, with the blockchain address of the author of the letter that offers it. */

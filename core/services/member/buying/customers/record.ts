@@ -1,6 +1,6 @@
 /**
  * Defines what a machine maker stores about one invitation of a customer to a fleet: the invitation's settings, the customer's latest
- * status messages (letters), and one slot for each of the customer's machines.
+ * messages (letters), and one slot for each of the customer's machines.
  * A slot outlives a single feed, so a new feed can continue a machine under the same name (docs/spec/invited-fleets.md).
  */
 import { z } from 'zod';

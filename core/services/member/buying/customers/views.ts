@@ -38,6 +38,7 @@ export function describeCustomer(customer: Customer): CustomerView {
     bound,
     secondUses,
     machines,
+    versions: customer.versions,
     obstacle,
   };
 }

@@ -89,6 +89,7 @@ export class Fleets implements Feature<'fleet.'> {
       const { fleet, machine } = await checkMachine(this.#member, this.#subscriptions, choice);
       const others = fleet.machines.filter(({ name }) => name !== machine.name);
       await this.#save({ ...fleet, machines: [...others, machine] }, [machine]);
+      this.#context.statuses.wake();
       return machine;
     });
   }

@@ -15,6 +15,8 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Invitations } from '../invitations/invitations.ts';
+import type { Statuses } from '../status/statuses.ts';
+import { describeStatus } from '../status/views.ts';
 import type { SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
 import type { FleetRecord, Machine } from '../subscriptions/fleet-records.ts';
 import { absentIn } from '../subscriptions/fleet-rules.ts';
@@ -30,6 +32,7 @@ export interface FleetContext {
   readonly member: MemberContext;
   readonly subscriptions: Subscriptions;
   readonly invitations: Invitations;
+  readonly statuses: Statuses;
 }
 
 const nameOrder = new Intl.Collator('en', { numeric: true });
@@ -65,9 +68,9 @@ export async function fleetSummaryView(context: FleetContext, fleet: FleetRecord
 
 export function fleetView(context: FleetContext, fleet: FleetRecord): Promise<FleetView> {
   return withIndex(context, async () => {
-    const statuses = await readMachines(context, fleet);
-    const heldUp = await heldUpMachines(context, statuses);
-    const machines = await Promise.all(statuses.map((status) => describeMachine(context, status, heldUp.get(status.machine.name))));
+    const all = await readMachines(context, fleet);
+    const heldUp = await heldUpMachines(context, all);
+    const machines = await Promise.all(all.map((facts) => describeMachine(context, facts, heldUp.get(facts.machine.name))));
     return {
       ...summaryOf(fleet, machines),
       template: fleet.template,
@@ -95,20 +98,20 @@ function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): P
   return index.reading(readAll, { orOld: true });
 }
 
-function readMachines(context: FleetContext, fleet: FleetRecord): Promise<MachineStatus[]> {
+function readMachines(context: FleetContext, fleet: FleetRecord): Promise<MachineFacts[]> {
   return Promise.all(fleet.machines.map((machine) => readMachine(context, machine)));
 }
 
-function heldUpMachines({ member }: FleetContext, statuses: readonly MachineStatus[]): Promise<Map<string, string>> {
+function heldUpMachines({ member }: FleetContext, machines: readonly MachineFacts[]): Promise<Map<string, string>> {
   const { index, keysOf } = member.openHome;
-  const suppliers = statuses.flatMap(({ machine, current }) => (current === undefined ? [] : { ...current, name: machine.name }));
+  const suppliers = machines.flatMap(({ machine, current }) => (current === undefined ? [] : { ...current, name: machine.name }));
   return findBlockedMachines(suppliers, (pseudonymIndex, owner) => {
     const from = [keysOf(pseudonymIndex).account.address];
     return index.read((tables) => tables.dailyPayments({ from, to: [owner], kind: 'price' }).map(({ wei }) => wei));
   });
 }
 
-type MachineTotals = Pick<FleetMachineView, 'health' | 'needsAttention' | 'paid' | 'spent'>;
+type MachineTotals = Pick<FleetMachineView, 'health' | 'status' | 'needsAttention' | 'paid' | 'spent'>;
 
 function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): FleetSummaryView {
   const { name, sinceMs, into, compact = false, keepDays = null, bucket } = fleet;
@@ -122,15 +125,16 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
     machineCount: machines.length,
     needAttention: machines.filter(({ needsAttention }) => needsAttention).length,
     working: machines.filter(({ health }) => health.state === 'working').length,
+    statusProblems: machines.filter(({ status }) => status?.hasProblem).length,
     paid: sum(machines.map(({ paid }) => paid)),
     spent: sumWei(machines.map(({ spent }) => BigInt(spent))),
   };
 }
 
-type MachineStatus = Awaited<ReturnType<typeof readMachine>>;
+type MachineFacts = Awaited<ReturnType<typeof readMachine>>;
 
 /** Reads what a fleet's summary needs. `current` has the newest subscription of the machine's present feed. */
-async function readMachine({ member, subscriptions }: FleetContext, machine: Machine) {
+async function readMachine({ member, subscriptions, statuses }: FleetContext, machine: Machine) {
   const all = subscriptionsOf(subscriptions, machine);
   const idleStates = all.map((subscription) => restingState(member, subscription));
   const withSnapshots: (SubscriptionWithSnapshot & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
@@ -146,11 +150,15 @@ async function readMachine({ member, subscriptions }: FleetContext, machine: Mac
   const month = await summarizeLastMonth(member, withSnapshots);
   const hasLostPeriods = [...gaps.values()].some((reason) => reason !== null);
   const needsAttention = health.needsAttention || hasLostPeriods || month.findings.some((finding) => finding.needsAttention);
-  return { machine, current, snapshots, error, health, needsAttention, month, notInTable: gaps.size, ...costOf(snapshots) };
+  const hasChannel = current?.subscription.keys.isActive && isActiveSubscription(current.snapshot) && health.cause !== 'ended';
+  const template = hasChannel ? current.subscription.record.fleet?.template : undefined;
+  const watched = template && { listingId: machine.listingId, template, lastDeliveryMs: lastDeliveryMs(snapshots) };
+  const status = watched ? describeStatus(statuses, watched, member.openHome.clock.nowMs()) : null;
+  return { machine, current, snapshots, error, health, status, needsAttention, month, notInTable: gaps.size, ...costOf(snapshots) };
 }
 
-async function describeMachine(context: FleetContext, status: MachineStatus, heldUpBy?: string): Promise<FleetMachineView> {
-  const { machine, current, snapshots, error, health, needsAttention, month, notInTable, paid, spent } = status;
+async function describeMachine(context: FleetContext, facts: MachineFacts, heldUpBy?: string): Promise<FleetMachineView> {
+  const { machine, current, snapshots, error, health, needsAttention, month, notInTable, paid, spent } = facts;
   const { name, listingId, title, owner, customer = null } = machine;
   const common = {
     name,
@@ -158,6 +166,7 @@ async function describeMachine(context: FleetContext, status: MachineStatus, hel
     owner,
     customer,
     health,
+    status: facts.status,
     needsAttention,
     ...month,
     coverage: month.deliveredPercent,
@@ -213,8 +222,9 @@ function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
 }
 
 /** Returns a machine's rank in the list, from 0 (stopped and needs attention) to 4 (ended). */
-function rankOf({ health, needsAttention, warnings, heldUpBy }: FleetMachineView): number {
+function rankOf({ health, status, needsAttention, warnings, heldUpBy }: FleetMachineView): number {
   if (needsAttention) return health.needsAttention && health.state === 'stopped' && health.cause !== 'not-running' ? 0 : 1;
+  if (status?.hasProblem) return 1;
   if (health.cause === 'ended') return 4;
   return health.cause === 'waiting' || warnings.length > 0 || heldUpBy !== null ? 2 : 3;
 }

@@ -11,7 +11,7 @@ import { convertedTable, type MadeTable, readableTable, tableOfReadings } from '
 import { decimalText } from '../../../../dataset/table/facts.ts';
 import type { PeriodPromise } from '../../../../sharing/listings/coverage.ts';
 import { checkPeriod, type PeriodCheck } from '../../../../sharing/listings/period-check.ts';
-import { periodRange } from '../../../../sharing/listings/periods.ts';
+import { type PeriodRange, periodRange } from '../../../../sharing/listings/periods.ts';
 import { type StoredFeed, seriesOf } from './records.ts';
 
 /** A period's table with the result of its check. If `reason` is set, it explains why the period cannot be sold under any conditions. */
@@ -42,11 +42,7 @@ export async function periodTable(
 ): Promise<PeriodTable | null> {
   const { fromMs, toMs } = periodRange(cadence, period);
   try {
-    const found = new Map((await journal.read(seriesOf(columns), fromMs, toMs, untilCursor)).map((each) => [each.name, each]));
-    const readings = columns.map(({ series, fromMs: startMs = fromMs }) => {
-      const all = (series === null ? undefined : found.get(series)) ?? noReadings;
-      return startMs > fromMs ? readingsFrom(all, BigInt(startMs) * NS_PER_MS) : all;
-    });
+    const readings = await readColumns(journal, columns, { fromMs, toMs }, untilCursor);
     const unconverted = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: unpromised !== undefined });
     if (unconverted === null) return null;
     const table = convertedTable(unconverted, columns);
@@ -57,6 +53,20 @@ export async function periodTable(
     if (isUnreadable(error)) return { table: null, check: null, reason: error.sentences.what };
     throw error;
   }
+}
+
+/** Returns the readings of each column in a time range, without those from before the column's start. */
+export async function readColumns(
+  journal: Pick<JournalReader, 'read'>,
+  columns: StoredFeed['columns'],
+  { fromMs, toMs }: PeriodRange,
+  untilCursor?: Cursor,
+): Promise<SeriesReadings[]> {
+  const found = new Map((await journal.read(seriesOf(columns), fromMs, toMs, untilCursor)).map((each) => [each.name, each]));
+  return columns.map(({ series, fromMs: startMs = fromMs }) => {
+    const all = (series === null ? undefined : found.get(series)) ?? noReadings;
+    return startMs > fromMs ? readingsFrom(all, BigInt(startMs) * NS_PER_MS) : all;
+  });
 }
 
 /** Drops the readings before `startNs`. A held value that is still valid then begins at that time. */

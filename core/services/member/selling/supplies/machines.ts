@@ -6,6 +6,7 @@
  */
 import { listed, type Sentence, say, sentenceOf, verbatim } from '../../../../base/sentence.ts';
 import type { MachineChoice, MachinePlanView, MatchedColumn } from '../../../../operations/invited-fleets.ts';
+import { statusNote } from '../../../../operations/machine-status.ts';
 import type { ShareChoice } from '../../../../operations/shares.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { nameKey } from '../../../../sharing/fleets/invitation.ts';
@@ -22,6 +23,7 @@ import type { StoredFeed } from '../feeds/records.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { publicSealedPeriods, revealsSuppliedMachine } from '../shares/feed-share.ts';
 import { seenWithInvitation } from '../shares/own-share.ts';
+import { saveAnswer, sendsStatus } from '../status/consent.ts';
 import { type EarlierMachine, listChanges } from './consents.ts';
 import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
@@ -57,6 +59,7 @@ export async function planMachine(
     .map((sentence) => (sentence === publicSealedPeriods ? publicIfRecorded : sentence));
   const warnings = [...plan.warnings.filter((warning) => warning !== revealsSuppliedMachine), ...(await pauseWarnings(context, request))];
   if (sendsLateReadings(earlier, request)) warnings.push(lateReadingsNote);
+  if (startsStatus(supply, earlier) || (await sendsStatus(context.member.openHome, supply))) warnings.push(statusNote);
   const changes = await listChanges(context, supply, earlier, request, plan.fromMs ?? 0);
   return { ...plan, becomesPublic, warnings, changes, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };
 }
@@ -87,12 +90,18 @@ export async function addMachine(
   await saveTerms(context.member.openHome, terms);
   const skipped = await earlierPauses(context, supply, request);
   const made = await context.shares.addConfirmed({ ...choice, skipped }, supply.makerName, maker, caller);
+  if (startsStatus(supply, earlier)) await saveAnswer(context.member.openHome, supply, true);
   await context.feeds.setRevising(made.listingId, sendsLateReadings(earlier, request));
   if (existingMachine !== undefined) await context.member.openHome.membership.noteChannels();
   await supply.save({
     ...(existingMachine && { replacedMachines: [...(supply.record.replacedMachines ?? []), existingMachine] }),
     machines: [...supply.record.machines.filter((other) => other !== existingMachine), { name: request.machine, ...made }],
   });
+}
+
+/** A customer agrees to status messages with its first machine for a maker. A further machine or invitation never turns them on. */
+function startsStatus({ record }: Supply, earlier: readonly EarlierMachine[]): boolean {
+  return record.status === undefined && earlier.length === 0;
 }
 
 /** A new machine sends a period again with its late readings. A machine that is added again keeps the customer's earlier choice. */

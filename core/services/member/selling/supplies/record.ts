@@ -1,7 +1,7 @@
 /**
  * The document that a customer stores for each accepted invitation to a fleet, the table in which a machine maker collects its customers'
  * readings (docs/spec/invited-fleets.md). It lists the machines that the customer supplies.
- * It also tracks the letters, the encrypted status messages that maker and customer exchange through a mailbox at the storage nodes.
+ * It also tracks the letters, the encrypted messages that maker and customer exchange through a mailbox at the storage nodes.
  */
 import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents/documents.ts';
@@ -44,6 +44,8 @@ const supplySchema = z.strictObject({
   /** The signature that opened the mailbox. With it, the customer can write even to storage nodes that have lost the mailbox. */
   opening: hexOfLength(65).nullable(),
   sent: sentSchema,
+  /** The answer on status messages (see status/consent.ts). `isOn` is null if the customer was asked, and has not answered. */
+  status: z.strictObject({ isOn: z.boolean().nullable(), epoch: z.string() }).optional(),
   /** Oldest first. The names are unique. */
   machines: z.array(machineSchema),
   /** The ended machines whose names were used again. The list of what was sent needs them. */

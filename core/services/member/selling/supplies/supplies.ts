@@ -30,6 +30,8 @@ import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers } from '../../work/member-context.ts';
 import { allowSales } from '../channels/keys.ts';
+import { saveAnswer } from '../status/consent.ts';
+import { StatusReporter } from '../status/reporter.ts';
 import { type EarlierMachine, earlierMachines } from './consents.ts';
 import { correctMachine, planCorrection } from './corrections.ts';
 import { addMachine, answerColumns, planMachine, requireMachine } from './machines.ts';
@@ -46,6 +48,7 @@ export class Supplies implements Feature<'supply.'> {
   readonly #context: SupplyContext;
   /** Newest first. */
   readonly #all: Supply[] = [];
+  readonly #reporters: StatusReporter[] = [];
   readonly #accepting = createQueue();
   #hasBegun = false;
 
@@ -85,6 +88,12 @@ export class Supplies implements Feature<'supply.'> {
     'supply.correct': (request, caller) => this.#extend(request, caller, (supply) => correctMachine(this.#context, supply, request)),
     'supply.revise': (request, caller) =>
       this.#steer(request, caller, ({ listingId }) => this.#context.feeds.setRevising(listingId, request.isOn)),
+    'supply.status': async (request) => {
+      const supply = this.#require(request.supply);
+      await taskOf(supply).mutex(() => saveAnswer(this.#context.member.openHome, supply, request.isOn));
+      this.#recheckStatus();
+      return describeSupply(this.#context, supply);
+    },
     'supply.confirm': (request, caller) =>
       this.#extend(request, caller, async (supply) => {
         for (const { name, state } of (await describeSupply(this.#context, supply)).machines)
@@ -104,6 +113,12 @@ export class Supplies implements Feature<'supply.'> {
   begin(): void {
     this.#hasBegun = true;
     for (const supply of this.#all) taskOf(supply).start();
+    this.#context.selling.afterRound(() => this.#recheckStatus());
+    this.#recheckStatus();
+  }
+
+  #recheckStatus(): void {
+    if (this.#hasBegun) for (const reporter of this.#reporters) reporter.recheck();
   }
 
   #keep(supply: Supply): void {
@@ -113,6 +128,7 @@ export class Supplies implements Feature<'supply.'> {
       topics: ['shares'],
     });
     this.#all.unshift(supply);
+    this.#reporters.push(new StatusReporter(this.#context, supply));
     if (this.#hasBegun) supply.task.resume();
   }
 

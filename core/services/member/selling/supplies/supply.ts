@@ -1,6 +1,6 @@
 /**
  * The customer's side of one accepted invitation to a fleet, the table in which a machine maker collects its customers' readings.
- * Both sides keep an encrypted status message, a letter, in a mailbox at the storage nodes.
+ * Both sides keep an encrypted message, a letter, in a mailbox at the storage nodes.
  * Each round reads the maker's letter, with its template and decisions, and updates the customer's letter, which lists the shared machines.
  * Invariant: a letter of the maker can end shares, but never causes any data to be sent.
  * A share gives one machine's readings (its feed) to the maker. A home is the folder with a member's keys and data.

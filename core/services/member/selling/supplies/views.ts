@@ -15,6 +15,7 @@ import { awaitsConsentToSales } from '../channels/keys.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { shareView } from '../shares/views.ts';
+import { asksForStatus, sendsStatus } from '../status/consent.ts';
 import { matchingOf, type SuppliedMachine } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
@@ -33,6 +34,8 @@ export async function describeSupply(context: SupplyContext, supply: Supply): Pr
     terms: file.fleet.terms,
     machinesMax,
     machines: await mapConcurrently(record.machines, 1, (machine) => describeMachine(context, supply, machine)),
+    sendsStatus: await sendsStatus(context.member.openHome, supply),
+    asksForStatus: await asksForStatus(context.member.openHome, supply),
     download: await context.member.openHome.pendingDownload(),
     obstacle: supply.task?.blockingError ?? null,
   };

@@ -111,7 +111,7 @@ export function sourceHealth(facts: SourceFacts, nowMs: number): Finding {
   return error === null ? { state: flow?.state ?? 'working', cause: 'question', why: what, remedy } : errorFinding(error, 'late');
 }
 
-const isSwitchedOff = ({ error }: SourceFacts) => error !== null && switchedOff.includes(error.code);
+export const isSwitchedOff = ({ error }: SourceFacts) => error !== null && switchedOff.includes(error.code);
 const worstOf = (findings: readonly Finding[]) => findings.find(({ state }) => state === 'stopped') ?? findings[0];
 
 /** Whether the working hours explain why no readings arrive. At the start of a shift they do so until the first reading is overdue. */
@@ -137,7 +137,7 @@ function isFirstOverdue({ startedMs, firstWithinMs }: SourceFacts, { createdMs, 
 }
 
 /** Explains why the series in `demand` get no readings, or returns null while they arrive. */
-function flowFinding(facts: SourceFacts, demand: Demand, nowMs: number): Finding | null {
+export function flowFinding(facts: SourceFacts, demand: Demand, nowMs: number): Finding | null {
   const flows = demand.series.flatMap((name) => facts.series.get(name) ?? []);
   if (flows.length === 0) {
     const cause = isFirstOverdue(facts, demand, nowMs) ? 'silent' : 'waiting';

@@ -1,0 +1,43 @@
+/** What a maker learns of a machine from its customer's status messages, and what the customer agrees to (docs/spec/status-messages.md). */
+import { z } from 'zod';
+import { say } from '../base/sentence.ts';
+import { reportedStates } from '../sharing/fleets/limits.ts';
+import { line, localizedText } from './shapes.ts';
+
+export const statusNote = say`Every few minutes, a status message tells the maker your version of Vouchsafe, whether each machine and its source are working, and the latest, lowest and highest values of the rows that you share. These values are sent before their period ends, and are updated if readings arrive late. A pause cannot recall them. You can turn status messages off at any time.`;
+
+/** `atMs` is the time of the value's row. */
+const cell = z.strictObject({ value: z.number(), atMs: z.int() });
+
+export const machineStatusView = z.strictObject({
+  state: z.enum([...reportedStates, 'unreachable']),
+  why: localizedText,
+  /** Whether the state is `silent`, `source-broken` or `unreachable`, or a recent value is outside its range. */
+  hasProblem: z.boolean(),
+  /** When the customer's computer wrote the status, and its version of Vouchsafe. */
+  atMs: z.int(),
+  version: line(32).nullable(),
+  /** The columns that had a value in the ten minutes before the status. A column of texts has no extremes. */
+  values: z.array(
+    z.strictObject({
+      title: line(300),
+      unit: z.string(),
+      latest: cell.extend({ value: z.union([z.number(), z.string()]) }),
+      lowest: cell.nullable(),
+      highest: cell.nullable(),
+      /** Set if a value is outside the template's range. */
+      outside: localizedText.nullable(),
+    }),
+  ),
+});
+export type MachineStatusView = z.infer<typeof machineStatusView>;
+
+/** Returns the sentences to show beside a machine. A running machine whose values are in range has none. */
+export function statusNotes(status: MachineStatusView | null): MachineStatusView['why'][] {
+  if (status === null) return [];
+  return [...(status.state === 'running' ? [] : [status.why]), ...status.values.flatMap(({ outside }) => outside ?? [])];
+}
+
+/** Sums a status up in one word. */
+export const statusLabel = ({ state, hasProblem }: MachineStatusView) =>
+  hasProblem && (state === 'running' || state === 'off-hours') ? 'outside' : state;
