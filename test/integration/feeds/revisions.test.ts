@@ -24,13 +24,13 @@ beforeAll(async () => {
   const promise = { between: [{ title: 'heat', low: '0', high: '110' }], minRows: 57, coverage: null, maxGapSeconds: null };
   fleet = await startChannelFleet({ promise }, '--record-periods');
   await fleet.supply();
-  await expect.poll(() => heatIn(0), patiently).toEqual([20]);
-  await fleet.maker.cli('fleet', 'change', 'presses', '--no-record-periods');
-  await send(0, 't=50', 1);
 });
 afterAll(() => fleet.scene.end());
 
 test('an hour that was sold before the switch gets its late reading', async () => {
+  await expect.poll(() => heatIn(0), patiently).toEqual([20]);
+  await fleet.maker.cli('fleet', 'change', 'presses', '--no-record-periods');
+  await send(0, 't=50', 1);
   await expect.poll(() => heatIn(0), patiently).toEqual([20, 50]);
 });
 
