@@ -4,7 +4,7 @@
  * Both of these can lie, so repeated uploads have growing pauses and a limit.
  */
 import { DAY_MS } from '../../base/durations.ts';
-import { addUsage, type PendingMessage, type PeriodRevision, REPEAT_REFILL_MS, Receipts, type SenderState } from './sender-state.ts';
+import { addUsage, type PendingMessage, type PeriodRevision, REPEAT_REFILL_MS, receiptsOf, type SenderState } from './sender-state.ts';
 import { WAITING_MESSAGES_MAX } from './slots.ts';
 
 export const COMPARE_MS = 3_600_000;
@@ -71,7 +71,7 @@ export const repeatsMax = (periods: number): number => 2 * (periods + WAITING_ME
 
 /** Lists the revisions that the maker lacks and would take. */
 function listMissing({ state, sendable, bought }: SendingFacts): PeriodRevision[] {
-  const receipts = new Receipts(state);
+  const receipts = receiptsOf(state);
   return sendable.filter(({ period, revision }) => {
     if (receipts.hasAnswered({ period, revision })) return false;
     const hasVersion = bought.has(period) || receipts.heldRevision(period) >= 0;

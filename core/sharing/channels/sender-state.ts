@@ -99,6 +99,15 @@ export class Receipts {
   }
 }
 
+/** A state never changes, and each comparison and each check of health needs its receipts. */
+const cachedReceipts = new WeakMap<SenderState, Receipts>();
+
+export function receiptsOf(state: SenderState): Receipts {
+  const receipts = cachedReceipts.get(state) ?? new Receipts(state);
+  cachedReceipts.set(state, receipts);
+  return receipts;
+}
+
 /** Notes an upload before it begins. `isNew` says that this revision was never uploaded before. */
 export function withUpload(state: SenderState, { period, revision }: PeriodRevision, isNew: boolean, nowMs: number): SenderState {
   const earlier = state.pending.find((each) => isSameRevision(each, { period, revision }));

@@ -1,7 +1,7 @@
 /** Stores what the maker has acknowledged of one machine, and which messages still wait for that. Only the machine's sender writes it. */
 import type { Hex } from '../../../../base/bytes.ts';
 import type { Acknowledgement } from '../../../../sharing/channels/acknowledgement.ts';
-import { initialSenderState, Receipts, type SenderState, senderStateSchema } from '../../../../sharing/channels/sender-state.ts';
+import { initialSenderState, type SenderState, senderStateSchema } from '../../../../sharing/channels/sender-state.ts';
 import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import type { LocalHome } from '../../home/ports.ts';
 
@@ -26,15 +26,6 @@ export function saveSenderState({ documents }: LocalHome, share: ShareRef, state
 
 export async function lastAcknowledgement(openHome: LocalHome, listingId: Hex, shareId: Hex): Promise<Acknowledgement | undefined> {
   return (await loadSenderState(openHome, { listingId, shareId })).acknowledgement ?? undefined;
-}
-
-/** The home returns the same object until the state changes, and the health monitor asks every few seconds. */
-const cachedReceipts = new WeakMap<SenderState, Receipts>();
-
-export function receiptsOf(state: SenderState): Receipts {
-  const receipts = cachedReceipts.get(state) ?? new Receipts(state);
-  cachedReceipts.set(state, receipts);
-  return receipts;
 }
 
 /** Lists every period that the maker has ever acknowledged, oldest first. That includes periods which it has bought. */

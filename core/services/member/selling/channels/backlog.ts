@@ -4,6 +4,7 @@
  */
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { MessageRefusal } from '../../../../sharing/channels/acknowledgement.ts';
+import { receiptsOf } from '../../../../sharing/channels/sender-state.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
 import { viewOfError } from '../../../hosting/link.ts';
@@ -14,7 +15,7 @@ import { recordedDeliveries } from '../listings/delivered.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf, validClaim } from '../listings/partners.ts';
 import type { OwnShare } from '../shares/own-share.ts';
-import { loadSenderState, receiptsOf } from './acknowledged.ts';
+import { loadSenderState } from './acknowledged.ts';
 
 type Ports = Pick<FeedPorts, 'member' | 'selling'>;
 

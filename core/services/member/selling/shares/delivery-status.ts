@@ -6,6 +6,7 @@
  */
 import type { ShareView } from '../../../../operations/shares.ts';
 import { whileOnline } from '../../../../sharing/chain/while-online.ts';
+import { receiptsOf } from '../../../../sharing/channels/sender-state.ts';
 import { calendarOf } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
@@ -15,7 +16,7 @@ import type { OpenHome } from '../../home/open-home.ts';
 import { shortageOf } from '../../market/shares/coins.ts';
 import { ownerDelivery, unknown } from '../../market/shares/delivery.ts';
 import { expectedPeriods } from '../../work/health/silence.ts';
-import { loadSenderState, receiptsOf } from '../channels/acknowledged.ts';
+import { loadSenderState } from '../channels/acknowledged.ts';
 import type { BookState, BuyerAccount } from '../listings/book.ts';
 import { type Buyer, latestSeconds, listBuyers } from '../listings/buyers.ts';
 import { recordedDeliveries } from '../listings/delivered.ts';
