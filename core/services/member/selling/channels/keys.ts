@@ -13,12 +13,18 @@ import type { LocalHome, ReadingHome } from '../../home/ports.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { BookedRequest, BookState } from '../listings/book.ts';
 import { type Buyer, isLive, latestSeconds, listBuyers } from '../listings/buyers.ts';
-import type { Selling } from '../listings/listings.ts';
 import { loadListing, requireListing, storeChannel } from '../listings/own-listings.ts';
 import { loadEpoch, validClaim } from '../listings/partners.ts';
 import { asksForKey } from './key-offers.ts';
 
 export { hasChannel };
+
+/** The part of `Selling` that this file needs. */
+interface Selling {
+  isCompared(listingId: Hex): boolean;
+  readBook(): Promise<BookState | undefined>;
+  wake(): void;
+}
 
 /** What a channel may carry now. */
 export interface SendingChannel {
@@ -59,13 +65,7 @@ export async function sendingChannel(
 }
 
 /** Returns any paid key of a share, even after its request or the share has ended. Use it only to open the maker's messages. */
-export async function ownChannel(
-  { openHome }: MemberContext,
-  _selling: Selling,
-  listingId: Hex,
-  shareId: Hex,
-  offerId: string,
-): Promise<Channel | null> {
+export async function ownChannel({ openHome }: MemberContext, listingId: Hex, shareId: Hex, offerId: string): Promise<Channel | null> {
   const stored = await loadListing(openHome, listingId);
   const request = await openHome.index.read((tables) => {
     const offer = tables.offer(BigInt(offerId));

@@ -7,7 +7,6 @@ import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
 import { deleteSlot, type ListedSlot, listSlots } from '../../market/slots.ts';
 import type { MemberContext } from '../../work/member-context.ts';
-import type { Selling } from '../listings/listings.ts';
 import { keyOfShare } from '../listings/partners.ts';
 import { loadSenderState } from './acknowledged.ts';
 import { ownChannel } from './keys.ts';
@@ -18,7 +17,6 @@ export const channelShareIds = ({ channels = {} }: StoredListing) => Object.keys
 /** Deletes the share's data messages among `listed`. Throws if a node fails, after trying the other nodes. */
 export async function recallMessages(
   member: MemberContext,
-  selling: Selling,
   stored: StoredListing,
   shareId: Hex,
   listed: readonly ListedSlot[],
@@ -32,7 +30,7 @@ export async function recallMessages(
   // A restored home does not know the names of the messages that it sent after its backup, so the key's offer counts too.
   const offers = new Set(data.map(({ offerId }) => offerId));
   const dropOtherOffers = async () => {
-    for (const offerId of offers) if ((await ownChannel(member, selling, listingId, shareId, offerId)) === null) offers.delete(offerId);
+    for (const offerId of offers) if ((await ownChannel(member, listingId, shareId, offerId)) === null) offers.delete(offerId);
   };
   await openHome.index.reading(dropOtherOffers, { orOld: true, freshMs: Infinity });
   const own = data.filter(({ name, offerId }) => names.has(name) || offers.has(offerId));
@@ -46,10 +44,10 @@ export async function recallMessages(
 }
 
 /** Recalls the messages of a listing's ended shares at once. A failure is only logged, because each share's sender tries again. */
-export async function recallEnded(member: MemberContext, selling: Selling, stored: StoredListing): Promise<void> {
+export async function recallEnded(member: MemberContext, stored: StoredListing): Promise<void> {
   try {
     for (const shareId of channelShareIds(stored).filter((id) => hasShareEnded(newestListing(stored), id)))
-      await recallMessages(member, selling, stored, shareId, await listSlots(member.openHome, stored.pseudonymIndex));
+      await recallMessages(member, stored, shareId, await listSlots(member.openHome, stored.pseudonymIndex));
   } catch (error) {
     if (!isAppError(error)) throw error;
     member.host.log(`${error.code} ${error.text.what}`);

@@ -46,9 +46,9 @@ export class Sender {
   #recalledAtMs: number | undefined;
 
   constructor(context: SenderContext, pool: TaskQueue) {
-    const { member, selling, feed, share, shareKey } = context;
+    const { member, feed, share, shareKey } = context;
     const { pseudonymIndex, name } = feed.stored;
-    const channelOf = (offerId: string) => this.#fromIndex(() => ownChannel(member, selling, share.listingId, share.shareId, offerId));
+    const channelOf = (offerId: string) => this.#fromIndex(() => ownChannel(member, share.listingId, share.shareId, offerId));
     this.#context = context;
     this.#uploader = new Uploader(context);
     this.#reader = new AcknowledgementReader(member, pseudonymIndex, channelOf);
@@ -176,7 +176,7 @@ export class Sender {
 
   /** Deletes an ended share's messages. It looks again hourly while one could still exist, because its node may have been offline. */
   async #recall(stored: StoredListing, { pending }: SenderState, slots: readonly ListedSlot[]): Promise<NextRun> {
-    const { member, selling, share } = this.#context;
+    const { member, share } = this.#context;
     const nowMs = member.openHome.clock.nowMs();
     if (this.#recalledAtMs !== undefined && Math.abs(nowMs - this.#recalledAtMs) < COMPARE_MS) return COMPARE_MS;
     const mayWait = pending.some(({ lastAtMs }) => nowMs - lastAtMs < SLOT_LIFETIME_MS);
@@ -184,7 +184,7 @@ export class Sender {
     const listed = mayWait && this.#recalledAtMs === undefined ? await listSlots(member.openHome, stored.pseudonymIndex) : slots;
     // A failed attempt counts too. Otherwise a node could cause deletions without end, by inventing slots and then failing.
     this.#recalledAtMs = nowMs;
-    await recallMessages(member, selling, stored, share.shareId, listed);
+    await recallMessages(member, stored, share.shareId, listed);
     if (mayWait) return COMPARE_MS;
     this.close();
     return null;

@@ -105,7 +105,7 @@ export class Selling implements Feature<'listing.'> {
   /** Ends a listing permanently. The background task then withdraws its open offers. @throws AppError `LISTING_UNKNOWN` */
   async end(listingId: Hex): Promise<OwnListing> {
     const stored = await storeEnd(this.#member.openHome, listingId);
-    const [ended] = await Promise.all([this.#announce(stored), recallEnded(this.#member, this, stored)]);
+    const [ended] = await Promise.all([this.#announce(stored), recallEnded(this.#member, stored)]);
     return ended;
   }
 
@@ -118,7 +118,7 @@ export class Selling implements Feature<'listing.'> {
     };
     await Promise.all([
       this.#announce(stored),
-      recallEnded(this.#member, this, stored),
+      recallEnded(this.#member, stored),
       whileOnline(() => this.betweenRounds(withdrawStaleOffers), undefined),
     ]);
     changed('shares', 'feeds');

@@ -10,6 +10,7 @@
 import { type AppError, isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { receiptsOf } from '../../../../sharing/channels/sender-state.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import {
   countedOffers,
@@ -34,7 +35,7 @@ import { fundShare } from '../../market/shares/coins.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
 import { nameDelegate } from '../../membership/names/private-names.ts';
 import type { MemberContext } from '../../work/member-context.ts';
-import { loadSenderState, receiptsOf } from '../channels/acknowledged.ts';
+import { loadSenderState } from '../channels/acknowledged.ts';
 import { KeyOffers } from '../channels/key-offers.ts';
 import { draftSale, notMetError, sales } from '../offers/offers.ts';
 import { isDraft, withdrawSale } from '../offers/withdrawal.ts';

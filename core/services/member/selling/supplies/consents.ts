@@ -15,7 +15,8 @@ import { seriesStretches } from '../feeds/corrected-columns.ts';
 import type { FeedColumn, StoredFeed } from '../feeds/records.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
-import { matchingOf, type SuppliedMachine } from './record.ts';
+import { matchingOf } from './matching.ts';
+import type { SuppliedMachine } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 export interface EarlierMachine extends SuppliedMachine, Omit<MatchedMachine, 'name'> {

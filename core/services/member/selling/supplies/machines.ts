@@ -25,7 +25,8 @@ import { publicSealedPeriods, revealsSuppliedMachine } from '../shares/feed-shar
 import { seenWithInvitation } from '../shares/own-share.ts';
 import { saveAnswer, sendsStatus } from '../status/consent.ts';
 import { type EarlierMachine, listChanges } from './consents.ts';
-import { matchingOf, type SuppliedMachine, supplyDocument } from './record.ts';
+import { matchingOf } from './matching.ts';
+import { type SuppliedMachine, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 const CHANGES_IN_ERROR = 3;

@@ -6,11 +6,8 @@
 import { z } from 'zod';
 import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { makerLetterSchema } from '../../../../sharing/fleets/letters.ts';
-import type { MatchedMachine } from '../../../../sharing/fleets/matching.ts';
 import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { sentSchema } from '../../market/fleet-letters.ts';
-import type { OpenFeeds } from '../feeds/feeds.ts';
-import { choiceOfColumn } from '../feeds/template-plan.ts';
 
 /**
  * A machine stores only its name and ids.
@@ -54,16 +51,3 @@ const supplySchema = z.strictObject({
 export type SupplyRecord = z.infer<typeof supplySchema>;
 
 export const supplyDocument = documentFamily('supply-', supplySchema);
-
-/**
- * Returns the series that the customer has chosen for each column of the maker's template.
- * Columns that the customer has not answered yet are omitted.
- */
-export function matchingOf(feeds: OpenFeeds, { name, listingId }: SuppliedMachine): MatchedMachine {
-  const { source, columns, template } = feeds.find(listingId)[1].stored;
-  const matches = columns.slice(0, template?.columns.length).map((column) => {
-    const { series, unit, isDifference } = choiceOfColumn(column);
-    return { title: column.title, series, unit, isDifference };
-  });
-  return { name, source, columns: matches };
-}

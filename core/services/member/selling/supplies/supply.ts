@@ -38,7 +38,8 @@ import type { Selling } from '../listings/listings.ts';
 import { knownListing, requireListing } from '../listings/own-listings.ts';
 import { keyOfShare, sharesOf } from '../listings/partners.ts';
 import type { Shares } from '../shares/shares.ts';
-import { matchingOf, type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
+import { matchingOf } from './matching.ts';
+import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 
 export interface SupplyContext {
   readonly member: MemberContext;

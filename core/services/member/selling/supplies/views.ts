@@ -16,7 +16,8 @@ import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { shareView } from '../shares/views.ts';
 import { asksForStatus, sendsStatus } from '../status/consent.ts';
-import { matchingOf, type SuppliedMachine } from './record.ts';
+import { matchingOf } from './matching.ts';
+import type { SuppliedMachine } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 export async function describeSupply(context: SupplyContext, supply: Supply): Promise<SupplyView> {
