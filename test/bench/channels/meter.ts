@@ -1,5 +1,6 @@
 /** Measures what a step costs each party: processor time, traffic, transactions and the node's disk. */
-import { readdirSync, statSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { providerOf } from '../../../core/adapters/chain/connection/connect.ts';
@@ -56,9 +57,21 @@ function storedBytes(folder: string): number {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   return files.reduce((sum, { parentPath, name }) => {
     const path = join(parentPath, name);
+    if (name === 'chain-index.sqlite') return sum + rowBytesOfCopy(path);
     if (name.endsWith('.sqlite')) return sum + rowBytes(path);
     return /\/(ledger|ciphertexts|documents)$/.test(parentPath) ? sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0) : sum;
   }, 0);
+}
+
+/** A service locks its index of the chain, so this reads a copy. */
+function rowBytesOfCopy(path: string): number {
+  const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-index-copy-'));
+  try {
+    for (const ending of ['', '-wal']) if (existsSync(path + ending)) copyFileSync(path + ending, join(folder, `copy${ending}`));
+    return rowBytes(join(folder, 'copy'));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
 
 /** A file grows by whole pages, which would distort a projection from a few steps. Nonces are left out, because they expire in minutes. */

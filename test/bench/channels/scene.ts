@@ -1,10 +1,12 @@
 /** Starts one company's node, a maker, and two customers. One customer's fleet records each hour as a sale, and the other's uses channels. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { createQueue } from '../../../core/base/task-queue.ts';
 import { templateText } from '../../../core/sharing/listings/template.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
-import type { Programs } from '../age/programs.ts';
+import { lock, type Programs } from '../age/programs.ts';
 import { closingRules, type Run, startRun } from '../feeds/fleet-scene.ts';
 import { type Row, template } from './readings.ts';
 import { connectThroughRelay, startRelay } from './relay.ts';
@@ -13,6 +15,9 @@ import { connectThroughRelay, startRelay } from './relay.ts';
 export type Way = 'sales' | 'channel';
 export type Scene = Awaited<ReturnType<typeof startScene>>;
 export type Customer = Scene[Way];
+
+/** Only one command at a time can open the operator's home. */
+const operatorMutex = createQueue();
 
 /** Starts a node, and admits these members. */
 export async function startNode(programs: Programs, members: readonly string[]) {
@@ -23,6 +28,7 @@ export async function startNode(programs: Programs, members: readonly string[]) 
     const file = programs.at(`${name}.vouchsafe-invitation`);
     const { networkCode } = await programs.run('node', 'node', 'invite', '--for', name, '--out', file);
     await programs.run(name, 'join', '--network', file, '--network-code', networkCode);
+    await makeOpeningCheap(programs.at(name), lock.passphrase);
   }
   return node;
 }
@@ -30,8 +36,8 @@ export async function startNode(programs: Programs, members: readonly string[]) 
 export async function startScene(programs: Programs) {
   const node = await startNode(programs, ['maker', 'observer']);
   const maker = await startRun(programs, 'maker');
-  const sales = await startCustomer(programs, maker, 'sales');
-  return { programs, node, maker, sales, channel: await startCustomer(programs, maker, 'channel') };
+  const [sales, channel] = await Promise.all([startCustomer(programs, maker, 'sales'), startCustomer(programs, maker, 'channel')]);
+  return { programs, node, maker, sales, channel };
 }
 
 /** The customer has an empty cache of proving keys, and all its traffic passes a relay. */
@@ -44,8 +50,9 @@ export async function startCustomer(programs: Programs, maker: Run, name: Way) {
   const fleet = { name, template: templateText({ ...template, name }), path: programs.at(`${name}-table`) };
   await maker.call('fleet.create', { ...fleet, recordsPeriods: name === 'sales' });
   const inviting = ['--network-home', programs.at('node'), '--out', programs.at('invitations')];
-  const { code } = await programs.run('maker', 'fleet', 'invite', name, name, ...inviting);
+  const { code } = await operatorMutex(() => programs.run('maker', 'fleet', 'invite', name, name, ...inviting));
   await programs.run(name, 'fleet', 'supply', programs.at('invitations', `${name}.vouchsafe-invitation`), '--code', code, '--yes');
+  await makeOpeningCheap(programs.at(name), lock.passphrase);
   const run = await startRun(programs, name);
   const port = await freePortsInARow(1);
   const { token } = await run.call('source.add', { name: 'hall', url: `influx://127.0.0.1:${port}` });

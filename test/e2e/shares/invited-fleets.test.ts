@@ -188,6 +188,7 @@ test('the first machine is matched by hand, and a further one takes at most 4 cl
   await window.getByText(PAST).click();
   await sees(customer, /For example, 152 °F becomes 66\.\d+ °C/);
   await picture(customer, 'manual-supply');
+  await sees(customer, /^\d+ MB of keys for proofs, once before the first delivery/);
   await expectNoCoins(customer);
   await expectGoodLayout(customer, 'invited-machine');
   await agree('Agree and send');
