@@ -1,5 +1,5 @@
 /** A real maker receives messages that the test builds with the customer's keys. The tests continue one story. */
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
 import { assert } from '../../../core/base/assert.ts';
@@ -38,6 +38,8 @@ async function startMaker() {
 
 beforeAll(async () => {
   fleet = await startChannelFleet({ cadence: { periodSeconds: 3600, zone: null, every: { ms: 60_000, take: 'mean' } } });
+  // This reading makes the feed older than a day.
+  await fleet.send(-10, 20);
   await fleet.supply();
   await vi.waitUntil(async () => (await fleet.maker.cli('purchase', 'list'))[0]?.state === 'ended', patiently);
   const [{ offerId, requestId }] = await fleet.maker.cli('purchase', 'list');
@@ -68,7 +70,7 @@ afterAll(async () => {
 const hour = (number: number, heats: number[], faults?: Faults) => sealHour(supplier, fleet.firstHour + number, heats, faults);
 const idOf = (number: number, revision = 0) => messageIdOf(supplier.channel, fleet.firstHour + number, revision);
 const slots = async (kind: string) => (await listSlots(customer, pseudonym)).filter((slot) => slot.kind === kind);
-/** Hour 0 is left out everywhere, because the customer's program may have sent it before it stopped. */
+/** The hours up to 0 are left out everywhere, because the customer's program may have sent them before it stopped. */
 const rows = async () =>
   (await fleet.rows())
     .filter(([number]) => number > 0)
@@ -180,6 +182,7 @@ test('replaces an hour only by a descendant or a correction, and checks it again
   expect((await subscription()).hourOf(2)).toMatchObject({ rows: 3, finding: { kind: 'outside' } });
   const from = new Date((fleet.firstHour + 1) * 3_600_000).toISOString();
   expect(await fleet.maker.cli('fleet', 'export', 'presses', fleet.scene.at('all.csv'), '--from', from)).toMatchObject({ rows: 4 });
+  expect(await fleet.maker.cli('view', 'fleet', 'presses', '--from', from)).toMatchObject({ series: [{ count: 4, greatest: 150 }] });
 });
 
 test('a restored maker acknowledges what its table has', slow, async () => {
@@ -201,4 +204,21 @@ test('asks again for the hours that neither its home nor its table has', slow, a
   await expect.poll(answer, patiently).toEqual({ held: [], refused: [] });
   await send(await hour(4, [24]));
   await expect.poll(rows, patiently).toEqual(['4: 24']);
+});
+
+test('--keep-days deletes only the old hours from the home, and a backup has the others', slow, async () => {
+  const { maker, scene } = fleet;
+  await send(await hour(-8, [12]));
+  await send(await hour(19, [39]));
+  await expect.poll(() => [-8, 19].every((number) => program.transcript().includes(idOf(number))), patiently).toBe(true);
+  await maker.cli('fleet', 'change', 'presses', '--keep-days', '1');
+  await expect.poll(async () => (await maker.run('purchase', 'check', idOf(-8))).errors, patiently).toContain('is deleted');
+  expect(await fleet.rows()).toContainEqual([-8, 12]);
+
+  writeFileSync(scene.at('secret'), lock.passphrase, { mode: 0o600 });
+  const backup = [scene.at('maker.backup'), '--backup-passphrase-file', scene.at('secret')];
+  const restored = scene.personAt('restored');
+  await maker.cli('backup', 'save', ...backup);
+  await restored.cli('backup', 'restore', ...backup);
+  expect(await restored.cli('purchase', 'check', idOf(19))).toMatchObject({ holds: true });
 });
