@@ -9,18 +9,22 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { SentPeriods } from '../../../../sharing/listings/sent-periods.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { nameAtPayment } from '../purchases/owner-names.ts';
-import type { StoredSubscription } from '../subscriptions/record.ts';
+
+interface SubscribedFeed {
+  readonly pseudonymIndex: number;
+  readonly listing: Pick<ReceivedFeed, 'listingId'>;
+}
 
 export const emptiedByCorrection = say`The owner has corrected this period, and it has no rows now.`;
 
 const loaded = new WeakMap<LocalHome, Map<string, SentPeriods>>();
 
-export function receivedFeedOf({ keysOf }: LocalHome, { pseudonymIndex, listing }: StoredSubscription): ReceivedFeed {
+export function receivedFeedOf({ keysOf }: LocalHome, { pseudonymIndex, listing }: SubscribedFeed): ReceivedFeed {
   return { buyer: keysOf(pseudonymIndex).account.address, listingId: listing.listingId };
 }
 
 /** Returns when a machine's highest period arrived through its channel, or null. */
-export function lastMessageMs(openHome: LocalHome, record: StoredSubscription, { books, subscribed }: SubscriptionSnapshot): number | null {
+export function lastMessageMs(openHome: LocalHome, record: SubscribedFeed, { books, subscribed }: SubscriptionSnapshot): number | null {
   if (books.sent.last < subscribed.first) return null;
   const storedMs = archiveOf(openHome.home).messages.lastArrivalMs(receivedFeedOf(openHome, record));
   // A restored home can know the period only from its table. It cannot have arrived before its end.

@@ -42,14 +42,14 @@ import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { guarded, tradeTools } from '../../home/trade-tools.ts';
 import { isAsPreviewed } from '../../market/previews/previews.ts';
 import { requestOfPurchase, requirePublishedRequest } from '../../market/requests/published-requests.ts';
-import { loadOrigin, provedPositions, saveOrigin } from '../received/origin.ts';
+import { loadOrigin, provedPositions, saveOrigin, statedInSeal } from '../received/origin.ts';
 import { agreedSize, requireSize } from './agreed-size.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
 import { isAsDelivered } from './delivery-check.ts';
 import { deliveredPeriod } from './lost-payments.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { checkNameAtPayment } from './owner-names.ts';
-import { isReceivedFor, openSeal, sealedListingOf, statedInSeal } from './sealed-purchase.ts';
+import { isReceivedFor, openSeal, sealedListingOf } from './sealed-purchase.ts';
 
 /** An offer as a buyer sees it. */
 export interface DescribedOffer extends TradeOffer, Stated {

@@ -11,8 +11,6 @@ import { openInnerKey, partnerKeyOf } from '../../../../sharing/seal/keys.ts';
 import { isSealedFor, type SealedFor } from '../../../../sharing/seal/purpose.ts';
 import type { BoughtWork } from '../../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument } from '../../../../sharing/trade/request-workflow.ts';
-import { roundingOf } from '../../../../sharing/trade/stated-rounding.ts';
-import type { Stated } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome } from '../../home/ports.ts';
 import { subscriptionDocument } from '../subscriptions/record.ts';
 
@@ -41,14 +39,4 @@ export async function openSeal({ keysOf }: LocalHome, { offerId, pseudonymIndex 
 /** Whether the owner has signed received data for this listing and period. */
 export async function isReceivedFor({ folders }: LocalHome, offerId: string, sealedFor: SealedFor): Promise<boolean> {
   return isSealedFor((await readTableDocument(folders.receivedFiles(offerId))).seal, sealedFor);
-}
-
-/**
- * Returns the extent, rounding and outliers of received sealed data.
- * An ordinary offer states these publicly, but here they are read from the decrypted table.
- */
-export async function statedInSeal(openHome: LocalHome, offerId: string): Promise<Omit<Stated, 'terms'>> {
-  const tables = await openHome.tables;
-  const { columns, seal } = await tables.received(offerId);
-  return { extent: await tables.receivedExtent(offerId), rounding: roundingOf(columns), outliers: seal?.outliers };
 }

@@ -20,14 +20,13 @@ import { documentFamily } from '../../../../sharing/documents/documents.ts';
 import { hexOfLength } from '../../../../sharing/membership/enrolment.ts';
 import { askedColumns } from '../../../../sharing/trade/as-requested.ts';
 import { outlierNotes } from '../../../../sharing/trade/stated-outliers.ts';
-import { concealedIn } from '../../../../sharing/trade/stated-rounding.ts';
-import { statedShape } from '../../../../sharing/trade/terms-of-use.ts';
+import { concealedIn, roundingOf } from '../../../../sharing/trade/stated-rounding.ts';
+import { type Stated, statedShape } from '../../../../sharing/trade/terms-of-use.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../home/ports.ts';
 import { type KnownRequest, requestOfPurchase } from '../../market/requests/published-requests.ts';
 import { findMessage } from '../channels/stored-messages.ts';
 import { deliveredPeriod } from '../purchases/lost-payments.ts';
 import { nameOfPurchase } from '../purchases/owner-names.ts';
-import { statedInSeal } from '../purchases/sealed-purchase.ts';
 
 const originSchema = z.strictObject({
   version: z.literal(1),
@@ -120,6 +119,16 @@ async function originOfMessage(openHome: LocalHome, message: ArchivedMessage): P
   if (requestId === undefined || datasetId === null) return undefined;
   const stated = { terms, ...(await statedInSeal(openHome, offerId)) };
   return { version: 1, owner, requestId, datasetId, stated, receivedAtMs: arrivedMs };
+}
+
+/**
+ * Returns the extent, rounding and outliers of received sealed data.
+ * An ordinary offer states these publicly, but here they are read from the decrypted table.
+ */
+export async function statedInSeal(openHome: LocalHome, offerId: string): Promise<Omit<Stated, 'terms'>> {
+  const tables = await openHome.tables;
+  const { columns, seal } = await tables.received(offerId);
+  return { extent: await tables.receivedExtent(offerId), rounding: roundingOf(columns), outliers: seal?.outliers };
 }
 
 /** What a buyer must know about the columns of received data. */
