@@ -31,6 +31,7 @@ import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { CopyKind } from './copier.ts';
 import type { DiskSpace } from './disk-space.ts';
 import { isFreed } from './footprint.ts';
+import type { NewsTickets } from './news-tickets.ts';
 
 /**
  * Added in version 10 of the proxy's database. If the opener has closed the mailbox, `closed_serial` is the serial number of the letter
@@ -72,6 +73,7 @@ export interface MailboxStore {
   readonly disk: DiskSpace;
   readonly network: CatalogueDeployment;
   readonly limits: MailboxLimits;
+  readonly tickets: NewsTickets;
 }
 
 interface MailboxOptions extends MailboxStore {
@@ -102,7 +104,9 @@ export function addMailboxRoutes(app: FastifyInstance, options: MailboxOptions):
     const address = mailboxAddressSchema.safeParse(request.params).data;
     const { proof } = request.params;
     if (address === undefined || !isHex(proof) || !isReadingProof(proof, pseudonym, network, address)) throw notProved();
-    return { version: 2, letters: storedLetters(database, mailboxIdOf(address)) };
+    const id = mailboxIdOf(address);
+    options.tickets.noteMailboxRead(id, pseudonym);
+    return { version: 2, letters: storedLetters(database, id) };
   });
   app.get('/v2/mailbox-states', async (request) => {
     const { pseudonym } = await authenticateParty(request);
@@ -200,6 +204,7 @@ function save(store: MailboxStore, id: Hex, opener: Hex, letters: readonly Lette
     if (before === undefined) makeRoomForMailbox(store, opener);
     if (bytes > Number(before?.guest_bytes ?? 0)) requireRoomForBytes(store, opener);
   });
+  store.tickets.noteMailboxChange(id, opener);
 }
 
 /**

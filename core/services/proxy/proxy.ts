@@ -65,6 +65,7 @@ import { addInventoryRoute, inventoryRunSchema, inventorySchema } from './invent
 import { addListingRoutes, listingRoom, listingTables } from './listings.ts';
 import { addMailboxRoutes, type MailboxLimits, mailboxTables } from './mailboxes.ts';
 import { addNameRoutes, nameTables } from './names.ts';
+import { NewsTickets } from './news-tickets.ts';
 import { peerAuthentication } from './peer-authentication.ts';
 import { type PreviewLimits, previewSchema } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
@@ -314,7 +315,11 @@ async function addProxy(
   const { requireKept, requireFileKept } = orders;
   const usage = new StorageUsage(database, limits, slots);
   const disk = new DiskSpace({ home: config.home, database, limits, slots, hasBucket: bucket !== null });
+  const tickets = new NewsTickets(clock, random, slots.changes);
+  if (config.listen.front !== undefined)
+    tickets.addRoutes(app, { authenticateParty, networkSerial: () => config.copying?.followed.network.serial ?? 0 });
   const common = {
+    tickets,
     database,
     disk,
     clock,

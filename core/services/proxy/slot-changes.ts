@@ -1,7 +1,7 @@
 /**
  * Remembers which of a pseudonym's slots have changed, so a member need not download its whole list again (docs/spec/slots.md).
  * Each pseudonym has its own counters, because a common one would reveal the messages of other members.
- * Nothing here is stored. After a restart, cursors and markers differ, and each member lists its slots once more.
+ * Nothing here is stored. After a restart, cursors differ, and each member lists its slots once more.
  */
 import { EventEmitter } from 'node:events';
 import { type Hex, toHex } from '../../base/bytes.ts';
@@ -22,22 +22,14 @@ export class SlotChanges {
   readonly #random: Random;
   readonly #keysOf: (pseudonym: Hex) => string[];
   readonly #logs = new Map<Hex, ChangeLog>();
-  readonly #markers = new Map<Hex, string>();
-  readonly #firstMarker: string;
   readonly #events = new EventEmitter().setMaxListeners(0);
 
   constructor(random: Random, keysOf: (pseudonym: Hex) => string[]) {
     this.#random = random;
     this.#keysOf = keysOf;
-    this.#firstMarker = this.#newId();
   }
 
-  /** Returns a text that changes when somebody else changes one of the pseudonym's slots. */
-  marker(pseudonym: Hex): string {
-    return this.#markers.get(pseudonym) ?? this.#firstMarker;
-  }
-
-  /** Calls `listener` after each change of the pseudonym's marker. Returns a function that stops this. */
+  /** Calls `listener` when somebody else changes one of the pseudonym's slots. Returns a function that stops this. */
   onChange(pseudonym: Hex, listener: () => void): () => void {
     this.#events.on(pseudonym, listener);
     return () => void this.#events.off(pseudonym, listener);
@@ -47,9 +39,7 @@ export class SlotChanges {
   record(slot: SlotAddress, actor: Hex | null): void {
     for (const pseudonym of [slot.sender, slot.recipient]) {
       this.#append(pseudonym, slotKey(slot));
-      if (pseudonym === actor) continue;
-      this.#markers.set(pseudonym, this.#newId());
-      this.#events.emit(pseudonym);
+      if (pseudonym !== actor) this.#events.emit(pseudonym);
     }
   }
 

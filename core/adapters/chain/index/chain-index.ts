@@ -205,6 +205,17 @@ export class ChainIndex {
     return () => void this.#listeners.delete(listener);
   }
 
+  /** Notes that all nodes named this block as their newest at `atMs`. Returns false, and notes nothing, if the index needs a catch-up. */
+  confirmHead({ hash, atMs }: { readonly hash: string; readonly atMs: number }): boolean {
+    const { cursor, checkedAtMs } = this.#store.progress;
+    if (!this.#isCurrent || cursor?.hash !== hash || this.provider.follower?.anchor?.hash !== hash) return false;
+    if (atMs > (checkedAtMs ?? 0)) {
+      this.#store.markChecked(atMs);
+      this.#evidence = { answeredAtMs: atMs, failure: null };
+    }
+    return true;
+  }
+
   /** Makes every later lookup wait for this block, in which our own transaction is final. */
   expect(block: number): void {
     const nowMs = this.#clock.nowMs();

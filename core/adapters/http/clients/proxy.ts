@@ -37,6 +37,7 @@ import {
   storedHeaderSchema,
   uploadIdOf,
 } from '../../../sharing/messages/proxy-messages.ts';
+import { newsPaths, ticketSchema } from '../../../sharing/nodes/news.ts';
 import { type CataloguePage, type Entry, pageSchema, storedEntrySchema } from '../../../sharing/trade/catalogue.ts';
 import { type DeletionOrder, deletionMarkSchema, deletionResponseSchema } from '../../../sharing/trade/deletion.ts';
 import {
@@ -437,6 +438,11 @@ export class ProxyClient {
     const { mailboxStatesSchema } = await letterFormat();
     const request = { method: 'GET', path: '/v2/mailbox-states', signer: this.#signer() };
     return (await this.#connection.requestJson(request, mailboxStatesSchema)).mailboxes;
+  }
+
+  async newsTicket(signal: AbortSignal): Promise<string> {
+    const request = { method: 'GET', path: newsPaths.ticket, signer: this.#signer(), signal };
+    return (await this.#connection.requestJson(request, ticketSchema)).ticket;
   }
 
   async putSlotPiece(slot: Slot, index: number, piece: Uint8Array): Promise<void> {

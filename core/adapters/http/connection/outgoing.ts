@@ -28,7 +28,7 @@ interface OutgoingRequest {
   /** Aborts the request, and also the reading of the response. */
   readonly signal: AbortSignal;
   /** A pool from {@link newAgent}, instead of the shared one. */
-  readonly agent?: HttpAgent;
+  readonly agent?: HttpAgent | undefined;
 }
 
 /** The same settings that the default agent of Node.js uses. */

@@ -4,7 +4,7 @@
  * Invariant: we use unencrypted HTTP only for services on this machine, and we never follow redirects.
  */
 
-import type { IncomingMessage } from 'node:http';
+import type { Agent, IncomingMessage } from 'node:http';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
@@ -29,6 +29,8 @@ interface ServiceConnectionOptions extends Destination {
   readonly random: Random;
   /** Timeout for one request, including its response. */
   readonly timeoutMs?: number;
+  /** A pool of connections, instead of the shared one. */
+  readonly agent?: Agent;
 }
 
 interface ServiceRequest {
@@ -162,7 +164,7 @@ export class ServiceConnection {
   }
 
   async #exchangeOnce(request: ServiceRequest): Promise<ServiceResponse> {
-    const { authority, acceptsAnyCertificate, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
+    const { authority, acceptsAnyCertificate, agent, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
     const signed = request.signer && (await signRequest(unsigned, request.signer, clock, random));
@@ -185,7 +187,7 @@ export class ServiceConnection {
     const overallTimer = setResponseTimeout(timeOut, timeoutMs);
     try {
       const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
-      const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {
+      const response = await send(destination, { method: request.method, headers, body, signal, agent }).finally(() => {
         clearTimeout(slowNoticeTimer);
         clearTimeout(responseStartTimer);
         this.#running.delete(timeOut);

@@ -11,6 +11,7 @@ import { networkInterfaces } from 'node:os';
 import { createSecureContext } from 'node:tls';
 import { bareHost, urlHost } from '../../../base/hosts.ts';
 import { say } from '../../../base/sentence.ts';
+import { newsPaths } from '../../../sharing/nodes/news.ts';
 import { nodePaths } from '../../../sharing/nodes/urls.ts';
 import { canonicalAddress, hostToBind } from '../../system/ip-addresses.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
@@ -19,6 +20,7 @@ import type { RunningService, ServiceLog } from './http-service.ts';
 import { boundConnections, isSameAddress, listenFailure, tlsRequired } from './listening.ts';
 import { holdSlots } from './request-slots.ts';
 import { Upstream } from './upstream.ts';
+import { WaitingRequests } from './waiting-requests.ts';
 
 export interface FrontOptions {
   readonly host: string;
@@ -63,12 +65,12 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
   const { host, port, routes, reverseProxy, log } = options;
   const requests = new ClientSlots(openRequests);
   const shared = { longResponses: new ClientSlots(longResponses), log };
-  const upstreams = [
-    new Upstream(nodePaths.authority, routes.authority, requestsMax.service, shared),
-    new Upstream(nodePaths.chain, routes.chain, requestsMax.chain, shared),
-    // The first storage server has no path prefix, and so matches every request. We reverse the list to try that server last.
-    ...routes.storage.map((url, position) => new Upstream(nodePaths.storage(position), url, requestsMax.service, shared)).reverse(),
-  ];
+  const authority = new Upstream(nodePaths.authority, routes.authority, requestsMax.service, shared);
+  const chain = new Upstream(nodePaths.chain, routes.chain, requestsMax.chain, shared);
+  const storage = routes.storage.map((url, position) => new Upstream(nodePaths.storage(position), url, requestsMax.service, shared));
+  // The first storage server has no path prefix, and so matches every request. We reverse the list to try that server last.
+  const upstreams = [authority, chain, ...storage.toReversed()];
+  const waiting = new WaitingRequests({ authority, chain, storage });
   const server = serverFor(options);
   server.setTimeout(IDLE_MS);
   boundConnections(server, connections, reverseProxy);
@@ -79,7 +81,8 @@ export async function startFront(options: FrontOptions): Promise<RunningService>
     const client = clientAddress(request, reverseProxy);
     const dialled = URL.parse(`https://${request.headers.host}`);
     if (dialled !== null && isOutside(client, dialled)) options.onOutsideRequest?.(dialled.host);
-    if (!holdSlots(requests, client, response)) request.socket.destroy();
+    if (request.url === newsPaths.wait && request.method === 'GET') waiting.add(request, response, client);
+    else if (!holdSlots(requests, client, response)) request.socket.destroy();
     else if (request.rawHeaders.length > 2 * HEADERS_MAX) response.writeHead(431, { connection: 'close' }).end();
     else if (request.url === nodePaths.card && request.method === 'GET') void sendCard(response, options);
     else if (upstream === undefined) response.writeHead(404).end();

@@ -12,6 +12,7 @@ import {
   type ServerResponse,
 } from 'node:http';
 import { Agent as SecureAgent } from 'node:https';
+import { json } from 'node:stream/consumers';
 import { ClientSlots } from './client-slots.ts';
 import { forwardingHeaders } from './forwarding.ts';
 import type { ServiceLog } from './http-service.ts';
@@ -81,6 +82,18 @@ export class Upstream {
       if (isOpen && !response.headersSent) this.#fail(outgoing, response, error);
     });
     request.pipe(outgoing);
+  }
+
+  /** Sends the front's own request, and returns the JSON response. Returns undefined if the role refuses it, or does not answer in time. */
+  ask(path: string, timeoutMs: number, body?: object): Promise<unknown> {
+    const post = body && { method: 'POST', headers: { 'content-type': 'application/json' } };
+    return new Promise((resolve) => {
+      const fail = () => resolve(undefined);
+      const read = (reply: IncomingMessage) => json(reply).then(reply.statusCode === 200 ? resolve : fail, fail);
+      httpRequest(this.#url, { ...post, path, agent: this.#agent, signal: AbortSignal.timeout(timeoutMs) }, read)
+        .on('error', fail)
+        .end(JSON.stringify(body));
+    });
   }
 
   close(): void {

@@ -15,6 +15,7 @@ import { type ConnectionView, connectionParts } from '../../../operations/connec
 import type { Network } from '../../../sharing/network/network-file.ts';
 import { answeringPart, authoritiesPart, chainPart, connectionOf, type Evidence, hasAnswered, storagePart } from './connection-rules.ts';
 import type { MemberAuthorities } from './member-authorities.ts';
+import type { NodeNews } from './node-news.ts';
 
 /** How long a view waits for new evidence. */
 const WAIT_MS = 3000;
@@ -23,6 +24,7 @@ interface ConnectionPorts {
   readonly network: Network;
   readonly clock: Clock;
   readonly index: ChainIndex;
+  readonly news: NodeNews;
   readonly pkg: Pick<MemberAuthorities, 'listed'>;
   readonly pseudonyms: readonly unknown[];
 }
@@ -82,6 +84,24 @@ export class Connection {
       this.#probing = undefined;
     });
     await this.#probing;
+  }
+
+  /**
+   * Takes the nodes' news as evidence, and returns whether it covers all hosts.
+   * News only prolongs a probe's success, because a front cannot see a firewall that blocks one of its paths.
+   */
+  adoptNews(): boolean {
+    const { network, pkg, news } = this.#ports;
+    const adopt = (kind: string, url: string) => {
+      const { answeredAtMs, failure } = this.#evidenceOf(`${kind} ${url}`);
+      const newsMs = news.answeredAtMs(url);
+      if (newsMs === undefined || answeredAtMs === null || failure !== null) return false;
+      this.#evidence.set(`${kind} ${url}`, { answeredAtMs: newsMs, failure });
+      return true;
+    };
+    return (
+      pkg.listed().panel.members.every(({ url }) => adopt('authority', url)) && network.proxies.every(({ url }) => adopt('storage', url))
+    );
   }
 
   /** Probes for a user who waits, so it gives up on a much slower storage node. Returns whether each storage node has answered recently. */

@@ -76,6 +76,7 @@ import { type Delegation, delegateCannot } from './delegation.ts';
 import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { Membership } from './membership.ts';
+import { NodeNews } from './node-news.ts';
 import { otherDatasetIds } from './period-names.ts';
 import { datasetIdsIn, type Identity, pinNetworkFiles, readHome } from './person-home.ts';
 import { type Download, pendingDownload } from './proving-files.ts';
@@ -142,6 +143,7 @@ export class OpenHome {
   readonly pkg: MemberAuthorities;
   readonly membership: Membership;
   readonly connection: Connection;
+  readonly news: NodeNews;
   readonly addresses: AddressRules;
   readonly transfer: TransferOptions;
   /** The folders of the home's data, with their keys. Wait for {@link tables} before reading them. */
@@ -221,6 +223,7 @@ export class OpenHome {
       onFaulty: config.onFaultyAuthority,
     });
     this.membership = new Membership(this, opened.identity);
+    this.news = new NodeNews(network, world.clock);
     this.connection = new Connection(this, world.storageNodes(network, network.proxies));
     this.addresses = new AddressRules(network, opened.addressRecord, documents);
     addressGuards.set(store.folder, this.addresses);

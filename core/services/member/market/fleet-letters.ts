@@ -10,6 +10,7 @@ import { whileOnline } from '../../../sharing/chain/while-online.ts';
 import type { InvitationKey } from '../../../sharing/fleets/invitation.ts';
 import type { RefusalCause } from '../../../sharing/fleets/limits.ts';
 import type { Mailbox } from '../../../sharing/mailboxes/letter.ts';
+import { RECHECK_MS, type Task } from '../../scheduler/task.ts';
 import type { OpenHome } from '../home/open-home.ts';
 
 /** Both sides use their first pseudonym, because a delegate (a member's home on an unattended computer) has no other. */
@@ -40,3 +41,16 @@ export const refusalTexts: Readonly<Record<RefusalCause, Sentence>> = {
   misfit: say`The feed does not fit the template.`,
   unusable: say`The feed cannot be read at the storage nodes, has ended, or belongs to somebody else.`,
 };
+
+/** Returns a text that changes with the fleets' mailboxes, or undefined if they must be polled. */
+export function lettersMarker({ news }: OpenHome): string | undefined {
+  return news.marker('letters', FLEET_PSEUDONYM);
+}
+
+/** The pause gathers the news of one letter from all storage nodes. */
+export function wakeOnLetters(openHome: OpenHome, task: Task): void {
+  openHome.news.watch(
+    () => lettersMarker(openHome),
+    () => task.wake(RECHECK_MS),
+  );
+}

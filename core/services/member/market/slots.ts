@@ -10,6 +10,7 @@ import { inFairOrder, type ListedSlot, type Slot, slotKey, slotSchema, slotTag }
 import { failureToReport, resultsOf } from '../../../sharing/messages/service-ports.ts';
 import type { Network, NetworkProxy } from '../../../sharing/network/network-file.ts';
 import type { Task } from '../../scheduler/task.ts';
+import { LastRead } from '../home/node-news.ts';
 import type { TradingHome } from '../home/ports.ts';
 import type { MemberContext } from '../work/member-context.ts';
 import { nodesKnowing } from './rule-support.ts';
@@ -107,7 +108,7 @@ export async function deleteSlot(openHome: SlotHome, pseudonymIndex: number, slo
 export function watchSlots(member: MemberContext, pseudonymIndex: number, listener: Listener): () => void {
   const state = slotsOf(member.openHome, pseudonymIndex);
   state.listeners.set(listener, null);
-  state.watcher ??= addWatcher(member, state);
+  state.watcher ??= addWatcher(member, pseudonymIndex, state);
   state.watcher.start();
   return () => {
     state.listeners.delete(listener);
@@ -115,14 +116,26 @@ export function watchSlots(member: MemberContext, pseudonymIndex: number, listen
   };
 }
 
-function addWatcher({ scheduler, openHome }: MemberContext, { nodes, listeners }: PseudonymSlots): Task {
+function addWatcher({ scheduler, openHome }: MemberContext, pseudonymIndex: number, { nodes, listeners }: PseudonymSlots): Task {
+  const { news, network, clock } = openHome;
+  const watched = nodes.map((node) => {
+    const listed = network.proxies.filter(({ index }) => index === node.index);
+    return { node, lastList: new LastRead(clock), markerOf: () => news.marker('slots', pseudonymIndex, listed) };
+  });
   let polledMs = 0;
   let latest: readonly ListedSlot[] = [];
   const run = async () => {
-    const isPollDue = Math.abs(openHome.clock.nowMs() - polledMs) >= POLL_MS;
-    if (isPollDue) polledMs = openHome.clock.nowMs();
+    const isPollDue = Math.abs(clock.nowMs() - polledMs) >= POLL_MS;
+    if (isPollDue) polledMs = clock.nowMs();
+    for (const { node, lastList, markerOf } of watched) {
+      const marker = node.isListed ? markerOf() : undefined;
+      const markStale = async () => {
+        node.isStale = true;
+      };
+      if (isPollDue || marker !== undefined) await lastList.get(marker, markStale);
+    }
     const isOffline = !nodes.some(({ isListed }) => isListed);
-    const slots = await readLists(nodes, isPollDue || isOffline ? nodes : nodes.filter(({ isStale }) => isStale));
+    const slots = await readLists(nodes, isOffline ? nodes : nodes.filter(({ isStale }) => isStale));
     if (!isDeepStrictEqual(latest, slots)) latest = slots;
     for (const [listener, known] of listeners) {
       if (known === latest) continue;
@@ -131,7 +144,9 @@ function addWatcher({ scheduler, openHome }: MemberContext, { nodes, listeners }
     }
     return POLL_MS;
   };
-  return scheduler.add({ name: 'waiting messages', run, topics: [], isInterruptible: true });
+  const task = scheduler.add({ name: 'waiting messages', run, topics: [], isInterruptible: true });
+  for (const { markerOf } of watched) news.watch(markerOf, () => task.wake());
+  return task;
 }
 
 function slotsOf(openHome: SlotHome, pseudonymIndex: number): PseudonymSlots {

@@ -13,6 +13,7 @@ import { hasBacklog } from '../data/datasets/restore-backlog.ts';
 import { maintainMembership } from '../membership/identity/renewal.ts';
 import { maintainRoles } from '../membership/identity/roles.ts';
 import { watchConnection } from '../membership/network/connection-watch.ts';
+import { watchNews } from '../membership/network/news-watch.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
 import { aboutMembership, type MemberContext } from '../work/member-context.ts';
 import { watchChain } from './chain-watch.ts';
@@ -37,6 +38,7 @@ export async function startBackgroundWork(member: MemberContext): Promise<Task> 
 
   watchClock(member);
   watchConnection(member);
+  watchNews(member);
   maintainMembership(member);
   maintainRoles(member);
   return watchChain(member);

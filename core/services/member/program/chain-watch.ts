@@ -8,6 +8,7 @@ import type { Topic } from '../../../operations/shapes.ts';
 import type { ChainChanges } from '../../../sharing/chain/chain-index.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
 import { fetchNewerNetwork } from '../home/home-opening.ts';
+import { LastRead } from '../home/node-news.ts';
 import type { OpenHome } from '../home/open-home.ts';
 import { type MemberContext, ownTopics } from '../work/member-context.ts';
 import { Notices } from './trade-notices.ts';
@@ -27,17 +28,20 @@ const RESEND_MS = 60_000;
  */
 export function watchChain(member: MemberContext): Task {
   const { openHome, agenda, scheduler, host, changed, closing } = member;
-  const { index, clock } = openHome;
+  const { index, clock, news } = openHome;
   const notices = new Notices((notice) => host.notify('notice', notice));
   const changedOffers = new Set<bigint>();
+  const lastPoll = new LastRead(clock);
+  const lastFile = new LastRead<boolean>(clock);
   const tasks = {
-    network: scheduler.add({ name: 'network file', run: () => checkForNetworkFile(member), isInterruptible: true }),
+    network: scheduler.add({ name: 'network file', run: () => checkForNetworkFile(member, lastFile), isInterruptible: true }),
     notices: scheduler.add({ name: 'notices', run: () => notices.poll(member).then(() => null), isInterruptible: true }),
     trades: scheduler.add({ name: 'trades without a job', run: () => adoptTrades(member, changedOffers), isInterruptible: true }),
     outbox: scheduler.add({ name: 'outbox', run: () => finishOutbox(member) }),
   };
   for (const task of Object.values(tasks)) task.resume();
   const pauseMs = () => (agenda.hasWork ? POLL_MS.busy : POLL_MS.quiet);
+  let readMs = 0;
   let isOnline: boolean | undefined;
   /** The last time at which the outbox needed no resend, because it was empty, or its task was busy or had just been woken. */
   let outboxFineMs = clock.nowMs();
@@ -54,14 +58,25 @@ export function watchChain(member: MemberContext): Task {
     scheduler.retryTransient();
   }
 
-  async function poll(): Promise<NextRun> {
-    scheduler.checkClock();
-    const { seconds } = await index.catchUp().catch((error: unknown) => {
+  /** Takes the nodes' news as evidence, and returns whether it shows that the index has the newest block. */
+  function adoptNews(): boolean {
+    const head = news.commonHead(index.provider.urls);
+    return head !== undefined && index.confirmHead(head);
+  }
+
+  async function readChain(): Promise<void> {
+    readMs = clock.nowMs();
+    await index.catchUp().catch((error: unknown) => {
       if (isAppError(error)) setOnline(false);
       throw error;
     });
     setOnline(true);
-    agenda.wakeOverdue(Math.max(seconds, Math.floor(clock.nowMs() / 1000)));
+  }
+
+  async function poll(): Promise<NextRun> {
+    scheduler.checkClock();
+    await lastPoll.getUnless(!agenda.hasWork && adoptNews(), readChain);
+    agenda.wakeOverdue(Math.max(index.status().blockSeconds ?? 0, Math.floor(clock.nowMs() / 1000)));
 
     if (tasks.outbox.status.state !== 'waiting' || (await openHome.outbox.pending()).length === 0) outboxFineMs = clock.nowMs();
     else if (Math.abs(clock.nowMs() - outboxFineMs) >= RESEND_MS) {
@@ -85,12 +100,21 @@ export function watchChain(member: MemberContext): Task {
 
     // Authorities are the services that govern the network. If there are several, a new network file is approved on the chain, so an event
     // announces it. A single authority can just sign a new file, so we ask it from time to time, which needs no call to the chain.
+    if (changes.authorities) lastFile.forget();
     if (changes.authorities) tasks.network.wake();
     else if ((openHome.network.authorities?.members.length ?? 1) === 1) tasks.network.wake(RECHECK_MS);
   });
 
   // The poll does not back off, because all other tasks learn from it that the chain is back.
-  return scheduler.add({ name: 'chain', run: poll, retryMs: pauseMs, topics: ['network'], isInterruptible: true }).start();
+  const task = scheduler.add({ name: 'chain', run: poll, retryMs: pauseMs, topics: ['network'], isInterruptible: true });
+  news.onChange(() => {
+    if (!adoptNews()) task.wake(Math.max(0, readMs + pauseMs() - clock.nowMs()));
+  });
+  news.watch(
+    () => news.confirmsNetworkFile,
+    () => tasks.network.wake(RECHECK_MS),
+  );
+  return task.start();
 }
 
 /** Adds a job for each changed trade that has none, because a payment can reach the chain after its command has ended. */
@@ -129,9 +153,10 @@ function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudon
 }
 
 /** Looks for a newer network file. One poll is not enough, because the authorities may need some seconds before they serve the file. */
-async function checkForNetworkFile({ openHome, host }: MemberContext): Promise<NextRun> {
-  if (await fetchNewerNetwork(openHome, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
-    host.notify('renewed', {});
+async function checkForNetworkFile({ openHome, host }: MemberContext, lastFile: LastRead<boolean>): Promise<NextRun> {
+  const fetchFile = () =>
+    fetchNewerNetwork(openHome, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`));
+  if (await lastFile.getUnless(openHome.news.confirmsNetworkFile, fetchFile)) host.notify('renewed', {});
   else await openHome.membership.reportPseudonyms();
   return 'recheck';
 }

@@ -5,6 +5,7 @@
  */
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
 import { isAppError } from '../../../../base/app-error.ts';
+import type { Hex } from '../../../../base/bytes.ts';
 import { toHex, utf8 } from '../../../../base/bytes.ts';
 import { invitationDefaults } from '../../../../base/defaults.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
@@ -17,8 +18,9 @@ import { admissionIdOf, admissionKeyOf } from '../../../../sharing/membership/ad
 import { type CallContext, viewOfError } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import { saveTerms, termsText } from '../../data/terms-of-use.ts';
+import { LastRead } from '../../home/node-news.ts';
 import { networkTextOf } from '../../home/person-home.ts';
-import { FLEET_PSEUDONYM, hasRole } from '../../market/fleet-letters.ts';
+import { FLEET_PSEUDONYM, hasRole, lettersMarker, wakeOnLetters } from '../../market/fleet-letters.ts';
 import { changedMailboxes } from '../../market/mailboxes.ts';
 import { requireAdmissionFits } from '../../market/shares/invitation-checks.ts';
 import { shareError } from '../../market/shares/lookup.ts';
@@ -47,20 +49,24 @@ export class Customers implements Feature<'customer.'> {
   readonly #context: CustomerContext;
   readonly #all: Customer[];
   readonly #task: Task;
+  readonly #lastChanges: LastRead<Hex[]>;
   readonly #inviting = createQueue();
 
   constructor(context: CustomerContext, records: readonly CustomerRecord[]) {
+    const { openHome } = context.member;
     this.#context = context;
+    this.#lastChanges = new LastRead(openHome.clock);
     this.#all = records.map((record) => new Customer(context, record));
     this.#task = context.member.scheduler.add({
       name: 'customers',
       run: async (signal) => {
-        await this.#round(this.#all, { signal, onProgress: () => undefined });
+        await this.#round(this.#all, { signal, onProgress: () => undefined }, lettersMarker(openHome));
         return this.#all.length === 0 ? null : POLL_MS;
       },
       // One customer's error must not slow down the others.
       retryMs: () => POLL_MS,
     });
+    wakeOnLetters(openHome, this.#task);
   }
 
   readonly handlers: Handlers<'customer.'> = {
@@ -107,14 +113,15 @@ export class Customers implements Feature<'customer.'> {
   }
 
   /** Runs one step for each customer. If a step fails, the others still run, and the first error is thrown at the end. */
-  async #round(customers: readonly Customer[], caller: CallContext): Promise<void> {
+  async #round(customers: readonly Customer[], caller: CallContext, marker?: string): Promise<void> {
     const { openHome } = this.#context.member;
     const oldestMs = openHome.clock.nowMs() - WITHDRAWAL_KEPT_MS;
     const live = customers.filter(({ fleet, record }) => fleet !== undefined && (record.withdrawnAtMs ?? Infinity) > oldestMs);
     if (live.length === 0) return;
     const known = new Map(live.map(({ mailboxId, record }) => [mailboxId, record.mailboxState]));
+    const readChanges = () => changedMailboxes(openHome, FLEET_PSEUDONYM, known);
     const changed = new Set(
-      await changedMailboxes(openHome, FLEET_PSEUDONYM, known).catch((error: unknown) => {
+      await this.#lastChanges.get(marker && JSON.stringify([marker, ...known]), readChanges).catch((error: unknown) => {
         for (const customer of live) customer.obstacle = viewOfError(error);
         throw error;
       }),

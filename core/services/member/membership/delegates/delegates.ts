@@ -12,6 +12,7 @@ import type { DelegateView } from '../../../../operations/delegates.ts';
 import { whileOnline } from '../../../../sharing/chain/while-online.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
+import { VALID_MS } from '../../home/connection-rules.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
 import type { OpenHome } from '../../home/open-home.ts';
@@ -30,6 +31,7 @@ import {
 } from './maintenance.ts';
 import { payOutEarnings, pricesOf } from './own-work.ts';
 import { type DelegateRecord, delegatesIn, requireDelegate } from './records.ts';
+import { LastRead } from '../../home/node-news.ts';
 
 const DELIVERIES_SHOWN = 5;
 const POLL_MS = 60_000;
@@ -93,21 +95,32 @@ async function supervise(member: MemberContext, startTask: StartTask): Promise<N
   const { documents, pkg, membership, delegateKeys, clock } = openHome;
   if (openHome.delegate !== undefined) {
     startTask('enrolment', say`Feeds and subscriptions need you`, () => checkEnrolment(openHome));
-    startTask('earnings', say`Earnings were not passed on`, () => passOnEarnings(member));
+    const lastPayout = new LastRead<NextRun>(clock);
+    startTask('earnings', say`Earnings were not passed on`, () => lastPayout.get(chainMarker(openHome), () => passOnEarnings(member)));
     return null;
   }
 
   const records = await delegatesIn(documents);
-  for (const { number, name } of records)
+  for (const { number, name } of records) {
+    const lastCheck = new LastRead(clock);
     startTask(`delegate ${number}`, say`The delegate ${name} needs you`, async () => {
-      await withMutex(openHome, async () => maintainDelegate(member, await requireDelegate(documents, number)));
+      await withMutex(openHome, async () => {
+const record = await requireDelegate(documents, number);
+const marker = chainMarker(openHome);
+await lastCheck.get(marker && JSON.stringify([marker, record]), () => maintainDelegate(member, record));
+});
       return POLL_MS;
-    });
+    });}
 
   // Report the delegates, because an authority that revokes a member can revoke only the pseudonyms that it knows.
   const count = (records.findLast(({ state }) => state === 'working')?.number ?? -1) + 1;
   if (count > 0) await pkg.report(await membership.ownApplication(), count, delegateKeys, clock.nowMs(), reportedDelegatesDocument);
   return POLL_MS;
+}
+
+/** Balances and enrolments change only with a new block. */
+function chainMarker({ news, index }: OpenHome): string | undefined {
+  return news.commonHead(index.provider.urls)?.hash;
 }
 
 /** Renews and tops up a working delegate, or continues the shutdown of a delegate that is being ended. */
@@ -128,8 +141,9 @@ async function maintainDelegate({ openHome, closing: signal, changed }: MemberCo
   if (!isEnough) throw topUpsUsed(record.name);
 }
 
-async function checkEnrolment({ membership, clock }: OpenHome): Promise<NextRun> {
-  const warning = delegateWarning(await membership.terms(), clock.nowMs());
+async function checkEnrolment({ membership, index, clock }: OpenHome): Promise<NextRun> {
+  const terms = await index.reading(() => membership.terms(), { freshMs: VALID_MS.chain });
+  const warning = delegateWarning(terms, clock.nowMs());
   if (warning !== undefined) throw warning;
   return POLL_MS;
 }

@@ -4,15 +4,17 @@
  */
 import { english } from '../../../../base/sentence.ts';
 import { explainParts, troubledParts } from '../../../../operations/connection.ts';
+import { LastRead } from '../../home/node-news.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 
 /** The pause between two probes. It is shorter while a service has a problem, so the recovery is noticed soon. */
 const PROBE_MS = { working: 60_000, troubled: 10_000 };
 
-export function watchConnection({ openHome: { connection, addresses }, scheduler, host, changed }: MemberContext): void {
+export function watchConnection({ openHome: { connection, addresses, news, clock }, scheduler, host, changed }: MemberContext): void {
+  const lastProbe = new LastRead(clock);
   let reported = '';
   const run = async () => {
-    await connection.probe();
+    await lastProbe.getUnless(connection.adoptNews(), () => connection.probe());
     await addresses.flush();
     const view = await connection.recentView();
     const trouble = explainParts(troubledParts(view)).map(english).join(' ');
@@ -23,5 +25,9 @@ export function watchConnection({ openHome: { connection, addresses }, scheduler
     }
     return view.state === 'working' ? PROBE_MS.working : PROBE_MS.troubled;
   };
-  scheduler.add({ name: 'connection', run, isInterruptible: true }).start();
+  const task = scheduler.add({ name: 'connection', run, isInterruptible: true }).start();
+  news.watch(
+    () => connection.adoptNews(),
+    () => task.wake(PROBE_MS.troubled),
+  );
 }

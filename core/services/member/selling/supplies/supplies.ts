@@ -23,7 +23,7 @@ import { suggestMatching } from '../../../../sharing/fleets/matching.ts';
 import { isShutOut } from '../../../../sharing/fleets/rules.ts';
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
-import { FLEET_PSEUDONYM } from '../../market/fleet-letters.ts';
+import { FLEET_PSEUDONYM, lettersMarker, wakeOnLetters } from '../../market/fleet-letters.ts';
 import { requireSameNetwork } from '../../market/shares/invitation-checks.ts';
 import { shareError } from '../../market/shares/lookup.ts';
 import { delegatesIn, predecessorsIn } from '../../membership/delegates/records.ts';
@@ -122,11 +122,13 @@ export class Supplies implements Feature<'supply.'> {
   }
 
   #keep(supply: Supply): void {
-    supply.task = this.#context.member.scheduler.add({
+    const { scheduler, openHome } = this.#context.member;
+    supply.task = scheduler.add({
       name: `supply ${supply.supplyId}`,
-      run: (signal) => supply.round({ signal, onProgress: () => undefined }),
+      run: (signal) => supply.round({ signal, onProgress: () => undefined }, lettersMarker(openHome)),
       topics: ['shares'],
     });
+    wakeOnLetters(openHome, supply.task);
     this.#all.unshift(supply);
     this.#reporters.push(new StatusReporter(this.#context, supply));
     if (this.#hasBegun) supply.task.resume();

@@ -29,6 +29,7 @@ import type { CallContext } from '../../../hosting/link.ts';
 import type { Task } from '../../../scheduler/task.ts';
 import type { Sources } from '../../data/sources/sources.ts';
 import { newestListing } from '../../home/listing-records.ts';
+import { LastRead } from '../../home/node-news.ts';
 import { digestOf, FLEET_PSEUDONYM, hasRole, mailboxOf, refusalTexts } from '../../market/fleet-letters.ts';
 import { readLetters, sendLetter } from '../../market/mailboxes.ts';
 import { enrolIfApproved } from '../../membership/identity/renewal.ts';
@@ -58,9 +59,11 @@ export class Supply {
   /** The background task that calls `round`. It is null until the invitation is stored. */
   task: Task | null = null;
   readonly #context: SupplyContext;
+  readonly #lastRead: LastRead<boolean>;
 
   constructor(context: SupplyContext, record: SupplyRecord) {
     this.#context = context;
+    this.#lastRead = new LastRead(context.member.openHome.clock);
     this.record = record;
     this.file = readFleetInvitation(record.invitation);
     this.supplyId = invitationIdOf(this.file.fleet);
@@ -115,14 +118,17 @@ export class Supply {
       await feeds.handlers['feed.end']({ name: listingId }, caller);
   }
 
-  /** Takes the next steps, and returns the pause before the next round. The caller must hold the task's mutex. */
-  async round(caller: CallContext): Promise<number | null> {
+  /**
+   * Takes the next steps, and returns the pause before the next round. The caller must hold the task's mutex.
+   * With a `marker` of the mailboxes, an unchanged mailbox is not read again.
+   */
+  async round(caller: CallContext, marker?: string): Promise<number | null> {
     const { member } = this.#context;
     // A one-off command has no background tasks, so it completes a new member's registration here.
     // A long-running program has a separate task for that.
     const isMember = member.openHome.pseudonyms.length > 0 || (!this.task?.isActive && (await enrolIfApproved(member)));
     if (!isMember) return PAUSE_MS.joining;
-    const isStored = this.record.letter.isWithdrawn || (await this.#read());
+    const isStored = this.record.letter.isWithdrawn || (await this.#lastRead.get(marker, () => this.#read()));
     const { letter, machines, viaDelegate } = this.record;
     if (letter.isWithdrawn) {
       for (const machine of machines) if ((await this.stateOfMachine(machine)) !== 'ended') await this.end(machine, caller);
@@ -210,6 +216,7 @@ export class Supply {
     const letter: CustomerLetter = { version: 1, mandate: this.#mandate, machines };
     const digest = digestOf(letter);
     if (isStored && digest === sent?.digest) return machines;
+    this.#lastRead.forget();
     const box = await sealCustomerLetter(openHome.random, fleet, this.#author, letter);
     const options = { opening: opening ?? undefined, sentSerial: sent?.serial };
     const { serial } = await sendLetter(openHome, FLEET_PSEUDONYM, mailboxOf(fleet), box, options);

@@ -217,16 +217,14 @@ test('keeps a copy of a long list right while slots come and go, and then sends 
   expect(await codeOf(copy.list())).toBe('SERVICE_ANSWER_MALFORMED');
 });
 
-test("changes only the other side's marker", () => {
+test("notifies only the other side of a change", () => {
   const { store, sender, recipient, put } = openStore();
-  const first = store.changes.marker(sender);
-  const listener = vi.fn();
-  store.changes.onChange(recipient, listener);
+  const notified: string[] = [];
+  for (const each of [sender, recipient, hex(20)]) store.changes.onChange(each, () => notified.push(each));
   const slot = put(1);
-  expect([sender, recipient, hex(20)].map((each) => store.changes.marker(each) === first)).toEqual([true, false, true]);
+  expect(notified).toEqual([recipient]);
   store.remove(slot, recipient);
-  expect(store.changes.marker(sender)).not.toBe(first);
-  expect(listener).toHaveBeenCalledOnce();
+  expect(notified).toEqual([recipient, sender]);
 });
 
 test('removes unfinished messages early and others after 35 days, and returns their space to the disk', async () => {
