@@ -47,8 +47,8 @@ export async function mailboxScene(limits: ProxyConfig['limits'] = {}) {
     return signLetter(keys.account, place, where, { opening, serial: 1, rules, box: '0x01', ...content });
   }
 
-  async function addNode(name: string) {
-    const node = await scene.addNode(name, { limits });
+  async function addNode(name: string, change: Partial<ProxyConfig> = {}) {
+    const node = await scene.addNode(name, { limits, ...change });
     const clientFor = ({ keys }: Member) => world.proxyClient(node.listed.url, keys);
     const alter = (statement: string, ...values: string[]) => {
       const database = new DatabaseSync(join(node.home, 'proxy.sqlite'));

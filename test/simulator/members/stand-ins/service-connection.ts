@@ -2,6 +2,7 @@
 import { ServiceConnection as RealConnection } from '../../../../core/adapters/http/connection/service-connection.ts';
 import { TooLateError } from '../../../../core/adapters/http/connection/several-hosts.ts';
 import type { Clock } from '../../../../core/base/ports.ts';
+import { newsPaths } from '../../../../core/sharing/nodes/news.ts';
 
 export * from '../../../../core/adapters/http/connection/service-connection.ts';
 
@@ -17,7 +18,8 @@ export class ServiceConnection extends RealConnection {
   }
 
   override exchange(request: Parameters<RealConnection['exchange']>[0]): ReturnType<RealConnection['exchange']> {
-    const isDropped = linksByClock.get(this.#clock)?.isFirewalled;
+    // A front holds a request for news in real time, in which simulated days pass. So members get no tickets, and poll.
+    const isDropped = request.path === newsPaths.ticket || linksByClock.get(this.#clock)?.isFirewalled;
     return super.exchange(isDropped ? { ...request, signal: AbortSignal.abort(new TooLateError()) } : request);
   }
 }

@@ -15,6 +15,7 @@ import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { VALID_MS } from '../../home/connection-rules.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
 import { delegateWarning } from '../../home/membership-errors.ts';
+import { LastRead } from '../../home/node-news.ts';
 import type { OpenHome } from '../../home/open-home.ts';
 import type { Feature } from '../../work/feature.ts';
 import { aboutMembership, type Handlers, type MemberContext, secondsView } from '../../work/member-context.ts';
@@ -31,7 +32,6 @@ import {
 } from './maintenance.ts';
 import { payOutEarnings, pricesOf } from './own-work.ts';
 import { type DelegateRecord, delegatesIn, requireDelegate } from './records.ts';
-import { LastRead } from '../../home/node-news.ts';
 
 const DELIVERIES_SHOWN = 5;
 const POLL_MS = 60_000;
@@ -105,12 +105,13 @@ async function supervise(member: MemberContext, startTask: StartTask): Promise<N
     const lastCheck = new LastRead(clock);
     startTask(`delegate ${number}`, say`The delegate ${name} needs you`, async () => {
       await withMutex(openHome, async () => {
-const record = await requireDelegate(documents, number);
-const marker = chainMarker(openHome);
-await lastCheck.get(marker && JSON.stringify([marker, record]), () => maintainDelegate(member, record));
-});
+        const record = await requireDelegate(documents, number);
+        const marker = chainMarker(openHome);
+        await lastCheck.get(marker && JSON.stringify([marker, record]), () => maintainDelegate(member, record));
+      });
       return POLL_MS;
-    });}
+    });
+  }
 
   // Report the delegates, because an authority that revokes a member can revoke only the pseudonyms that it knows.
   const count = (records.findLast(({ state }) => state === 'working')?.number ?? -1) + 1;

@@ -10,9 +10,9 @@ import type { Network } from '../../../../sharing/network/network-file.ts';
 import type { News } from '../../../../sharing/nodes/news.ts';
 import { nodeUrls } from '../../../../sharing/nodes/urls.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
+import { VALID_MS } from '../../home/connection-rules.ts';
 import { NEWS_PSEUDONYM } from '../../home/node-news.ts';
 import type { MemberContext } from '../../work/member-context.ts';
-import { VALID_MS } from '../../home/connection-rules.ts';
 
 type Node = NonNullable<Network['nodes']>[number];
 

@@ -217,7 +217,7 @@ test('keeps a copy of a long list right while slots come and go, and then sends 
   expect(await codeOf(copy.list())).toBe('SERVICE_ANSWER_MALFORMED');
 });
 
-test("notifies only the other side of a change", () => {
+test('notifies only the other side of a change', () => {
   const { store, sender, recipient, put } = openStore();
   const notified: string[] = [];
   for (const each of [sender, recipient, hex(20)]) store.changes.onChange(each, () => notified.push(each));
