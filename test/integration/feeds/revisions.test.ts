@@ -86,7 +86,7 @@ test('a restored customer must repeat a lost correction, and shrinks no hour', a
   await restoreBackup(scene.at('backup'), lock.passphrase, customer.home, lock);
   await customer.start();
   const { machines } = await customer.cli('fleet', 'supplied', 'confirm', 'presses', '--since-backup');
-  expect(await customer.tries('feed', 'show', machines[0].feed)).toMatchObject({ obstacle: { code: 'FEED_COLUMN_LOST' } });
+  expect(machines).toMatchObject([{ delivery: { state: 'blocked', remedy: expect.stringContaining('Correct the machine again') } }]);
 
   for (const hour of [1, 3, 18]) await send(hour, 't=1,u=42', 0);
   expect(await correct(...otherSeries, '--past', '--yes')).toMatchObject({ plan: { periods: 0, outOfReach: 3 } });

@@ -4,14 +4,17 @@
  * delivered. The maker's decisions come from `letter`, its latest message to the customer.
  */
 
+import type { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import type { SuppliedMachineView, SupplyView } from '../../../../operations/invited-fleets.ts';
 import type { ShareDeliveryView } from '../../../../operations/shares.ts';
+import { newestListing } from '../../home/listing-records.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
 import type { Finding } from '../../work/health/rules.ts';
 import { examineBacklog, readBacklog } from '../channels/backlog.ts';
 import { awaitsConsentToSales } from '../channels/keys.ts';
+import { lostColumnError } from '../feeds/listing.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
 import { shareView } from '../shares/views.ts';
@@ -53,6 +56,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
   const { stored: feed, revisions } = sendingFeed;
   const backlog = await readBacklog(ports, sendingFeed, { stored, share });
   const finding = await examineBacklog(sendingFeed, backlog, member.openHome.clock.nowMs());
+  const delivery = blockedBy(lostColumnError(feed, newestListing(stored))) ?? withBacklog(view.delivery, finding);
   const state = await supply.stateOfMachine(machine);
   const isLive = state !== 'ended';
   const refusal = isLive ? supply.record.letter.decisions.find((each) => each.shareId === shareId)?.refusal : undefined;
@@ -73,8 +77,12 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
     delivered: view.delivered,
     unconfirmed: backlog.unacknowledged.length,
     refused: backlog.refused.length,
-    delivery: refusal === null && state === 'running' ? withBacklog(view.delivery, finding) : null,
+    delivery: refusal === null && state === 'running' ? delivery : null,
   } satisfies SuppliedMachineView;
+}
+
+function blockedBy(error: AppError | null): ShareDeliveryView | null {
+  return error && { state: 'blocked', cause: 'error', why: error.sentences.what, remedy: error.sentences.remedy };
 }
 
 /** A share's delivery follows only its newest period, so an older one can be stuck behind it. A known cause of a delay stays. */
