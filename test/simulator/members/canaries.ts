@@ -125,8 +125,8 @@ export const canaries: readonly Canary[] = [
     name: 'a restored owner cannot confirm its partner again',
     edit: {
       file: 'core/services/member/selling/shares/shares.ts',
-      find: 'confirmed: { partner, epoch,',
-      replace: 'confirmed: share.confirmed ?? { partner, epoch,',
+      find: 'confirmed = { partner, epoch,',
+      replace: 'confirmed = share.confirmed ?? { partner, epoch,',
     },
     options: '--days 1 --seed 7 --events backup',
     caughtAs: /"the sealed share survives" is violated: owner-1 sees the lasting share as .*restored/,
