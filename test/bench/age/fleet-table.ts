@@ -88,7 +88,7 @@ export async function measureWriting(copies: readonly Copy[], end: number, note:
   await measure("Writing all machines' hour to the table", () => write(copies, end, 0));
   const { version } = await DeltaLog.read(folderStore(target.path));
   const commit = readFileSync(commitPath(target.path, version), 'utf8');
-  note("The table's origins, projected from that commit", (commit.indexOf('\n') * YEAR_HOURS) / 1e6, 'MB');
+  note("The table's origins, projected from one commit", (commit.indexOf('\n') * YEAR_HOURS) / 1e6, 'MB');
   await measure('Merging that hour', () => maintain(target));
   await measure('Replacing an hour in a full merged file', () => write(copies.slice(0, 1), end - 1, 2));
   assert.deepEqual((await deliveriesHeld(target, [end - YEAR_HOURS, end - 2, [end - 1, 2], end])).missing, []);

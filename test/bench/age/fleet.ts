@@ -4,6 +4,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
+import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 import { projectRoot } from '../../tidy/project.ts';
 import { hourFrom } from '../channels/readings.ts';
@@ -63,7 +64,7 @@ async function measure(programs: Programs, { machines, days }: FleetSize, fresh:
   await withMakerHome(programs, (openHome) => ageHome(openHome, copies, end, 24 * days));
   await ageTable(programs.at(`${FLEET}-table`), copies, end, aged);
   const after = await measureMaker(programs, sendHour, aged);
-  aged("Growth of the node's backup by eight real hours", (await saveBackup(programs, 'node')).megabytes - nodeMegabytes, 'MB');
+  aged("Growth of the node's backup during eight deliveries", (await saveBackup(programs, 'node')).megabytes - nodeMegabytes, 'MB');
   await programs.stop();
 
   const projected = (field: keyof typeof after) => before[field] + ((after[field] - before[field]) * YEAR_HOURS) / (24 * days);
@@ -75,6 +76,7 @@ async function measure(programs: Programs, { machines, days }: FleetSize, fresh:
 /** Lets the real machines deliver, and measures the node. `sendHour` closes the next hour of the first machine. */
 async function startFleet(programs: Programs, firstHour: number, machines: number, note: Note) {
   await startNode(programs, ['maker']);
+  await makeOpeningCheap(programs.at('maker'), lock.passphrase);
   const maker = await startRun(programs, 'maker');
   const customer = await startCustomer(programs, maker, FLEET);
   const weighNode = async () => ({
