@@ -413,6 +413,7 @@ test('scans no table that grows with the sales when it starts, copies, signs or 
   await second.round();
   await second.storage();
   using database = new DatabaseSync(join(first.home, 'proxy.sqlite'));
+  database.prepare('ATTACH ? AS slots').run(join(first.home, 'slots.sqlite'));
   const steps = [...new Set(mock.calls.map(([sql]) => sql))].flatMap((sql) => database.prepare(`EXPLAIN QUERY PLAN ${sql}`).all());
   const scans = steps
     .map(({ detail }) => String(detail))
