@@ -60,32 +60,37 @@ async function deliver({ maker }: Scene, { run, relay, write }: Customer, machin
   await Promise.all([run.rests(), maker.rests()]);
 }
 
-/** Delivers the hours one at a time. A reading of the present closes the last one, so the machines then count as running. */
+/** Delivers the hours one at a time. A reading of the previous minute closes the last one. */
 async function measureDeliveries(scene: Scene, meter: Meter, customer: Customer, own: readonly string[]) {
   note(`Delivering ${own.length * HOURS} hours of the customer "${customer.name}".`);
   await untilInTable(scene, customer, own.length);
   return meter(async () => {
     for (const hour of range(1, HOURS + 1))
-      for (const machine of own) await deliver(scene, customer, machine, hour < HOURS ? rowsOf(hour + 1) : [rowAt(Date.now())]);
+      for (const machine of own) await deliver(scene, customer, machine, hour < HOURS ? rowsOf(hour + 1) : [rowAt(Date.now() - MINUTE_MS)]);
     await untilInTable(scene, customer, own.length * (HOURS + 1));
   });
 }
 
-/** Measures the programs at rest until just before a minute ends. That minute's row is then too hot. */
-async function measureRestAndAlarm({ maker, channel }: Scene, meter: Meter) {
+/** Turns the status messages off first, because the projection counts them separately. */
+async function measureRest({ maker, channel }: Scene, meter: Meter) {
   note('Resting.');
-  const rowEndMs = (Math.ceil(Date.now() / MINUTE_MS) + 1) * MINUTE_MS;
-  const untilHotMs = () => Math.max(0, rowEndMs - 2000 - Date.now());
-  await delay(untilHotMs() % WAITING_MS);
-  const rest = await meter(() => delay(Math.round(untilHotMs() / WAITING_MS) * WAITING_MS));
+  await channel.run.call('supply.status', { supply: channel.name, isOn: false });
+  await Promise.all([channel.run.rests(), maker.rests()]);
+  return meter(() => delay((smoke ? 1 : 3) * WAITING_MS));
+}
+
+/** Makes this minute's row too hot. */
+async function measureAlarm({ maker, channel }: Scene, meter: Meter) {
   note('Waiting until the maker knows of a value outside its range.');
-  await channel.write('m0', [{ ...rowAt(rowEndMs - 2000), temperature: HOT }]);
+  const rowEndMs = (Math.floor(Date.now() / MINUTE_MS) + 1) * MINUTE_MS;
+  await channel.write('m0', [{ ...rowAt(rowEndMs - MINUTE_MS), temperature: HOT }]);
+  await delay(Math.max(0, rowEndMs - Date.now()));
   let alarmSeconds = 0;
   const status = await meter(async () => {
     await maker.until(async () => JSON.stringify(await maker.call('fleet.get', { name: channel.name })).includes(String(HOT)), 500);
     alarmSeconds = (Date.now() - rowEndMs) / 1000;
   });
-  return { rest, status, alarmSeconds };
+  return { status, alarmSeconds };
 }
 
 async function measureRevision({ maker, channel }: Scene): Promise<number> {
@@ -110,7 +115,8 @@ async function measure(scene: Scene, meter: Meter): Promise<Results> {
   });
   const sold = await measureDeliveries(scene, meter, sales, ['m0']);
   const sent = await measureDeliveries(scene, meter, channel, machines);
-  const { rest, status, alarmSeconds } = await measureRestAndAlarm(scene, meter);
+  const { status, alarmSeconds } = await measureAlarm(scene, meter);
+  const rest = await measureRest(scene, meter);
   return {
     sale: netCosts(sold, rest, HOURS),
     message: netCosts(sent, rest, machines.length * HOURS),
