@@ -2,22 +2,17 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
-import { assert } from '../../../core/base/assert.ts';
 import { concatBytes, toHex } from '../../../core/base/bytes.ts';
 import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
-import { newestListing, storedListings } from '../../../core/services/member/home/listing-records.ts';
 import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { deleteSlot, fetchSlot, listSlots, putSlot } from '../../../core/services/member/market/slots.ts';
-import { saltOf } from '../../../core/services/member/selling/listings/own-listings.ts';
-import { validClaim } from '../../../core/services/member/selling/listings/partners.ts';
 import { acknowledgement } from '../../../core/sharing/channels/acknowledgement.ts';
-import { channelKeyOf, messageIdOf } from '../../../core/sharing/channels/channel.ts';
+import { messageIdOf } from '../../../core/sharing/channels/channel.ts';
 import { type DataHeader, dataHeader, EMPTY_ROOT } from '../../../core/sharing/channels/data-message.ts';
 import { openEnvelope, sealEnvelope } from '../../../core/sharing/channels/envelope.ts';
-import { orderIn } from '../../../core/sharing/listings/order.ts';
 import { begin } from '../../kit/commands/command-line.ts';
 import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
-import { type Faults, type Supplier, sealHour } from '../../kit/feeds/data-messages.ts';
+import { type Faults, type Supplier, sealHour, supplierOf } from '../../kit/feeds/data-messages.ts';
 import { lock } from '../../kit/feeds/share-scene.ts';
 
 /** The table commits at most once a minute. */
@@ -26,7 +21,6 @@ const slow = { timeout: 300_000 };
 
 let fleet: ChannelFleet;
 let customer: OpenHome;
-let pseudonym: number;
 let supplier: Supplier;
 let program: ReturnType<typeof begin>;
 let first: Awaited<ReturnType<typeof sealHour>>;
@@ -42,23 +36,12 @@ beforeAll(async () => {
   await fleet.send(-10, 20);
   await fleet.supply();
   await vi.waitUntil(async () => (await fleet.maker.cli('purchase', 'list'))[0]?.state === 'ended', patiently);
-  const [{ offerId, requestId }] = await fleet.maker.cli('purchase', 'list');
+  const [{ offerId }] = await fleet.maker.cli('purchase', 'list');
   await Promise.all([fleet.customer.stop(), fleet.maker.stop()]);
   cpSync(fleet.maker.home, fleet.scene.at('backup'), { recursive: true });
 
   customer = await unlockMemberHome({ home: fleet.customer.home, lock });
-  const [stored] = await storedListings(customer);
-  const request = await customer.index.read((tables) => tables.request(requestId));
-  const order = orderIn(request?.words ?? '');
-  assert(stored !== undefined && request !== undefined && order !== null, 'the key is traded');
-  const { share, partnerKey } = validClaim(customer, stored, { ...request, order }) ?? {};
-  assert(share !== undefined && partnerKey !== undefined, 'the request is from the maker');
-  pseudonym = stored.pseudonymIndex;
-  const { account } = customer.keysOf(pseudonym);
-  const ids = { listingId: newestListing(stored).listingId, shareId: share.shareId };
-  const key = channelKeyOf(account, { ...ids, partnerKey, requestId });
-  const channel = { ...ids, owner: account.address, buyer: request.buyer, offerId, key };
-  supplier = { folder: fleet.scene.at(), account, listingSalt: saltOf(stored), channel };
+  supplier = await supplierOf(customer, offerId, fleet.scene.at());
 }, slow.timeout);
 
 afterAll(async () => {
@@ -69,7 +52,7 @@ afterAll(async () => {
 
 const hour = (number: number, heats: number[], faults?: Faults) => sealHour(supplier, fleet.firstHour + number, heats, faults);
 const idOf = (number: number, revision = 0) => messageIdOf(supplier.channel, fleet.firstHour + number, revision);
-const slots = async (kind: string) => (await listSlots(customer, pseudonym)).filter((slot) => slot.kind === kind);
+const slots = async (kind: string) => (await listSlots(customer, 0)).filter((slot) => slot.kind === kind);
 /** The hours up to 0 are left out everywhere, because the customer's program may have sent them before it stopped. */
 const rows = async () =>
   (await fleet.rows())
@@ -79,7 +62,7 @@ const rows = async () =>
 
 function put(message: Uint8Array) {
   const { buyer: recipient, offerId } = supplier.channel;
-  return putSlot(customer, pseudonym, { kind: 'data', name: toHex(customer.random.bytes(16)), recipient, offerId }, message, 'one');
+  return putSlot(customer, 0, { kind: 'data', name: toHex(customer.random.bytes(16)), recipient, offerId }, message, 'one');
 }
 
 function send({ header, payload }: typeof first, change: Partial<DataHeader> = {}) {
@@ -90,7 +73,7 @@ function send({ header, payload }: typeof first, change: Partial<DataHeader> = {
 /** Returns the maker's acknowledgement, with hours instead of periods. */
 async function answer() {
   const [slot] = await slots('acknowledgement');
-  const message = slot && (await fetchSlot(customer, pseudonym, slot, slot.bytes));
+  const message = slot && (await fetchSlot(customer, 0, slot, slot.bytes));
   const content = message && openEnvelope(nodeAead, supplier.channel, acknowledgement, message)?.content;
   const held = content?.held.filter(([period]) => period > fleet.firstHour);
   return {
@@ -189,7 +172,7 @@ test('a restored maker acknowledges what its table has', slow, async () => {
   await program.end('SIGTERM');
   rmSync(fleet.maker.home, { recursive: true });
   cpSync(fleet.scene.at('backup'), fleet.maker.home, { recursive: true });
-  for (const slot of await slots('acknowledgement')) await deleteSlot(customer, pseudonym, slot);
+  for (const slot of await slots('acknowledgement')) await deleteSlot(customer, 0, slot);
   await send(first);
   await startMaker();
 

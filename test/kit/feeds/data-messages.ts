@@ -5,11 +5,17 @@ import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts
 import { payloadOf } from '../../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
+import { assert } from '../../../core/base/assert.ts';
 import { concatBytes, type Hex, toBigEndian, toHex } from '../../../core/base/bytes.ts';
 import type { ChainAccount } from '../../../core/crypto/key-derivation.ts';
 import type { Column } from '../../../core/dataset/table/table.ts';
-import type { Channel } from '../../../core/sharing/channels/channel.ts';
+import { newestListing, storedListings } from '../../../core/services/member/home/listing-records.ts';
+import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
+import { saltOf } from '../../../core/services/member/selling/listings/own-listings.ts';
+import { validClaim } from '../../../core/services/member/selling/listings/partners.ts';
+import { type Channel, channelKeyOf } from '../../../core/sharing/channels/channel.ts';
 import { type DataHeader, payloadKeyOf } from '../../../core/sharing/channels/data-message.ts';
+import { orderIn } from '../../../core/sharing/listings/order.ts';
 import { signOrigin } from '../../../core/sharing/seal/origin.ts';
 import { sealPayload } from '../../../core/sharing/seal/payload.ts';
 import { testKeys } from '../crypto/folder-keys.ts';
@@ -23,6 +29,22 @@ export interface Supplier {
   readonly account: ChainAccount;
   readonly listingSalt: Hex;
   readonly channel: Channel;
+}
+
+/** Returns the keys of a customer's only machine. `offerId` names its key trade. */
+export async function supplierOf(customer: OpenHome, offerId: string, folder: string): Promise<Supplier> {
+  const [stored] = await storedListings(customer);
+  const requestId = (await customer.trade.offer(BigInt(offerId)))?.requestId ?? '0x';
+  const request = await customer.index.read((tables) => tables.request(requestId));
+  const order = orderIn(request?.words ?? '');
+  assert(stored !== undefined && request !== undefined && order !== null, 'the key is traded');
+  const { share, partnerKey } = validClaim(customer, stored, { ...request, order }) ?? {};
+  assert(share !== undefined && partnerKey !== undefined, 'the request is from the maker');
+  const { account } = customer.keysOf(stored.pseudonymIndex);
+  const ids = { listingId: newestListing(stored).listingId, shareId: share.shareId };
+  const key = channelKeyOf(account, { ...ids, partnerKey, requestId });
+  const channel = { ...ids, owner: account.address, buyer: request.buyer, offerId, key };
+  return { folder, account, listingSalt: saltOf(stored), channel };
 }
 
 export interface Faults {
