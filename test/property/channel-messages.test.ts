@@ -34,14 +34,15 @@ const header: DataHeader = {
   correction: 0,
   keptFrom: 0,
 };
-const sealed = sealEnvelope(authors.owner, channel, dataHeader, header);
+const rest = random.bytes(10);
+const sealed = sealEnvelope(authors.owner, channel, dataHeader, header, rest);
 
 test('returns the header and the bytes after it', () => {
-  const rest = random.bytes(10);
-  expect(openEnvelope(aead, channel, dataHeader, concatBytes(sealed, rest))).toEqual({ content: header, rest });
+  expect(openEnvelope(aead, channel, dataHeader, sealed)).toEqual({ content: header, rest });
 });
 
-test('refuses every changed byte and every truncation', () => {
+test('refuses every changed byte, truncation and extension, also after the envelope', () => {
+  expect(openEnvelope(aead, channel, dataHeader, concatBytes(sealed, Uint8Array.of(0)))).toBeNull();
   for (const [index, byte] of sealed.entries()) {
     expect(openEnvelope(aead, channel, dataHeader, sealed.with(index, byte ^ 1))).toBeNull();
     expect(openEnvelope(aead, channel, dataHeader, sealed.subarray(0, index))).toBeNull();

@@ -45,7 +45,17 @@ function digestOf({ listingId, shareId, buyer }: Channel, purpose: string, json:
   return hashMessage(derived(fromHex(listingId), purpose, shareId, buyer, toHex(sha256(json))));
 }
 
-export function sealEnvelope<Content>(author: Author, channel: Channel, kind: EnvelopeKind<Content>, content: Content): Uint8Array {
+/**
+ * Returns an envelope followed by `rest`, and authenticates both. Otherwise a storage node could damage the payload behind a genuine header,
+ * and the maker would refuse that period for good.
+ */
+export function sealEnvelope<Content>(
+  author: Author,
+  channel: Channel,
+  kind: EnvelopeKind<Content>,
+  content: Content,
+  rest: Uint8Array = new Uint8Array(),
+): Uint8Array {
   const text = utf8(JSON.stringify(kind.schema.parse(content)));
   const json = new Uint8Array(Math.ceil(text.length / PADDING_STEP) * PADDING_STEP).fill(SPACE);
   json.set(text);
@@ -54,8 +64,8 @@ export function sealEnvelope<Content>(author: Author, channel: Channel, kind: En
 
   const prefix = concatBytes(Uint8Array.of(VERSION), author.random.bytes(SALT_BYTES), toBigEndian(BigInt(sealed.length), LENGTH_BYTES));
   const signature = fromHex(signDigest(author.account, digestOf(channel, kind.purpose, json)));
-  keyOf(author.aead, channel, kind.purpose, prefix).sealInto(sealed, nonce, prefix, concatBytes(signature, json));
-  return concatBytes(prefix, sealed);
+  keyOf(author.aead, channel, kind.purpose, prefix).sealInto(sealed, nonce, rest, concatBytes(signature, json));
+  return concatBytes(prefix, sealed, rest);
 }
 
 /** Opens the envelope at the start of `message`, and returns the bytes after it too. Returns null unless the right side has written it. */
@@ -66,11 +76,12 @@ export function openEnvelope<Content>(aead: Aead, channel: Channel, kind: Envelo
   const end = PREFIX_BYTES + length;
   if (length < SIGNATURE_BYTES + aeadTagBytes || end > Math.min(message.length, kind.bytesMax)) return null;
 
+  const rest = message.subarray(end);
   const opened = new Uint8Array(length - aeadTagBytes);
-  if (!keyOf(aead, channel, kind.purpose, prefix).openInto(opened, nonce, prefix, message.subarray(PREFIX_BYTES, end))) return null;
+  if (!keyOf(aead, channel, kind.purpose, prefix).openInto(opened, nonce, rest, message.subarray(PREFIX_BYTES, end))) return null;
   const signature: Hex = toHex(opened.subarray(0, SIGNATURE_BYTES));
   const json = opened.subarray(SIGNATURE_BYTES);
   if (!isDigestSignedBy(channel[kind.author], signature, digestOf(channel, kind.purpose, json))) return null;
   const parsed = kind.schema.safeParse(tryParseJson(new TextDecoder().decode(json)));
-  return parsed.success ? { content: parsed.data, rest: message.subarray(end) } : null;
+  return parsed.success ? { content: parsed.data, rest } : null;
 }

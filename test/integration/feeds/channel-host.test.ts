@@ -5,7 +5,7 @@ import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { nodeAead as aead } from '../../../core/adapters/system/node-aead.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { assert } from '../../../core/base/assert.ts';
-import { concatBytes, fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../../core/base/bytes.ts';
 import type { ChainAccount } from '../../../core/crypto/key-derivation.ts';
 import { customerDocument } from '../../../core/services/member/buying/customers/record.ts';
 import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
@@ -119,7 +119,7 @@ test("injects no hour, even with the channel's key, and doubles none by a replay
   const genuine = host.last('data');
   const plantHour = async (hour: number, account: ChainAccount) => {
     const { header, payload } = await sealHour({ ...supplier, account }, fleet.firstHour + hour, [99]);
-    return host.plant(genuine, concatBytes(sealEnvelope(authorOf(account), supplier.channel, dataHeader, header), payload), newName());
+    return host.plant(genuine, sealEnvelope(authorOf(account), supplier.channel, dataHeader, header, payload), newName());
   };
   const replays = [genuine, host.last('acknowledgement'), host.last('status')].map(({ message }) =>
     host.plant(genuine, message, newName()),
@@ -167,4 +167,14 @@ test("injects no acknowledgement, even with the channel's key", async () => {
   await fleet.send(1, 21);
   await uploadOf(1);
   expect(await fleet.machine()).toMatchObject({ unconfirmed: 1 });
+});
+
+test('an hour arrives although a node has changed its payload', async () => {
+  await fleet.customer.start();
+  await fleet.send(3, 23);
+  const upload = await uploadOf(3);
+  const changed = host.plant(upload, upload.message.with(-1, Number(upload.message.at(-1)) ^ 1));
+  await fleet.maker.start();
+  await untilFetched(changed);
+  await expect.poll(async () => [await heatsOf(3), (await fleet.machine()).refused], patiently).toEqual([[23], 0]);
 });

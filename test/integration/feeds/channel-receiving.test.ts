@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { nodeAead } from '../../../core/adapters/system/node-aead.ts';
-import { concatBytes, toHex } from '../../../core/base/bytes.ts';
+import { toHex } from '../../../core/base/bytes.ts';
 import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
 import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { deleteSlot, fetchSlot, listSlots, putSlot } from '../../../core/services/member/market/slots.ts';
@@ -67,7 +67,7 @@ function put(message: Uint8Array) {
 
 function send({ header, payload }: typeof first, change: Partial<DataHeader> = {}) {
   const author = { aead: nodeAead, random: customer.random, account: supplier.account };
-  return put(concatBytes(sealEnvelope(author, supplier.channel, dataHeader, { ...header, ...change }), payload));
+  return put(sealEnvelope(author, supplier.channel, dataHeader, { ...header, ...change }, payload));
 }
 
 /** Returns the maker's acknowledgement, with hours instead of periods. */

@@ -2,7 +2,7 @@
 import { nodeAead } from '../../../../adapters/system/node-aead.ts';
 import { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
-import { concatBytes, type Hex, toBigEndian, toHex } from '../../../../base/bytes.ts';
+import { type Hex, toBigEndian, toHex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { Channel } from '../../../../sharing/channels/channel.ts';
 import { dataHeader, EMPTY_ROOT, payloadKeyOf } from '../../../../sharing/channels/data-message.ts';
@@ -39,7 +39,7 @@ export async function buildMessage(
   const { root, rows, payload } = datasetId === null ? noTable : await sealTable(member, stored, channel, period, datasetId);
   const header = { ...revision, root, version: listing.version, keptFrom: closed.numbers[0] ?? period };
   const author = { aead: nodeAead, random, account: keysOf(stored.pseudonymIndex).account };
-  return { rows, bytes: concatBytes(sealEnvelope(author, channel, dataHeader, header), payload) };
+  return { rows, bytes: sealEnvelope(author, channel, dataHeader, header, payload) };
 }
 
 async function sealTable({ openHome, closing }: MemberContext, feed: StoredFeed, channel: Channel, period: number, datasetId: Hex) {
