@@ -50,7 +50,7 @@ export function planUploads(facts: SendingFacts): SendingPlan {
   let pauseMs = COMPARE_MS;
   for (const { period, revision } of listMissing(facts)) {
     const message = pending.get(period)?.find((each) => each.revision === revision);
-    const presence = message === undefined ? 'none' : presenceOf(message);
+    const presence = presenceOf({ period, revision });
     const waitMs = message === undefined ? 0 : repeatPauseMs(message, presence) - ageOf(message);
     // A repeat goes to all nodes, because the first node may be the one that loses it.
     if (waitMs <= 0) uploads.push({ period, revision, spread: message === undefined ? 'one' : 'all', needsRoom: presence === 'none' });

@@ -178,3 +178,28 @@ test('an hour arrives although a node has changed its payload', async () => {
   await untilFetched(changed);
   await expect.poll(async () => [await heatsOf(3), (await fleet.machine()).refused], patiently).toEqual([[23], 0]);
 });
+
+test('a restored customer does not replace a waiting hour with a part of it', async () => {
+  const { customer, scene } = fleet;
+  cpSync(customer.home, scene.at('backup'), { recursive: true });
+  await customer.start();
+  const seconds = (fleet.firstHour + 4) * 3600;
+  await sendLines(fleet.source, `press1 t=41 ${seconds}\npress1 t=42 ${seconds + 60}`);
+  await uploadOf(4);
+  await customer.stop();
+
+  rmSync(customer.home, { recursive: true });
+  cpSync(scene.at('backup'), customer.home, { recursive: true });
+  rmSync(join(customer.home, 'share-epoch'));
+  await customer.start();
+  await customer.cli('fleet', 'supplied', 'confirm', 'presses', '--since-backup');
+  await fleet.send(4, 42, 60);
+  // The newest hour goes first, so only the second one shows that hour 4 has had its turn.
+  for (const hour of [5, 6]) {
+    await fleet.send(hour, 20);
+    await uploadOf(hour);
+  }
+  await fleet.maker.start();
+  await expect.poll(() => heatsOf(4), patiently).not.toEqual([]);
+  expect(await heatsOf(4)).toEqual([41, 42]);
+});

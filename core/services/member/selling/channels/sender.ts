@@ -126,6 +126,8 @@ export class Sender {
       if (used.uploads === UPLOADS_PER_ROUND || member.closing.aborted) break;
       if (upload.needsRoom && used.room >= room) continue;
       const isNew = !(await wasSent(member.openHome, share, upload));
+      // The waiting message was sent after the backup from which this home was restored, so it may have more readings.
+      if (isNew && !upload.needsRoom) continue;
       if (!isNew && used.repeats >= repeatsLeft) this.#isLimited = true;
       else if (await this.#uploader.send(upload, isNew)) {
         used.uploads++;
