@@ -203,3 +203,14 @@ test('a restored customer does not replace a waiting hour with a part of it', as
   await expect.poll(() => heatsOf(4), patiently).not.toEqual([]);
   expect(await heatsOf(4)).toEqual([41, 42]);
 });
+
+test('the maker acknowledges although a node lists an acknowledgement that it does not hand out', async () => {
+  const invented = host.plant(host.last('acknowledgement'), spy.random.bytes(100), newName());
+  host.failing.set(invented, new AppError('PROXY_SLOT_REFUSED', { what: 'Refused.', consequence: 'None.', remedy: 'None.' }));
+  await fleet.customer.start();
+  await fleet.send(7, 27);
+  await uploadOf(7);
+  await fleet.maker.start();
+  await untilFetched(invented);
+  await expect.poll(fleet.machine, patiently).toMatchObject({ unconfirmed: 0 });
+});

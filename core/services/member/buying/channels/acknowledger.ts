@@ -4,6 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { nodeAead } from '../../../../adapters/system/node-aead.ts';
+import { isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { type Acknowledgement, acknowledgement, HELD_RUNS_MAX } from '../../../../sharing/channels/acknowledgement.ts';
 import { acknowledgementSlotName, type Channel } from '../../../../sharing/channels/channel.ts';
@@ -113,11 +114,21 @@ export class Acknowledger {
     let serial = record.acknowledgement?.serial ?? 0;
     for (const slot of unknown.filter(({ bytes }) => bytes <= acknowledgement.bytesMax).slice(0, READ_MAX)) {
       const channel = await keys.channelOf(slot.offerId, caller);
-      const message = channel && (await fetchSlot(this.#member.openHome, record.pseudonymIndex, slot, slot.bytes));
+      const message = channel && (await this.#tryFetch(slot));
       const opened = channel && message && openEnvelope(nodeAead, channel, acknowledgement, message);
       serial = Math.max(serial, opened?.content.serial ?? 0);
     }
     return serial;
+  }
+
+  /** A failure is only logged. Otherwise one node could stop all acknowledgements, by listing one that it never hands out. */
+  #tryFetch(slot: ListedSlot): Promise<Uint8Array | null> {
+    const { openHome, host } = this.#member;
+    return fetchSlot(openHome, this.#subscription.record.pseudonymIndex, slot, slot.bytes).catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+      host.log(`${error.code} ${error.text.what}`);
+      return null;
+    });
   }
 }
 
