@@ -227,7 +227,8 @@ function noteSales(book: BookState, { request, state, periods }: SaleGroup): voi
   const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
   const { shared, unrecorded, keyed } = book.listings.get(listingId) as ListingState;
-  if (share) {
+  // An entry without periods stands for a delivered dataset, so a key trade must not make one.
+  if (share && (subscription === undefined || periods.some((period) => period !== null))) {
     const sold = unrecorded.get(share.id) ?? new PeriodSet();
     for (const period of periods) if (period !== null) sold.add(period);
     unrecorded.set(share.id, sold);
