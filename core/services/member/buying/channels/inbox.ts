@@ -55,10 +55,11 @@ export class Inbox {
     if (entry !== undefined) entry.dueMs = this.#nowMs() + ms;
   }
 
-  /** Counts a message that has brought no new period. */
-  charge({ nodes }: ListedSlot): void {
+  /** Counts a message that has brought no new period, or only a very old one. A large message counts once for each MiB. */
+  charge({ nodes, bytes }: ListedSlot): void {
     const nowMs = this.#nowMs();
-    for (const node of nodes) this.#refilledMs.set(node, Math.max(nowMs, this.#refilledMs.get(node) ?? 0) + ALLOWANCE.refillMs);
+    const costMs = Math.max(1, Math.ceil(bytes / 2 ** 20)) * ALLOWANCE.refillMs;
+    for (const node of nodes) this.#refilledMs.set(node, Math.max(nowMs, this.#refilledMs.get(node) ?? 0) + costMs);
   }
 
   #refillOf({ nodes }: ListedSlot): number {

@@ -54,7 +54,7 @@ interface Round {
   readonly caller: Caller;
 }
 
-/** `handled` covers a revision, a duplicate and a refusal. A number says how many milliseconds the message must wait. */
+/** `handled` covers a revision, a duplicate, a refusal and a very old period. A number says how many milliseconds the message must wait. */
 type Outcome = 'new-period' | 'handled' | number;
 
 export class Receiver {
@@ -243,7 +243,8 @@ export class Receiver {
     if (held?.isLost) this.#subscription.refill();
     if (held !== undefined && !held.isLost) return 'handled';
     this.#discarded = undefined;
-    return 'new-period';
+    // The customer chooses its first period, so it could otherwise send decades of invented periods at full speed.
+    return period < terms.firstRevisable ? 'handled' : 'new-period';
   }
 
   #discard(reason: Sentence): Outcome {

@@ -36,6 +36,14 @@ test('slows useless messages down to one a minute, also if the clock is set back
   expect(inbox.next()).toEqual(slot(1));
 });
 
+test('counts a large message once for each MiB', () => {
+  const large = { ...slot(1), bytes: 240 * 2 ** 20 };
+  const { inbox } = startInbox([large]);
+  let taken = 0;
+  for (; inbox.next() !== undefined; taken++) inbox.charge(large);
+  expect(taken).toBe(6);
+});
+
 test('a node that invents messages does not hold up those of another node', () => {
   const invented = Array.from({ length: 1000 }, (_, name) => slot(name));
   const { inbox } = startInbox([...invented, slot(7, 2)]);
