@@ -36,15 +36,14 @@ const decimal = z
 export function addSlotRoutes(app: FastifyInstance, options: SlotOptions): void {
   const { slots, index, watch, authenticateAuthor, authenticateParty } = options;
   const permitted = new WeakMap<FastifyRequest['raw'], ChannelSlot>();
-  const onRequest = async (request: FastifyRequest<Route>) => {
-    const slot = fromPath(slotSchema, { ...request.params, bytes: fromPath(decimal, request.params.bytes) });
-    const listingId = await index.reading(async () => {
+  const onRequest = (request: FastifyRequest<Route>) =>
+    index.reading(async () => {
       const { pseudonym } = await authenticateAuthor(request);
-      return pseudonym === slot.sender ? listingOfChannel(options, slot) : undefined;
+      const slot = fromPath(slotSchema, { ...request.params, bytes: fromPath(decimal, request.params.bytes) });
+      const listingId = pseudonym === slot.sender ? await listingOfChannel(options, slot) : undefined;
+      if (listingId === undefined) throw refused();
+      permitted.set(request.raw, { ...slot, listingId });
     });
-    if (listingId === undefined) throw refused();
-    permitted.set(request.raw, { ...slot, listingId });
-  };
   app.put<Route>(`${messagePath}/:piece/:bytes/:offerId`, { bodyLimit: PIECE_BYTES, onRequest }, async (request, reply) => {
     requireSignedBody(request);
     const slot = permitted.get(request.raw) as ChannelSlot;

@@ -92,6 +92,8 @@ const applicantsRoutes = [
 ];
 /** These check the form of the request first. They only store what an enrolled owner has signed. */
 const storingRoutes = ['PUT /v2/catalogue', 'PUT /v2/listings'];
+/** This route exists only for the node's own front. */
+const markersRoute = 'GET /v2/news-markers/:state';
 
 function refusesSigner({ status, text }: { status: number; text: string }): boolean {
   return status === 401 || status === 403 || text.includes('Only an authority of this network');
@@ -101,7 +103,7 @@ function refusesSigner({ status, text }: { status: number; text: string }): bool
 async function routesOpenTo(signer: RequestSigner | undefined): Promise<string[]> {
   const open: string[] = [];
   // The chain endpoint has the path `/`, and a test of its own.
-  for (const route of [...routes].filter((each) => !each.endsWith(' /'))) {
+  for (const route of [...routes].filter((each) => !each.endsWith(' /') && each !== markersRoute)) {
     const [method = '', pattern = ''] = route.split(' ');
     const path = pattern.replace(/:\w+(\([^/]*\))?/g, (parameter) => (parameter.includes('0x') ? `0x${'1'.repeat(64)}` : '1'));
     const responses = [await askNode(card, method, path, { signer }), await askNode(card, method, `/authority${path}`, { signer })];
@@ -114,6 +116,7 @@ test("a stranger can reach only the expected routes of the node's services", asy
   await untilTrading();
   expect(await cli('node', 'status')).toMatchObject({ chain: 'closed' });
   expect(routes.size).toBeGreaterThan(80);
+  expect(await askNode(card, 'GET', '/v2/news-markers/1', {})).toMatchObject({ status: 404 });
   expect(await routesOpenTo(undefined)).toEqual([...publicRoutes, ...storingRoutes].sort());
   expect(await routesOpenTo(keySigner(strangersKey))).toEqual([...publicRoutes, ...storingRoutes, ...applicantsRoutes].sort());
 });
