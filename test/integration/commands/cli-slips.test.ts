@@ -150,7 +150,7 @@ describe('joining', () => {
   });
 
   test('resumes if an interruption has left the home incomplete', async () => {
-    for (const name of ['application-unsent', 'identity']) rmSync(join(home, `${name}.sealed`));
+    for (const name of ['application-unsent', 'network-addresses', 'identity']) rmSync(join(home, `${name}.sealed`));
     const { output, errors } = await run(joining(home));
     expect(output).toContain('Write these 24 words down');
     expect(errors).toContain('SERVICE_UNREACHABLE');
