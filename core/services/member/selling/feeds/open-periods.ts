@@ -113,9 +113,10 @@ export class OpenPeriods {
       await this.#reopen(feed, period, minutes, nowMs);
       const count = minutes.reduce((sum, minute) => sum + minute.count, 0);
       const tableCursor = closed.tableCursor ?? closed.cursor;
+      // This comes first, so the health never takes the readings for lost while they wait for a revision.
+      this.#onLate(period);
       // Held values do not count as readings, but they can make a revision.
       if (count > 0 || feed.revises) await this.#closed.save({ ...closed, late: closed.late + count, cursor: found.cursor, tableCursor });
-      this.#onLate(period);
     }
     this.#seen = found.cursor;
     return late.size > 0 || this.#open.size !== size;

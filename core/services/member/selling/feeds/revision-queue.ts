@@ -25,6 +25,7 @@ export class RevisionQueue {
   readonly #late = new Map<number, number>();
   readonly #uncorrected = new Map<number, 'due' | Exclude<RevisionOutcome, 'done'>>();
   #settings = '';
+  #sendsLate = false;
 
   constructor(closed: ClosedPeriods, isSkipped: (period: number) => boolean) {
     this.#closed = closed;
@@ -35,8 +36,9 @@ export class RevisionQueue {
     this.#unchecked.add(period);
   }
 
+  /** Whether the period's late readings are about to be sent. */
   hasLate(period: number): boolean {
-    return this.#late.has(period);
+    return this.#late.has(period) || (this.#sendsLate && this.#unchecked.has(period));
   }
 
   /** Whether the period is about to be corrected. Its present table must not be sent meanwhile. */
@@ -47,6 +49,7 @@ export class RevisionQueue {
   /** Queues the periods that have got late readings. If a setting has changed, it looks at all periods. */
   async update(feed: StoredFeed, isTaken: boolean, nowMs: number): Promise<void> {
     const sendsLate = isTaken && feed.revises === true;
+    this.#sendsLate = sendsLate;
     const settings = [isTaken, sendsLate, latestCorrection(feed)].join();
     if (settings !== this.#settings) {
       this.#settings = settings;

@@ -130,6 +130,13 @@ test('late readings make revisions, with pauses that double', async () => {
   }
 });
 
+test.each([true, false])('knows at once whether late readings will be sent: %s', async (isTaken) => {
+  const { queue, feed, clock } = await sentHour();
+  await queue.update(feed, isTaken, clock.ms);
+  queue.noteLate(HOUR);
+  expect(queue.hasLate(HOUR)).toBe(isTaken);
+});
+
 test('a reading that arrives twice makes no revision', async () => {
   const { add, step } = await sentHour();
   await add(0, 50);
