@@ -10,6 +10,11 @@ test.each(canaries)('catches, and prints the story: $name', ({ options, edit, ca
   expect(status).toBe(1);
 });
 
+test('an invited fleet survives all its events, and the renewals of its keys', () => {
+  const { status, output } = simulateMembers('--invited --days 40 --seed 2');
+  expect(status, output).toBe(0);
+});
+
 /** Founding a network is half the cost of a short run. So the runs that differ only in their events become the rounds of one run. */
 function faultlessRuns(): string[] {
   const runs = new Map<string, string>();

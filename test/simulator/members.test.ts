@@ -9,10 +9,10 @@ test('buys through subscriptions, an order, shares and an invited fleet while th
     'name,order,shared-dataset,shared-feed,unsealed-share,priced-share,share-for-gateway,storage-outage,chain-outage,firewall,lying-node,null-receipts,clock-jump,backup,phrase,new-column,damaged-table,compaction';
   // Joining, leaving and the restore of all companies each open a new market.
   const ofCompanies = 'full-disk,read-only-disk,closed-port,wrong-clock,move,join-and-leave,restore-one,restore-all,authority-outage';
-  const ofInvitedFleet = 'overheated-machine,paused-machine,fleet-column';
+  const ofInvitedFleet = 'overheated-machine,paused-machine,fleet-column,lost-messages,corrected-machine,killed-maker,restored-customer';
   const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies},${ofInvitedFleet}`);
   expect(status, output).toBe(0);
-  expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 3, trial trades: [1-9]/);
+  expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 3, trial trades: [1-9]\d*, key trades: [1-9]/);
 });
 
 test.each(canaries)('the fault can still be injected: $name', ({ edit }) => {

@@ -135,7 +135,19 @@ export const canaries: readonly Canary[] = [
     name: 'an overheated period of an invited machine counts as met',
     edit: { file: 'core/sharing/listings/template-check.ts', find: 'outside === undefined', replace: 'true' },
     options: '--days 1 --seed 1 --events overheated-machine',
-    caughtAs: /"each invited period is in the table once" is violated: the table has these rows .*"template_check":"met"/,
+    caughtAs: /"no invited period is doubled, wrong or set back" is violated: the table has these rows .*"template_check":"met"/,
+  },
+  {
+    name: 'late readings are sent although the customer has switched that off',
+    edit: { file: 'core/services/member/selling/feeds/revision-queue.ts', find: 'isTaken && feed.revises === true', replace: 'isTaken' },
+    options: '--invited --days 1 --seed 1 --events late-readings',
+    caughtAs: /"an invited machine sends only what was agreed" is violated: \S+ has sent these rows/,
+  },
+  {
+    name: 'a lost message is never repeated',
+    edit: { file: 'core/sharing/channels/sender-rules.ts', find: "if (presence === 'all') return", replace: 'return' },
+    options: '--invited --days 1 --seed 1 --events lost-messages',
+    caughtAs: /"each invited period is in the table once" is violated: the table has these rows for day 0 of \S+ \[\]/,
   },
 ];
 

@@ -10,6 +10,7 @@ import { lateOffers, missedDeadlines, overdueDays } from './deadlines.ts';
 import { wrongCharts, wrongFleet, wrongRetention } from './fleet.ts';
 import { growthOf, type Sample } from './growth.ts';
 import { falseAlarms, hiddenFirewalls, hiddenStalls } from './health.ts';
+import { leakedMessages, leakedSales, wrongPeriods } from './invited-checks.ts';
 import { type Buyer, FIRST_COLUMNS, KEEP_DAYS, type Owner, readingTimes, SERIES } from './people.ts';
 import { publishedColumns, unsealedFiles, wrongBoxes } from './seals.ts';
 import { leakedShares } from './shares.ts';
@@ -25,6 +26,8 @@ export interface Check {
   readonly name: string;
   /** `daily` holds during faults too. `calm` holds once all events have ended. `end` needs the whole run. */
   readonly when: 'daily' | 'calm' | 'end';
+  /** Whether it also applies to a run with only the invited fleet. */
+  readonly coversFleetAlone?: true;
   readonly violations: (observed: Observed) => Iterable<string> | AsyncIterable<string>;
 }
 
@@ -33,12 +36,19 @@ export const checks: readonly Check[] = [
   { name: 'no budget is passed', when: 'daily', violations: passedBudgets },
   { name: 'no late record is offered', when: 'daily', violations: lateOffers },
   { name: 'only partners get shared data', when: 'daily', violations: leakedShares },
-  { name: 'a skipped pause never leaves', when: 'daily', violations: ({ invitedFleet, trades }) => invitedFleet.leakedDays(trades) },
+  { name: 'an invited machine sells only what was agreed', coversFleetAlone: true, when: 'daily', violations: leakedSales },
+  { name: 'an invited machine sends only what was agreed', coversFleetAlone: true, when: 'daily', violations: leakedMessages },
+  {
+    name: 'no invited period is doubled, wrong or set back',
+    coversFleetAlone: true,
+    when: 'daily',
+    violations: ({ invitedFleet }) => wrongPeriods(invitedFleet, 'reached'),
+  },
   { name: 'no sealed dataset is uploaded without its seal', when: 'daily', violations: unsealedFiles },
   { name: 'a box opens only for the partner', when: 'daily', violations: wrongBoxes },
   { name: 'the chain shows nothing unproved of a sealed share', when: 'daily', violations: publishedColumns },
-  { name: 'coins add up', when: 'daily', violations: wrongBalances },
-  { name: 'no program has a fault', when: 'daily', violations: ({ story }) => story.faults },
+  { name: 'coins add up', coversFleetAlone: true, when: 'daily', violations: wrongBalances },
+  { name: 'no program has a fault', coversFleetAlone: true, when: 'daily', violations: ({ story }) => story.faults },
   { name: 'the health says when data does not flow', when: 'daily', violations: hiddenStalls },
   { name: 'the connection shows a firewall', when: 'daily', violations: hiddenFirewalls },
   { name: 'a plant at rest alarms nobody', when: 'daily', violations: ({ plant, trades }) => plant.falseAlarms(trades) },
@@ -47,16 +57,21 @@ export const checks: readonly Check[] = [
   { name: 'paid periods are in the table', when: 'calm', violations: wrongTables },
   { name: 'the sealed share survives', when: 'calm', violations: brokenLastingShare },
   { name: 'the fleet agrees with the chain', when: 'calm', violations: wrongFleet },
-  { name: 'each invited period is in the table once', when: 'calm', violations: ({ invitedFleet }) => invitedFleet.wrongRows() },
-  { name: 'the invitation survives', when: 'calm', violations: ({ invitedFleet }) => invitedFleet.wrongViews() },
+  {
+    name: 'each invited period is in the table once',
+    coversFleetAlone: true,
+    when: 'calm',
+    violations: ({ invitedFleet }) => wrongPeriods(invitedFleet, 'newest'),
+  },
+  { name: 'the invitation survives', coversFleetAlone: true, when: 'calm', violations: ({ invitedFleet }) => invitedFleet.wrongViews() },
   { name: 'replaced files stay for a week', when: 'calm', violations: wrongRetention },
   { name: 'the viewer shows each machine', when: 'end', violations: wrongCharts },
   { name: 'buyers list each payment once', when: 'calm', violations: wrongPayments },
   { name: 'old deliveries are archived', when: 'end', violations: untidyHomes },
-  { name: 'all work finishes', when: 'calm', violations: unfinishedWork },
+  { name: 'all work finishes', coversFleetAlone: true, when: 'calm', violations: unfinishedWork },
   { name: 'the health says when data flows again', when: 'calm', violations: falseAlarms },
   { name: 'members see the confirmed names', when: 'calm', violations: wrongNames },
-  { name: 'the status says when all is well', when: 'calm', violations: falseWarnings },
+  { name: 'the status says when all is well', coversFleetAlone: true, when: 'calm', violations: falseWarnings },
   { name: 'growth stops', when: 'end', violations: growth },
 ];
 
@@ -176,7 +191,7 @@ async function* unfinishedWork({ members, buyers, trades, balanceOf, network }: 
     const spent = pricesOf(trades.filter((trade) => trade.buyer === delegate.address && isCharged(trade)));
     if (balanceOf(delegate.address).coins + spent < delegate.wei) yield `the delegate of ${name} lacks coins`;
   }
-  for (const buyer of buyers) {
+  for (const buyer of buyers.filter((each) => members.includes(each))) {
     for (const trade of trades.filter((each) => each.buyer === buyer.address && isRunning(each)))
       yield `the offer of ${subjectOf(trade)} to ${buyer.name} is still ${trade.state}`;
     for (const { state, reason } of (await buyer.call('order.list', {})).items)

@@ -15,11 +15,13 @@ import { createDelegateHome, type DelegateGrant } from '../../../core/services/m
 import { ReopeningProgram, restoreAndClose } from '../../../core/services/member/program/reopening-program.ts';
 import { runEnded } from '../../../core/services/member/program/run/messages.ts';
 import type { Call, MemberContext, MemberEvents, MemberHost } from '../../../core/services/member/work/member-context.ts';
+import { proxyClients } from '../../../core/services/network/proxy-clients.ts';
 import { proveByTrapdoor } from '../../bench/trapdoor.ts';
 import { seededRandom } from '../../kit/runner/seeded-random.ts';
 import { lock } from './company.ts';
 import { ChainLink } from './link.ts';
 import { COIN, type SimulatedNetwork } from './network.ts';
+import { SlotLink } from './slot-link.ts';
 import { linksByClock } from './stand-ins/service-connection.ts';
 import type { Story } from './story.ts';
 import type { VirtualTime } from './time.ts';
@@ -38,6 +40,7 @@ export class Computer {
   readonly name: string;
   readonly home: string;
   readonly link = new ChainLink();
+  readonly slots = new SlotLink();
   address: Hex = '0x';
   keys!: PseudonymKeys;
   clockErrorMs = 0;
@@ -73,6 +76,7 @@ export class Computer {
         random,
         chain: (network, options) =>
           providerOf({ ...network, chain: { ...network.chain, rpcUrls: network.chain.rpcUrls.map(this.link.urlOf) } }, options),
+        storageNodes: (network, listed, keys) => proxyClients(network, listed, keys, clock).map((client) => this.slots.attach(client)),
         prover: (filesOf) => Object.assign(createProver(filesOf), { prove: proveByTrapdoor }),
       },
     };

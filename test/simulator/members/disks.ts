@@ -10,6 +10,8 @@ const FREE_BYTES = 228e6;
 /** These hold the folders of the computers. */
 export const fullDisks = new Set<string>();
 export const readOnlyDisks = new Set<string>();
+/** Each hears of the files that get their final name on its computer. */
+export const writeListeners = new Map<string, (path: string) => void>();
 
 const isOn = (disks: ReadonlySet<string>, path: fs.PathLike) => [...disks].some((folder) => String(path).startsWith(folder));
 
@@ -27,8 +29,13 @@ fs.statfsSync = ((path) => {
 }) as typeof statfsSync;
 
 // Node's thread pool costs more than these calls themselves.
-for (const name of ['lstat', 'mkdir', 'readdir', 'readFile', 'rename', 'stat', 'statfs'] as const)
+for (const name of ['lstat', 'mkdir', 'readdir', 'readFile', 'stat', 'statfs'] as const)
   fs.promises[name] = async (...args: unknown[]) => Reflect.apply(fs[`${name}Sync`], fs, args);
+for (const name of ['link', 'rename'] as const)
+  fs.promises[name] = async (from, to) => {
+    fs[`${name}Sync`](from, to);
+    for (const [folder, listener] of writeListeners) if (String(to).startsWith(folder)) listener(String(to));
+  };
 syncBuiltinESMExports();
 
 // No computer loses power here, so nothing needs a flush.

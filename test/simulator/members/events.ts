@@ -13,6 +13,7 @@ import {
   releasedValidator,
 } from '../../kit/ledger/lies.ts';
 import { honest } from '../../kit/ledger/lying-node.ts';
+import { channelEvents, lostKey } from './channel-events.ts';
 import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
 import { invitedEvents } from './invited-events.ts';
@@ -41,7 +42,7 @@ const lies = Object.entries({
   'poses as a released validator': releasedValidator,
 });
 
-export const events: Readonly<Record<string, Event>> = {
+const events: Readonly<Record<string, Event>> = {
   order: event(buyers, async function* (buyer, context) {
     const owner = context.random.pick(context.world.owners);
     context.note(`orders the dataset of ${owner.name}`);
@@ -235,6 +236,8 @@ export const events: Readonly<Record<string, Event>> = {
 
   ...invitedEvents,
 
+  ...channelEvents,
+
   /** The buyer misses all days on which its program would renew the enrolment. */
   'membership-expires': {
     ...event(
@@ -246,6 +249,14 @@ export const events: Readonly<Record<string, Event>> = {
     day: 280,
   },
 };
+
+const networkFaults = ['chain-outage', 'lying-node', 'authority-outage', 'storage-outage', 'move'];
+
+export function eventsOf(isFleetAlone: boolean): Readonly<Record<string, Event>> {
+  if (!isFleetAlone) return events;
+  const ofNetwork = Object.fromEntries(Object.entries(events).filter(([name]) => networkFaults.includes(name)));
+  return { ...ofNetwork, ...invitedEvents, ...channelEvents, 'lost-key': lostKey };
+}
 
 /** A run that repeats one of these gives it to the fleet's buyer at least once. */
 export const fleetEvents = ['restart', 'backup', 'phrase', 'subscribe-again', 'corrected-feed', 'damaged-table'].map(

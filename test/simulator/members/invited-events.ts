@@ -1,18 +1,27 @@
 /** What happens to the invited fleet. */
 import type { Computer } from './computer.ts';
+import { wrongPeriods } from './invited-checks.ts';
 import { INVITED_FLEET } from './invited-fleet.ts';
-import { SERIES } from './people.ts';
-import { command, type Event, event, waitFor } from './steps.ts';
-import { today } from './time.ts';
+import { KEEP_DAYS, SERIES } from './people.ts';
+import { type Context, command, type Event, event, type Steps, waitFor } from './steps.ts';
+import { requireNone } from './story.ts';
+import { HOUR_MS, startOfDay, today } from './time.ts';
 import type { World } from './world.ts';
 
-const customers = (world: World): readonly Computer[] => [world.invitedFleet.customer];
+export const customers = (world: World): readonly Computer[] => [world.invitedFleet.customer];
+
+/** Waits at most until the customer deletes the missing days. */
+export async function* awaitWholeTable({ world }: Context): Steps {
+  const violations = () => wrongPeriods(world.invitedFleet, 'newest');
+  for (let days = 0; days < KEEP_DAYS && !(await violations().next()).done; days++) yield 1;
+  await requireNone('the newest version of each invited period arrives', violations());
+}
 
 export const invitedEvents: Readonly<Record<string, Event>> = {
   'overheated-machine': event(customers, async function* (_, { world: { invitedFleet }, random, note }) {
     const machine = random.pick(invitedFleet.machines);
     note(`sees ${machine.name} overheat`);
-    machine.hotDays.add(today());
+    machine.hotTimes.add(startOfDay(today()) + 12 * HOUR_MS);
     invitedFleet.extraDays.add(today());
     yield 2;
   }),
@@ -46,10 +55,10 @@ export const invitedEvents: Readonly<Record<string, Event>> = {
     if (title === undefined) return;
     // A period that closes during the change could have the column or lack it.
     invitedFleet.isResting = true;
-    yield* waitFor(context, 'the table is whole', async () => (await invitedFleet.wrongRows().next()).done === true);
+    yield* awaitWholeTable(context);
     context.note(`is asked for the column ${title}`);
     yield* command(context, () => maker.call('fleet.into', { name: INVITED_FLEET, addColumn: { title, unit: '°C', kind: 'number' } }));
-    machines[0].titles.push(title);
+    machines[0].series[title] = title;
     for (const machine of machines) {
       const answer = { supply: INVITED_FLEET, machine: machine.name, columns: [machine.match(title)], fromMs: 0 };
       yield* waitFor(context, 'the customer answers', () => customer.call('supply.answer', answer));

@@ -8,16 +8,14 @@ import { readFleetInvitation } from '../../../core/sharing/fleets/invitation.ts'
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 import { Computer, type Environment } from './computer.ts';
-import { KEEP_DAYS, readingTimes, SERIES, UNIT } from './people.ts';
-import { type Row, readTable } from './tables.ts';
-import { DAY_MS, dayAt, HOUR_MS, startOfDay, today } from './time.ts';
+import { CUSTOMER, InvitedMachine } from './invited-machine.ts';
+import { KEEP_DAYS, readingTimes, UNIT } from './people.ts';
+import { DAY_MS, startOfDay, today } from './time.ts';
 
 export const INVITED_FLEET = 'ovens';
-const CUSTOMER = 'Acme';
 const SOURCE = 'hall';
 /** The machines run on one day of ten, and after an event. Each delivery lengthens the run. */
 const MACHINE_DAYS = 10;
-const TOO_HOT = 150;
 
 const template: Template = {
   name: INVITED_FLEET,
@@ -31,81 +29,40 @@ const template: Template = {
   recordWithinSeconds: null,
 };
 
-export class InvitedMachine {
-  readonly name: string;
-  /** The columns to which the customer has agreed. The machine sends all series. */
-  readonly titles: string[];
-  readonly hotDays = new Set<number>();
-  /** The days of the pauses, which must never leave. */
-  readonly skippedDays = new Set<number>();
-  isPaused = false;
-  listingId = '';
-  /** The rows that the maker must get, by day. */
-  readonly owed = new Map<number, Row[]>();
-
-  constructor(name: string, titles: string[]) {
-    this.name = name;
-    this.titles = titles;
-  }
-
-  get nameInFleet(): string {
-    return `${CUSTOMER}/${this.name}`;
-  }
-
-  match(title: string) {
-    return this.titles.includes(title) ? { title, series: `${this.name}.${title}`, unit: UNIT } : { title, series: null };
-  }
-
-  lines(day: number): string[] {
-    const fieldsAt = (ms: number) => SERIES.map((series) => `${series}=${this.#reading(ms, series)}`).join();
-    return readingTimes(day).map((ms) => `${this.name} ${fieldsAt(ms)} ${ms / 1000}\n`);
-  }
-
-  rows(day: number): Row[] {
-    const verdict = { machine: this.nameInFleet, template_check: this.hotDays.has(day) ? 'outside' : 'met' };
-    const valuesAt = (ms: number) => Object.fromEntries(this.titles.map((title) => [title, this.#reading(ms, title)]));
-    return readingTimes(day).map((ms) => ({ ms, cells: { ...valuesAt(ms), ...verdict } }));
-  }
-
-  #reading(ms: number, series: string): number {
-    const day = dayAt(ms);
-    const hour = (ms - startOfDay(day)) / HOUR_MS;
-    if (this.hotDays.has(day) && hour === 12) return TOO_HOT;
-    return 20 + (day % 50) + hour + SERIES.indexOf(series) + (this.name.endsWith('1') ? 0.25 : 0.5);
-  }
-}
-
 export class InvitedFleet {
   readonly maker: Computer;
   readonly customer: Computer;
   readonly machines = [new InvitedMachine('oven1', ['s1', 's2']), new InvitedMachine('oven2', ['s1'])] as const;
   /** The days on which the machines run besides their usual ones. */
   readonly extraDays = new Set<number>();
+  /** The days that the customer has agreed to sell on the chain. */
+  readonly recordedDays = new Set<number>();
   /** While this is set, the machines send nothing. */
   isResting = false;
   columns = template.columns.length;
-  readonly #table: string;
+  readonly table: string;
   readonly #invitation: string;
   #source: InfluxSource = { port: 0, token: '' };
+  #lastDay = -1;
 
   constructor(environment: Environment) {
     this.maker = new Computer('oven-maker', environment);
     this.customer = new Computer('oven-customer', environment);
-    this.#table = `${this.maker.home}.delta`;
+    this.table = `${this.maker.home}.delta`;
     this.#invitation = `${this.customer.home}.vouchsafe-invitation`;
   }
 
   async begin(): Promise<void> {
     const { maker, customer } = this;
     const invited = { name: INVITED_FLEET, customer: CUSTOMER };
-    await maker.call('fleet.create', { name: INVITED_FLEET, template: templateText(template), path: this.#table, recordsPeriods: true });
+    await maker.call('fleet.create', { name: INVITED_FLEET, template: templateText(template), path: this.table });
     const { code } = await maker.call('customer.invite', invited);
     await maker.call('customer.save', { ...invited, path: this.#invitation });
 
     const { address, token } = await customer.call('source.add', { name: SOURCE, url: 'influx://127.0.0.1:0' });
     this.#source = { port: Number(new URL(address).port), token: token as string };
     // These past readings must stay at home.
-    await this.#send(-1);
+    await this.send(() => readingTimes(-1));
     await customer.call('supply.accept', { invitation: readFileSync(this.#invitation, 'utf8'), code });
     for (const machine of this.machines) {
       const columns = template.columns.map(({ title }) => machine.match(title));
@@ -120,9 +77,19 @@ export class InvitedFleet {
   async work(day: number): Promise<boolean> {
     for (const machine of this.machines) if (machine.isPaused) machine.skippedDays.add(today());
     if (this.isResting || (day % MACHINE_DAYS !== 1 && !this.extraDays.has(day))) return false;
-    await this.#send(day);
-    for (const machine of this.machines) if (!machine.skippedDays.has(day)) machine.owed.set(day, machine.rows(day));
+    if (day === this.#lastDay) return true;
+    this.#lastDay = day;
+    await this.send(() => readingTimes(day));
+    for (const machine of this.machines) if (!machine.skippedDays.has(day)) machine.owe(day);
     return true;
+  }
+
+  send(timesOf: (machine: InvitedMachine) => readonly number[]): Promise<void> {
+    return sendLines(this.#source, this.machines.map((machine) => machine.lines(timesOf(machine))).join(''));
+  }
+
+  oweLateReadings(day: number): void {
+    for (const machine of this.machines) machine.revise(day, { times: [...machine.newest(day).times, machine.nextTime(day)] });
   }
 
   /** Makes both sides write a new letter, and returns the serial of each author's. */
@@ -142,29 +109,7 @@ export class InvitedFleet {
       if ((stored.get(address) ?? 0) < (written.get(address) ?? Infinity)) yield `the storage nodes lack the newest letter of ${name}`;
   }
 
-  *leakedDays(trades: readonly { readonly listingId: string | undefined; readonly day: number | null }[]) {
-    for (const { name, listingId, owed, skippedDays } of this.machines)
-      for (const { day } of trades.filter((trade) => trade.listingId === listingId))
-        if (!owed.has(Number(day)))
-          yield `${name} has offered day ${day}, which ${skippedDays.has(Number(day)) ? 'was skipped' : 'is not shared'}`;
-  }
-
-  async *wrongRows() {
-    const periods = Map.groupBy(await readTable(this.#table), ({ ms, cells }) => `day ${dayAt(ms)} of ${cells.machine}`);
-    for (const { nameInFleet, owed } of this.machines)
-      for (const [day, expected] of owed) {
-        const period = `day ${day} of ${nameInFleet}`;
-        const rows = (periods.get(period) ?? []).sort((left, right) => left.ms - right.ms);
-        periods.delete(period);
-        const withoutReasons = rows.map(({ ms, cells: { template_reason: _, ...cells } }) => ({ ms, cells }));
-        if (!isDeepStrictEqual(withoutReasons, expected)) yield `the table has these rows for ${period}: ${JSON.stringify(rows)}`;
-        if (rows.some(({ cells }) => String(cells.template_reason).includes(`reached ${TOO_HOT}`) !== (cells.template_check === 'outside')))
-          yield `the table has a wrong reason for ${period}: ${JSON.stringify(rows)}`;
-      }
-    for (const period of periods.keys()) yield `the table has ${period}, which must not leave`;
-  }
-
-  /** Both sides must see a bound invitation with two running machines. */
+  /** Both sides must see a bound invitation with two running machines, and the customer must know that all has arrived. */
   async *wrongViews() {
     const { maker, customer } = this;
     const [ofMaker] = await maker.call('customer.list', { name: INVITED_FLEET });
@@ -176,6 +121,8 @@ export class InvitedFleet {
       const states = view && [view.state, view.obstacle, ...view.machines.map(({ state, unanswered }) => [state, ...unanswered].join())];
       if (!isDeepStrictEqual(states, ['bound', null, 'running', 'running'])) yield `${name} sees ${JSON.stringify(view)}`;
     }
+    for (const machine of ofCustomer?.machines ?? [])
+      if (machine.unconfirmed > 0 || machine.uncorrected.length > 0) yield `${customer.name} sees ${JSON.stringify(machine)}`;
   }
 
   async #serials(): Promise<Map<Hex, number>> {
@@ -183,9 +130,5 @@ export class InvitedFleet {
     const { fleet } = readFleetInvitation(readFileSync(this.#invitation, 'utf8'));
     const { letters } = await readLetters(openHome, FLEET_PSEUDONYM, mailboxOf(fleet));
     return new Map(letters.map(({ author, serial }) => [author, serial]));
-  }
-
-  #send(day: number): Promise<void> {
-    return sendLines(this.#source, this.machines.flatMap((machine) => machine.lines(day)).join(''));
   }
 }

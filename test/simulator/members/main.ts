@@ -1,6 +1,6 @@
 /**
  * `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`.
- * `--trace` prints the story, and `--events NAME,NAME` plays only those events.
+ * `--trace` prints the story, and `--events NAME,NAME` plays only those events. `--invited` plays only the invited fleet.
  * Each further `--events` adds a round, whose events get the same actors and random numbers as in a run of their own.
  */
 import { rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { today } from './time.ts';
 
 confineProductPorts();
 await installStandIns();
-const { events } = await import('./events.ts');
+const { eventsOf } = await import('./events.ts');
 const { play } = await import('./run.ts');
 const { createWorld } = await import('./world.ts');
 
@@ -26,16 +26,20 @@ const { values } = parseArgs({
     members: { type: 'boolean' },
     days: { type: 'string', default: '400' },
     seed: { type: 'string', default: '1' },
-    events: { type: 'string', multiple: true, default: [Object.keys(events).join()] },
+    events: { type: 'string', multiple: true },
+    invited: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
   },
 });
 const days = Number(values.days);
 const seed = Number(values.seed);
-const rounds = values.events.map((names) => names.split(','));
+const events = eventsOf(values.invited);
+const rounds = values.events?.map((names) => names.split(',')) ?? [Object.keys(events)];
 const eventNames = rounds.flat();
 if (![days, seed].every(Number.isInteger) || days < 1 || days > DAYS_MAX || eventNames.some((name) => !Object.hasOwn(events, name))) {
-  process.stderr.write(`usage: npm run simulate -- --members [--days 1..${DAYS_MAX}] [--seed NUMBER] [--events NAME,NAME] [--trace]\n`);
+  process.stderr.write(
+    `usage: npm run simulate -- --members [--days 1..${DAYS_MAX}] [--seed NUMBER] [--events NAME,NAME] [--invited] [--trace]\n`,
+  );
   process.stderr.write(`events: ${Object.keys(events).join(', ')}\n`);
   process.exit(2);
 }
@@ -58,15 +62,16 @@ try {
 }
 
 async function run(): Promise<void> {
-  const world = await createWorld(seed, folder, story);
+  const world = await createWorld(seed, folder, story, values.invited);
   const result = await play(world, days, rounds, () => watchdog.refresh());
   for (const computer of world.members) await computer.stop();
   await world.network.stop();
   rmSync(folder, { recursive: true });
   const { user, system } = process.cpuUsage();
   const played = `${result.days} days, deliveries: ${result.deliveries}, orders: ${result.orders}, trial trades: ${result.trials}`;
+  const invited = `key trades: ${result.keys}, versions of invited periods: ${result.versions}`;
   const growth = result.growth.map(({ name, early, late }) => `${name} ${early} and ${late}`).join(', ');
   const cost = `${Math.round((user + system) / 1e6)} s of processor time`;
   const measured = `${cost}; ${growth === '' ? 'too short to check growth' : `first and last third: ${growth}`}`;
-  print(`seed ${seed}: all checks hold; ${played}\n  ${measured}`);
+  print(`seed ${seed}: all checks hold; ${played}, ${invited}\n  ${measured}`);
 }

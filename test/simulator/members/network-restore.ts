@@ -75,7 +75,7 @@ async function* forgottenPayments(world: World, lost: readonly Trade[]) {
     }
 }
 
-async function restoreNodes({ network, story }: World): Promise<void> {
+export async function restoreNodes({ network, story }: World): Promise<void> {
   await Promise.all(network.companies.map((company) => company.loseComputer()));
   await Promise.all(network.companies.map((company) => company.restoreBackup({ sameValidators: true })));
   await network.readAgain();

@@ -6,13 +6,14 @@
  * A seed fixes the events, the readings and the members' keys. It fixes neither the services' keys nor the order of work on real sockets
  * and disks, so a race may not repeat. A failing seed prints its story, and keeps its homes.
  *
- * Not played: TLS on the members' port, killed programs (`npm run crash` does that), a chain that stays halted overnight,
+ * Not played: TLS on the members' port, kills outside the invited fleet (`npm run crash` does those), a chain that stays halted overnight,
  * the journals' retention, and the timeouts of single requests. The folder stand-ins has the other differences from the product.
  */
 import { Seeded } from '../seeded.ts';
 import { type Check, checks, type Observed } from './checks.ts';
+import type { Computer } from './computer.ts';
 import { noteDaysAtRisk } from './deadlines.ts';
-import { events, fleetEvents } from './events.ts';
+import { eventsOf, fleetEvents } from './events.ts';
 import { changedFiles, costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements } from './health.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
@@ -36,7 +37,7 @@ interface Planned {
 /** Every kind happens at least once. Each event has its own random numbers, so the outcome of one cannot change another. */
 function planEvents(world: World, days: number, names: readonly string[]): Planned[] {
   const random = new Seeded(world.seed);
-  const kinds = names.map((name) => events[name] as Event);
+  const kinds = names.map((name) => eventsOf(world.isFleetAlone)[name] as Event);
   const repeated = kinds.filter(({ day }) => day === undefined);
   const chosen = kinds.filter(({ day }) => day !== undefined && day <= days);
   do chosen.push(...repeated);
@@ -98,7 +99,8 @@ function runPlant(world: World, day: number): Promise<void> {
 }
 
 async function check(when: Check['when'], observed: Observed): Promise<void> {
-  for (const { name, violations } of checks.filter((each) => each.when === when)) await requireNone(name, violations(observed));
+  const chosen = checks.filter(({ coversFleetAlone }) => coversFleetAlone || !observed.isFleetAlone);
+  for (const { name, violations } of chosen.filter((each) => each.when === when)) await requireNone(name, violations(observed));
 }
 
 function notePayment({ members, gateways, story }: World, { buyer, owner, day, shareId }: Trade): void {
@@ -119,12 +121,12 @@ export async function play(world: World, days: number, rounds: readonly (readonl
   let lastEventDay = 0;
   for (let day = 1; ; day++) {
     onDay();
-    await runPlant(world, day - 1);
+    if (!world.isFleetAlone) await runPlant(world, day - 1);
     await idle(world);
     world.time.skip(startOfDay(day) + 2 * HOUR_MS - Date.now());
     const hasPlayed = await playEvents(world, plan, day);
     if (hasPlayed || [...plan].some(({ hasBegun }) => hasBegun)) lastEventDay = day;
-    await world.lastingShare.tend();
+    if (!world.isFleetAlone) await world.lastingShare.tend();
     const before = costSoFar(world);
     const hasReadings = await runMachines(world, day);
     await settle(world, POLL_TICK_MS, hasPlayed || hasReadings ? 2 : 1);
@@ -154,12 +156,16 @@ export async function play(world: World, days: number, rounds: readonly (readonl
     if (growthOf(samples).length > 0) world.story.add(`the owners' files have changed: ${changedFiles(samples).join(', ')}`);
     await check('end', observed);
     const datasets = payments.filter((trade) => trade.day === null);
-    const orders = datasets.filter(({ owner }) => owner !== world.plant.owner.address).length;
+    const soldBy = ({ address }: Computer) => datasets.filter(({ owner }) => owner === address).length;
+    const trials = soldBy(world.plant.owner);
+    const keys = soldBy(world.invitedFleet.customer);
     return {
       days: day,
       deliveries: payments.length - datasets.length,
-      orders,
-      trials: datasets.length - orders,
+      orders: datasets.length - trials - keys,
+      trials,
+      keys,
+      versions: world.invitedFleet.machines.flatMap(({ owed }) => [...owed.values()].flat()).length,
       growth: growthOf(samples),
     };
   }

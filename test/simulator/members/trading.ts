@@ -54,7 +54,7 @@ export async function askAndSwitchOff(world: World, company: Company): Promise<v
 /** Unless every company's status says that trading has stopped, a trade must succeed. Each set of faults gets one trial. */
 export async function checkStatus(world: World): Promise<void> {
   const { network, plant, story, tradedDespite } = world;
-  if (network.faults.length === 0 || plant.owner.link.isDown || tradedDespite.has(conditionOf(world))) return;
+  if (world.isFleetAlone || network.faults.length === 0 || plant.owner.link.isDown || tradedDespite.has(conditionOf(world))) return;
   for (const company of network.running) {
     const { trading } = await company.status();
     if (trading === 'stopped') continue;

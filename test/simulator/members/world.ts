@@ -19,6 +19,8 @@ export const POLL_TICK_MS = 11_000;
 export const RETRY_TICK_MS = 11 * MINUTE_MS;
 
 export interface World extends Environment {
+  /** Whether only the invited fleet has joined the network. Its days are then much cheaper. */
+  readonly isFleetAlone: boolean;
   readonly owners: readonly [Owner, Owner];
   readonly buyers: readonly [FleetBuyer, Buyer, Buyer];
   readonly plant: Plant;
@@ -31,7 +33,7 @@ export interface World extends Environment {
   readonly tradedDespite: Set<string>;
 }
 
-export async function createWorld(seed: number, folder: string, story: Story): Promise<World> {
+export async function createWorld(seed: number, folder: string, story: Story, isFleetAlone: boolean): Promise<World> {
   const time = new VirtualTime(join(folder, 'clock'));
   const network = new SimulatedNetwork(folder, time, story);
   await network.found();
@@ -43,20 +45,27 @@ export async function createWorld(seed: number, folder: string, story: Story): P
   const plant = new Plant(environment);
   const invitedFleet = new InvitedFleet(environment);
   const { maker, customer } = invitedFleet;
-  const members = [...owners, ...buyers, plant.owner, plant.buyer, maker, customer];
-  for (const buyer of [...buyers, plant.buyer, maker]) await buyer.join(entityRoles.consumer);
-  for (const owner of [...owners, plant.owner, customer]) await owner.join(entityRoles.owner);
+  const lastingShare = new LastingShare(owners[0], buyers[2], story);
+  const members = isFleetAlone ? [maker, customer] : [...owners, ...buyers, plant.owner, plant.buyer, maker, customer];
+  const takesPart = (computer: Computer) => members.includes(computer);
+  for (const buyer of [...buyers, plant.buyer, maker].filter(takesPart)) await buyer.join(entityRoles.consumer);
+  for (const owner of [...owners, plant.owner, customer].filter(takesPart)) await owner.join(entityRoles.owner);
   for (const { address } of members) await network.awaitCoins(address);
+  const people = { owners, buyers, plant, lastingShare, invitedFleet, members, gateways: [] };
+  const world: World = { ...environment, ...people, isFleetAlone, tradedDespite: new Set() };
+  if (!isFleetAlone) await beginTrading(world);
+  await invitedFleet.begin();
+  return world;
+}
+
+async function beginTrading({ owners, buyers, plant, lastingShare }: World): Promise<void> {
   for (const owner of owners) await owner.beginSelling();
   await buyers[0].createFleet(owners[0]);
   for (const owner of owners) await buyers[0].subscribe(owner, buyers[0].newTable());
   await buyers[1].subscribe(owners[0], buyers[1].newTable(owners[0], 'csv'));
   await buyers[2].subscribe(owners[1], buyers[2].newTable(owners[1], 'delta'));
   await plant.begin();
-  const lastingShare = new LastingShare(owners[0], buyers[2], story);
   await lastingShare.begin();
-  await invitedFleet.begin();
-  return { ...environment, owners, buyers, plant, lastingShare, invitedFleet, members, gateways: [], tradedDespite: new Set() };
 }
 
 /** Lets time pass in ticks of `tickMs`, until `quietTicks` of them in a row bring no block. */
