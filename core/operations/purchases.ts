@@ -32,6 +32,8 @@ export const receivedView = z.strictObject({
   words: requirementDescriptionView.nullable(),
   /** Set if the data was ordered from the catalogue. */
   listingTitle: line(120).exactOptional(),
+  /** Set if the data is the key of a channel, and has no readings. */
+  isKeyTrade: z.literal(true).exactOptional(),
 });
 export type ReceivedView = z.infer<typeof receivedView>;
 /** The result of comparing received data with the values on the chain. The local values are recomputed for every call. */
@@ -109,7 +111,11 @@ export const purchaseOperations = {
   'purchase.receive': vault.task(offerRef, offerView, { renewsMembership: true }),
   'purchase.confirm': vault.task(offerRef, offerView, { renewsMembership: true }),
   /** Lists received data, newest first. */
-  'received.list': vault.query(searchRequest.extend({ offerId: offerIdText.optional() }), pageView(receivedView)),
+  /** `withSent` also lists the periods that came through channels, before all other data. */
+  'received.list': vault.query(
+    searchRequest.extend({ offerId: offerIdText.optional(), withSent: z.boolean().optional() }),
+    pageView(receivedView),
+  ),
   'received.check': vault.task(offerRef, checksView),
   /** Copies the received file. `name` is the owner's name for it. */
   'received.save': vault.task(saving, saved.extend({ name: z.string().exactOptional(), sha256: id32.exactOptional() }), {

@@ -74,6 +74,12 @@ export class ArchivedMessages {
     return this.#rows(sql, buyer, listingId, first, beforePeriod);
   }
 
+  /** Returns the id of each period's earliest revision that still has data, newest arrival first. */
+  firstVersions(): string[] {
+    const sql = 'SELECT offerId, MIN(revision) FROM message WHERE bytes > 0 GROUP BY feed, period ORDER BY arrivedMs DESC';
+    return this.#rows<{ offerId: string }>(sql).map(({ offerId }) => offerId);
+  }
+
   /** Returns the ids of the messages whose data was deleted. */
   deleted({ buyer, listingId }: ReceivedFeed, beforePeriod: number): string[] {
     const sql = `SELECT offerId FROM message WHERE feed = ${FEED} AND period < ? AND bytes = 0 AND datasetId NOT NULL`;

@@ -29,7 +29,8 @@ import { requirementLine } from './trade-text.ts';
 /** Lists the data that this home has received. */
 export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
-    const { items } = await call('received.list', {});
+    const received = await call('received.list', { withSent: true });
+    const items = received.items.filter(({ isKeyTrade }) => !isKeyTrade);
     if (items.length === 0) print(`No data received yet. See your purchases with: ${command('purchase list', options.home)}`);
     const names = await partyNames(
       call,

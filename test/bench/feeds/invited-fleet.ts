@@ -74,7 +74,12 @@ async function measure(programs: Programs, machines: number): Promise<void> {
 async function startMaker(programs: Programs, name: string): Promise<Run> {
   await admit(programs, name, entityRoles.consumer);
   const maker = await startRun(programs, name);
-  await maker.call('fleet.create', { name: FLEET, template: templateText(template), path: programs.at(`${name}-table`) });
+  await maker.call('fleet.create', {
+    name: FLEET,
+    template: templateText(template),
+    path: programs.at(`${name}-table`),
+    recordsPeriods: true,
+  });
   return maker;
 }
 

@@ -122,6 +122,10 @@ test('takes each good hour once, although bad, repeated and early messages wait 
 test('commands accept the id of a message, and claim no proof or record for it', slow, async () => {
   const { maker, scene } = fleet;
   const onlySigned = "It has only its owner's signature";
+  const received: { columns: { name: string }[] }[] = await maker.cli('purchase', 'received');
+  expect(received).toContainEqual(expect.objectContaining({ offerId: idOf(2), rows: 2 }));
+  // The row of a key trade would have other columns.
+  expect(new Set(received.map(({ columns }) => columns[1]?.name)).size).toBe(1);
   expect(await maker.cli('purchase', 'check', idOf(2))).toMatchObject({ holds: true, isOnlySigned: true });
   expect(await maker.cli('purchase', 'origin', idOf(2))).toMatchObject({ extent: { rows: 2 }, isOnlySigned: true });
   for (const verb of ['save', 'export']) {

@@ -3,6 +3,7 @@
  * file, and showing where it came from. In the results, `words` is the description of the request for which the data was bought.
  */
 
+import { archiveOf } from '../../../../adapters/home/archive.ts';
 import { replacing } from '../../../../adapters/system/atomic-file.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import type { OfferView } from '../../../../operations/offers.ts';
@@ -24,7 +25,7 @@ import { orderDocument, requestsOf } from '../orders/record.ts';
 import { checkReceived, exportReceived, saveBought } from '../purchases/purchases.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 import { requireNotDeleted } from './deletion.ts';
-import { columnNotes, originOf } from './origin.ts';
+import { columnNotes, loadOrigin, originOf } from './origin.ts';
 import { type SavedFile, writeOriginNote } from './origin-note.ts';
 
 export function receivedHandlers(member: MemberContext): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
@@ -83,7 +84,9 @@ export async function listReceived(
 ): Promise<ResponseOf<'received.list'>> {
   const { offerId, search } = request;
   const { entries: trades, rest } = await listedTrades(member, { ...request, side: 'consumer', onlyWithData: true }, {});
-  const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
+  const isAsked = (view: ReceivedView) => view.offerId === (offerId ?? view.offerId);
+  const sent = request.withSent ? await sentViews(member) : [];
+  const all = [...sent.filter(isAsked), ...trades, ...older.filter(isAsked)];
   const orders = await member.openHome.records(orderDocument);
   const listings = new Map<string, Listing>(orders.flatMap((order) => requestsOf(order).map((id) => [id, order.listing] as const)));
   const describeEntries = async (entries: typeof all) => {
@@ -107,7 +110,7 @@ type FileMetadata = Pick<ReceivedView, 'fileName' | 'fileBytes' | 'fileSha256' |
 const metadataCache = new WeakMap<MemberContext, Map<string, FileMetadata>>();
 
 async function receivedView(member: MemberContext, brief: OfferView, listing: Listing | undefined): Promise<ReceivedView> {
-  const { offerId, requestId, datasetId, owner, workState, words } = await listedView(member, brief);
+  const { offerId, requestId, datasetId, owner, workState, words, isKeyTrade } = await listedView(member, brief);
   // Sealed (end-to-end encrypted) data carries the owner's signature for one listing. Show a listing's title only if the data is signed for
   // that listing. A forged chain could present any purchase as the answer to the order.
   const sealedFor = listing && sealedForOf(listing, null);
@@ -115,7 +118,33 @@ async function receivedView(member: MemberContext, brief: OfferView, listing: Li
   const known = metadataCache.get(member) ?? new Map<string, FileMetadata>();
   const facts = known.get(offerId) ?? (await readFileMetadata(member, offerId));
   metadataCache.set(member, known.set(offerId, facts));
-  return { offerId, requestId, datasetId, ...facts, owner, state: workState ?? '', words, ...(listingTitle && { listingTitle }) };
+  return {
+    offerId,
+    requestId,
+    datasetId,
+    ...facts,
+    owner,
+    state: workState ?? '',
+    words,
+    ...(listingTitle && { listingTitle }),
+    ...(isKeyTrade && { isKeyTrade }),
+  };
+}
+
+/** Lists each period that came through a channel once. A revision adds no entry, because a script would then import that period twice. */
+async function sentViews(member: MemberContext): Promise<ReceivedView[]> {
+  const { openHome } = member;
+  const views: ReceivedView[] = [];
+  for (const offerId of archiveOf(openHome.home).messages.firstVersions()) {
+    const message = findMessage(openHome, offerId);
+    const keyTrade = message && (await loadOrigin(openHome, message.keyOfferId));
+    // The data can have been deleted since it was listed.
+    if (!message?.datasetId || keyTrade === undefined || !isReceived(member, offerId)) continue;
+    const { datasetId, owner } = message;
+    const facts = await readFileMetadata(member, offerId);
+    views.push({ offerId, requestId: keyTrade.requestId, datasetId, ...facts, owner, state: 'ended', words: null });
+  }
+  return views;
 }
 
 async function readFileMetadata({ openHome }: MemberContext, offerId: string): Promise<FileMetadata> {
