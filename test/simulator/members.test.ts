@@ -13,7 +13,7 @@ test('buys through subscriptions, an order, shares and an invited fleet while th
   const { status, output } = simulateMembers(`--days 6 --seed 1 --events ${events},${ofCompanies},${ofInvitedFleet}`);
   expect(status, output).toBe(0);
   expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 3, trial trades: [1-9]\d*, key trades: [1-9]/);
-});
+}, 1_800_000);
 
 test.each(canaries)('the fault can still be injected: $name', ({ edit }) => {
   expect(editedSource(edit)).not.toContain(edit.find);

@@ -671,7 +671,7 @@ const declarations = {
       rows,
       columns: list({ name: column.name, unit: text }),
     },
-    'The newest data comes first.',
+    'The hours that invited machines have sent come first, and then the other data. Within each group, the newest comes first.',
   ),
   'purchase delete': object({ offerId, deleted: flag }),
   'purchase check': object(
