@@ -163,7 +163,7 @@ test('gets the versions of 1,000 listings with two requests per node, and gives 
 test('refetches a listing only if a node reports a newer version, and only once if that report is false', async () => {
   const machines = [1, 2].map((index) => {
     const versions = { newest: { version: 1 }, refresh: vi.fn(async () => null) };
-    return { listingId: `0x${index}` as Hex, record: { fleet: {} }, versions, task: { wake: vi.fn() } };
+    return { listingId: `0x${index}` as Hex, record: { fleet: {} }, keys: { awaitsNodes: false }, versions, task: { wake: vi.fn() } };
   });
   const add = vi.fn((_: TaskOptions) => undefined);
   const throttles = { listings: (_: AbortSignal, step: () => unknown) => step() };

@@ -1,6 +1,7 @@
 /** Tests that a running program finishes what a cancelled or failed step has left behind. */
 
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { NodeNews } from '../../../../../../core/services/member/home/node-news.ts';
 import { watchChain } from '../../../../../../core/services/member/program/chain-watch.ts';
 import type { MemberContext } from '../../../../../../core/services/member/work/member-context.ts';
 import type { DocumentFamily } from '../../../../../../core/sharing/documents/documents.ts';
@@ -26,10 +27,16 @@ async function watching() {
   const openHome = {
     pseudonyms: [{ address: '0x01' }],
     network: {},
+    news: new NodeNews({ proxies: [], serial: 1 }, { nowMs: () => Date.now() }),
     documents: { list: async () => home.purchases.map(() => 'bought-5') },
     clock: { nowMs: () => Date.now() },
     membership: { reportPseudonyms: async () => undefined },
-    index: { catchUp: async () => ({ seconds: 0 }), onChange: (hear: () => void) => Object.assign(home, { hear }) },
+    index: {
+      provider: { urls: ['https://node.example/chain'] },
+      status: () => ({ blockSeconds: 0 }),
+      catchUp: async () => ({ seconds: 0 }),
+      onChange: (hear: () => void) => Object.assign(home, { hear }),
+    },
     outbox: { finish, pending: async () => home.pending },
     records: async ({ prefix }: DocumentFamily) => (prefix === 'bought-' ? home.purchases : []),
     trade: { offer: async () => ({ state: 'sold' }) },
