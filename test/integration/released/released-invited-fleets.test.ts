@@ -102,11 +102,14 @@ test('the press delivers the next hour in °C into the same table, and the expor
 });
 
 test('the fleet trades a key without any command', async () => {
-  async function newestPurchase() {
-    const [{ offerId }] = await homes.json('maker', 'purchase', 'received');
-    return homes.json('maker', 'purchase', 'protection', offerId);
+  const idsOf = async (list: string): Promise<string[]> =>
+    (await homes.json('maker', 'purchase', list)).map(({ offerId }: { offerId: string }) => offerId);
+  async function purchaseWithoutReadings() {
+    const withReadings = await idsOf('received');
+    const offerId = (await idsOf('list')).find((each) => !withReadings.includes(each));
+    return offerId && homes.json('maker', 'purchase', 'protection', offerId);
   }
-  await expect.poll(newestPurchase, patiently).toMatchObject({ isKeyTrade: true });
+  await expect.poll(purchaseWithoutReadings, patiently).toMatchObject({ isKeyTrade: true });
 });
 
 test('the unused invitation admits its customer with the same code', async () => {
