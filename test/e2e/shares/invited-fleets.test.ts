@@ -274,7 +274,7 @@ test('the customer sees the effect of a correction before it agrees, and stops l
 
 test("the customer turns status messages off, and the maker's list then shows no version", async () => {
   await sees(maker, /^Version \d.* · /);
-  await openTab(customer, 'Details');
+  await openTab(customer, 'Invitation');
   await expectGoodLayout(customer, 'invited-status');
   await customer.window.getByText('Send status messages', { exact: true }).click();
   await maker.window.getByText(/^Version \d.* · /).waitFor({ state: 'hidden' });
