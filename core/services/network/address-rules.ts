@@ -80,6 +80,10 @@ export class AddressRules implements AddressGuard {
     return this.#isAllowed(address, endpoint.host) ? undefined : this.#limits.get(address);
   }
 
+  isNew(endpoint: Endpoint): boolean {
+    return this.#limits.get(hostAndPort(endpoint)) === 'public';
+  }
+
   onRefused(endpoint: Endpoint): void {
     this.#refused.set(hostAndPort(endpoint), endpoint);
   }

@@ -22,6 +22,8 @@ export type AddressLimit = 'public' | 'certified';
 
 export interface AddressGuard {
   limitOf(endpoint: Endpoint): AddressLimit | undefined;
+  /** Whether the endpoint comes from a later network file. Consent does not change that. */
+  isNew(endpoint: Endpoint): boolean;
   onRefused(endpoint: Endpoint): void;
   /** Called when a server at a private address has shown a valid certificate for `host`. */
   onInternal(host: string): void;

@@ -52,7 +52,7 @@ export class WebProxyAgent extends Agent {
     const proxy = await webProxyFor(host, endpoint.port);
     if (proxy !== null) {
       // The web proxy looks up the name, so only the certificate can show that a new address belongs to the network.
-      if (guards.some((guard) => guard.limitOf(endpoint) === 'public')) secure.rejectUnauthorized = true;
+      if ([...addressGuards.values()].some((guard) => guard.isNew(endpoint))) secure.rejectUnauthorized = true;
       const through = { socket: await tunnel(proxy, `${urlHost(host)}:${options.port}`) };
       for (const guard of addressGuards.values()) guard.onExternal(host);
       return super.createConnection({ ...secure, ...through }) as Duplex;

@@ -126,10 +126,16 @@ test('the connection test before joining sends no request to a device, and passe
   expect(await problemAt(server)).toBeNull();
 });
 
-test('checks the certificate of a new address behind a web proxy', async () => {
+test.each([
+  { way: 'in a public network', first: outside, isAllowed: false },
+  { way: 'with consent', first: outside, isAllowed: true },
+  { way: 'in a private network', first: { url: 'https://127.0.0.1' }, isAllowed: false },
+])('checks the certificate of a new address behind a web proxy, $way', async ({ first, isAllowed }) => {
   const server = await recordingServer('hidden.test');
   await startWebProxyTo(server);
-  await rulesFor(networkAt(outside)).admit(networkAt(server));
+  const rules = rulesFor(networkAt(first));
+  if (isAllowed) await rules.allow([server.address]);
+  await rules.admit(networkAt(server));
   await expect(getUnchecked({ url: server.url })).rejects.toThrow(/certificate/);
   expect(server.seen.paths).toEqual([]);
   expect((await getUnchecked(server)).statusCode).toBe(200);
