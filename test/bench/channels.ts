@@ -26,6 +26,8 @@ const machines = range(0, smoke ? 2 : OWN_MACHINES).map((index) => `m${index}`);
 const HOURS = smoke ? 1 : 3;
 /** A resting program repeats its request at this interval, so the time at rest is a multiple of it. */
 const WAITING_MS = 25_000;
+/** A resting member hears of a block within this time. The last sale's blocks would otherwise count as costs of the channel. */
+const HEAD_DELAY_MS = 12_000;
 /** A padded hour is larger than this, so this much traffic shows that a delivery has begun. */
 const PADDED_BYTES = 8000;
 const HOT = 151.25;
@@ -75,6 +77,9 @@ async function measureDeliveries(scene: Scene, meter: Meter, customer: Customer,
 async function measureRest({ maker, channel }: Scene, meter: Meter) {
   note('Resting.');
   await channel.run.call('supply.status', { supply: channel.name, isOn: false });
+  // Turning them off sends a last message, which is no cost of resting.
+  const hasNoStatus = async () => (await maker.call('fleet.get', { name: channel.name })).machines.every(({ status }) => status === null);
+  await maker.until(hasNoStatus, 1000);
   await Promise.all([channel.run.rests(), maker.rests()]);
   return meter(() => delay((smoke ? 1 : 3) * WAITING_MS));
 }
@@ -114,6 +119,7 @@ async function measure(scene: Scene, meter: Meter): Promise<Results> {
     for (const machine of machines.slice(1)) await addMachine(scene, channel, machine);
   });
   const sold = await measureDeliveries(scene, meter, sales, ['m0']);
+  await delay(HEAD_DELAY_MS);
   const sent = await measureDeliveries(scene, meter, channel, machines);
   const { status, alarmSeconds } = await measureAlarm(scene, meter);
   const rest = await measureRest(scene, meter);
