@@ -27,6 +27,9 @@ interface SlotOptions extends SlotRoom, SaleMarket {
 
 type Route = { Params: Record<string, string> };
 
+/** A revoked party may still list, fetch and delete its messages, so these routes need not ask the chain each time. */
+const PARTY_AGE_MS = 2000;
+
 const messagePath = '/v2/slots/:kind/:sender/:recipient/:name/:tag';
 const decimal = z
   .string()
@@ -34,7 +37,8 @@ const decimal = z
   .transform(Number);
 
 export function addSlotRoutes(app: FastifyInstance, options: SlotOptions): void {
-  const { slots, index, watch, authenticateAuthor, authenticateParty } = options;
+  const { slots, index, watch, authenticateAuthor } = options;
+  const authenticateParty = (request: FastifyRequest) => index.reading(() => options.authenticateParty(request), { freshMs: PARTY_AGE_MS });
   const permitted = new WeakMap<FastifyRequest['raw'], ChannelSlot>();
   const onRequest = (request: FastifyRequest<Route>) =>
     index.reading(async () => {

@@ -42,7 +42,7 @@ interface ReceivingSubscription extends AcknowledgedSubscription {
   readonly task: Task;
   readonly collector: Collector;
   readonly checks: TemplateChecks;
-  snapshot(): Promise<Snapshot>;
+  recentSnapshot(): Promise<Snapshot>;
   refill(): void;
   prepareRevision(period: number): Promise<void>;
 }
@@ -97,7 +97,7 @@ export class Receiver {
   async receive(caller: Caller): Promise<void> {
     const { keys, record } = this.#subscription;
     if (!keys.isUsed) return;
-    const snapshot = await this.#subscription.snapshot();
+    const snapshot = await this.#subscription.recentSnapshot();
     if (record.isStopped || isStoppedOnChain(snapshot) || snapshot.isOwnerRevoked) return this.close();
     this.#stopWatching ??= watchSlots(this.#member, record.pseudonymIndex, (slots) => this.#onSlots(slots));
     if (this.#slots === undefined) return;

@@ -64,6 +64,7 @@ import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } fro
  */
 const PAUSE_MS = { rest: 10 * 60_000, machine: 60 * 60_000, waiting: 15_000 };
 const NOTIFIED_MAX = 20;
+const RECENT_MS = 2000;
 /** Matches the keys of the warnings that get no notice here, because the health monitor already announces them. */
 const HEALTH_WARNINGS = /^(ended|paused|used-up)\b/;
 
@@ -221,6 +222,14 @@ export class Subscription {
     });
   }
 
+  /**
+   * Like {@link snapshot}, but the steps of a channel's round share one request to the chain. Nothing may be signed on this alone.
+   * A block that it misses wakes the subscription again.
+   */
+  recentSnapshot(): Promise<Snapshot> {
+    return this.#member.openHome.index.reading(() => this.snapshot(), this.keys.isActive ? { freshMs: RECENT_MS } : {});
+  }
+
   /** Like {@link snapshot}, but first adopts a version that the buyer has accepted on another computer, or after this home's backup. */
   async adoptVersion(): Promise<Snapshot> {
     const { openHome } = this.#member;
@@ -287,7 +296,7 @@ export class Subscription {
 
   /** Fetches the paid periods that the home lacks, and writes them into the table. The caller must hold the task's mutex. */
   async fillTable(caller: Caller): Promise<void> {
-    const snapshot = await this.snapshot();
+    const snapshot = await this.recentSnapshot();
     if (this.#mustRefill) this.collector.reset();
     this.#mustRefill = false;
     await this.collector.fill(snapshot, this.record, caller).finally(() => this.#events.send(snapshot));
@@ -373,7 +382,7 @@ export class Subscription {
   /** Finishes the purchases in progress, and then tries to buy the oldest period that the rules allow. Returns whether there was one. */
   async #buyNext(caller: Caller): Promise<boolean> {
     const { throttles } = this.#member;
-    let snapshot = await this.snapshot();
+    let snapshot = await this.recentSnapshot();
     await this.#events.begin(snapshot);
     for (const { offerId, state } of snapshot.books.unpaidOf(this.record.subscriptionId))
       if (state === 'sold' && !snapshot.refused.has(offerId)) {
@@ -390,7 +399,7 @@ export class Subscription {
   /** Finishes a key trade in progress, and then tries to buy the key for the newest request. Returns whether there was one. */
   async #buyKey(caller: Caller): Promise<boolean> {
     const { openHome, throttles } = this.#member;
-    const snapshot = await this.snapshot();
+    const snapshot = await this.recentSnapshot();
     for (const { offerId, state } of keyTradesOf(snapshot))
       if (state === 'sold' && (await loadPurchase(openHome, offerId))?.state !== 'refused')
         await throttles.purchases(caller.signal, () => runPurchase(this.#member, offerId, caller));
@@ -446,7 +455,7 @@ export class Subscription {
    */
   async #finishRound(): Promise<number | null> {
     const { agenda, openHome, throttles, closing } = this.#member;
-    const snapshot = await this.snapshot();
+    const snapshot = await this.recentSnapshot();
     const { subscribed, books } = snapshot;
     const state = stateOf(snapshot);
     const period = lastEndedPeriod(snapshot);
