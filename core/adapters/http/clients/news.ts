@@ -4,10 +4,12 @@ import { say } from '../../../base/sentence.ts';
 import { type News, newsHeaders, newsPaths, newsSchema } from '../../../sharing/nodes/news.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
-import { type Destination, newAgent } from '../connection/outgoing.ts';
+import { type Destination, msSinceNewConnection, newAgent } from '../connection/outgoing.ts';
 import { ServiceConnection } from '../connection/service-connection.ts';
 
 const TIMEOUT_MS = 35_000;
+/** This is a little longer than the pause between two status messages, whose connections then make a renewal unnecessary. */
+const RECONNECT_MS = 330_000;
 const responseBytesMax = 4096;
 
 export class NewsClient {
@@ -22,6 +24,8 @@ export class NewsClient {
 
   /** `tickets` has an entry for each of the node's storage nodes. Without `known`, the node does not wait. @throws AppError `SERVICE_*` */
   async next(tickets: readonly (string | undefined)[], known: News | undefined, signal: AbortSignal): Promise<News> {
+    // An open connection survives an expired certificate, a changed DNS entry and a new firewall rule, so it would hide them.
+    if (msSinceNewConnection(this.#connection.addressOf(newsPaths.wait)) >= RECONNECT_MS) this.#agent.destroy();
     const headers = { [newsHeaders.tickets]: tickets.join(','), [newsHeaders.known]: known?.tag ?? 'none' };
     const request = { method: 'GET', path: newsPaths.wait, headers, isSlow: true, responseBytesMax, signal };
     return this.#connection.readJson(await this.#connection.request(request), newsSchema);

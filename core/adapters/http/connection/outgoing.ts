@@ -36,6 +36,8 @@ const pooling = { keepAlive: true, timeout: 5_000 };
 const sharedAgents = new Map<string, HttpAgent>();
 /** Caches one TLS context per CA certificate. Creating a context is slow, because it parses every trusted certificate. */
 const contexts = new Map<string, SecureContext>();
+/** When a request over a new connection has last succeeded, by origin. */
+const connectedAtMs = new Map<string, number>();
 let trustsSystem = false;
 
 /** A network file allows plain HTTP only on this computer, so a guarded address needs no name lookup here. */
@@ -76,11 +78,21 @@ export function send(destination: Destination, outgoing: OutgoingRequest): Promi
   const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
   const length = body?.length ? { 'content-length': body.length } : {};
   return new Promise((resolve, reject) => {
-    request(url, { method, headers: { ...headers, ...length }, agent, signal }, resolve)
+    const sent = request(url, { method, headers: { ...headers, ...length }, agent, signal }, (response) => {
+      const isSuccess = response.statusCode !== undefined && response.statusCode < 300;
+      if (isSuccess && !sent.reusedSocket && !destination.acceptsAnyCertificate) connectedAtMs.set(url.origin, performance.now());
+      resolve(response);
+    });
+    sent
       .on('error', reject)
       .on('close', () => reject(new Error('the connection ended without an answer')))
       .end(body);
   });
+}
+
+/** Returns the time since a request over a new connection to this URL's origin has last succeeded. It is infinite if none has. */
+export function msSinceNewConnection(url: string): number {
+  return performance.now() - (connectedAtMs.get(new URL(url).origin) ?? -Infinity);
 }
 
 /**

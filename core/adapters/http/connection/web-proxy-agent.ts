@@ -9,7 +9,7 @@ import { Agent, request as httpsRequest, type RequestOptions } from 'node:https'
 import { connect, type Socket } from 'node:net';
 import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
-import type { TLSSocket } from 'node:tls';
+import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { urlHost } from '../../../base/hosts.ts';
 import { english, type Sentence, say } from '../../../base/sentence.ts';
 import { setResponseTimeout } from '../../system/timeout.ts';
@@ -33,6 +33,9 @@ export class WebProxyError extends Error {
 }
 
 export class WebProxyAgent extends Agent {
+  /** When the last certificate that this agent has checked expires. An agent serves one destination. */
+  #certificateEndMs = Infinity;
+
   override createConnection(options: RequestOptions, done?: (error: Error | null, stream: Duplex) => void): undefined {
     this.#connect(options).then(
       (stream) => done?.(null, stream),
@@ -48,7 +51,7 @@ export class WebProxyAgent extends Agent {
     const endpoint = { host, port: Number(options.port) };
     const guards = guardsOf(endpoint, { checksCertificate: options.rejectUnauthorized !== false });
     if (guards.length > 0 && isPrivateOrOwn(host)) throw refusal(endpoint, guards);
-    const secure = { ...options, checkServerIdentity: checkIdentity };
+    const secure = this.#tlsOptions(options);
     const proxy = await webProxyFor(host, endpoint.port);
     if (proxy !== null) {
       // The web proxy looks up the name, so only the certificate can show that a new address belongs to the network.
@@ -68,6 +71,17 @@ export class WebProxyAgent extends Agent {
         else if (authorized) guard.onInternal(host);
       }
     });
+  }
+
+  /** A resumed TLS session skips the certificate check, so no session is resumed once its certificate has expired. */
+  #tlsOptions(options: RequestOptions): RequestOptions {
+    const checkServerIdentity = (host: string, certificate: PeerCertificate) => {
+      const mismatch = checkIdentity(host, certificate);
+      if (mismatch === undefined) this.#certificateEndMs = Date.parse(certificate.valid_to);
+      return mismatch;
+    };
+    const hasExpired = Date.now() > this.#certificateEndMs;
+    return { ...options, checkServerIdentity, ...(hasExpired && { session: undefined }) };
   }
 }
 

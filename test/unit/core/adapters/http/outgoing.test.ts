@@ -1,11 +1,13 @@
-/** Tests which connections trust a network's own certificate authority. */
+/** Tests which connections trust a network's own certificate authority, and when a connection is checked again. */
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { expect, it, onTestFinished } from 'vitest';
+import type { TLSSocket } from 'node:tls';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { issueCertificate, makeAuthority } from '../../../../../core/adapters/http/certificates/certificate-authority.ts';
 import type { CertificatePair } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
+import { NewsClient } from '../../../../../core/adapters/http/clients/news.ts';
 import { type Destination, send } from '../../../../../core/adapters/http/connection/outgoing.ts';
 import { requireReachable } from '../../../../../core/adapters/http/server/reachability.ts';
 import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
@@ -48,4 +50,50 @@ it('refuses a certificate for another host name', async () => {
 it('checks that this machine is reachable, without needing certificate files', async () => {
   const [port] = await freePorts(1);
   await expect(requireReachable('127.0.0.1', port as number)).resolves.toBeUndefined();
+});
+
+/** `resumed` lists the connections, and says whether each has resumed a TLS session. */
+async function listenToNews() {
+  vi.useFakeTimers({ toFake: ['performance', 'Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const news = { tag: 'tag', head: null, authority: true, storage: [] };
+  const server = createServer(issueCertificate(ours, '127.0.0.1'), (_, response) => response.end(JSON.stringify(news)));
+  const resumed: boolean[] = [];
+  server.on('secureConnection', (socket: TLSSocket) => resumed.push(socket.isSessionReused()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close().closeAllConnections());
+  const node = { url: `https://127.0.0.1:${(server.address() as AddressInfo).port}`, authority };
+  const client = new NewsClient(node);
+  const newsAfter = (minutes: number) => {
+    vi.advanceTimersByTime(minutes * 60_000);
+    return client.next([], undefined, new AbortController().signal);
+  };
+  await newsAfter(0);
+  return { server, node, resumed, newsAfter };
+}
+
+it('ends the news within six minutes if only new connections fail', async () => {
+  const { server, newsAfter } = await listenToNews();
+  server.on('connection', (socket) => socket.destroy());
+  await newsAfter(5);
+  await expect(newsAfter(0.5)).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
+});
+
+it('reconnects for news only if no other request has opened a connection', async () => {
+  const { node, resumed, newsAfter } = await listenToNews();
+  await newsAfter(5);
+  await ask(node);
+  await newsAfter(5);
+  expect(resumed).toHaveLength(2);
+  await newsAfter(1);
+  await newsAfter(1);
+  expect(resumed).toHaveLength(3);
+});
+
+it('resumes a TLS session only until its certificate expires', async () => {
+  const { resumed, newsAfter } = await listenToNews();
+  await newsAfter(6);
+  vi.setSystemTime(Date.UTC(10_001));
+  await newsAfter(6);
+  expect(resumed).toEqual([false, true, false]);
 });
