@@ -333,10 +333,9 @@ export class OpenHome {
     await this.#filesOf(circuit, transfer);
   }
 
-  /** Returns what must be downloaded before the first offer, or null if nothing is missing. */
-  pendingDownload(): Promise<Download | null> {
-    const folders = { artifacts: this.#artifactFolder, keysCheck: join(this.home, KEYS_CHECK_FOLDER) };
-    return pendingDownload(this.network.markets.at(-1), this.documents, folders);
+  /** Returns what must be downloaded before a machine's first delivery, or null if nothing is missing. */
+  pendingDownload(): Download | null {
+    return pendingDownload(this.network.markets.at(-1), this.#artifactFolder);
   }
 
   /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second. */

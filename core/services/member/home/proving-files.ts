@@ -1,7 +1,6 @@
-/** Tells how much a member must still download before it can make its first offer (docs/spec/proving.md, "Downloads"). */
+/** Tells how much a fleet's customer must still download before its first delivery (docs/spec/proving.md, "Downloads"). */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Documents } from '../../../sharing/documents/documents.ts';
 import type { CeremonyFile } from '../../../sharing/network/ceremony.ts';
 import type { TradeMarket } from '../../../sharing/network/network-file.ts';
 
@@ -10,23 +9,11 @@ export interface Download {
   readonly doneBytes: number;
 }
 
-interface Folders {
-  /** The cache of circuits and proving keys. */
-  readonly artifacts: string;
-  /** Where the check of a ceremony keeps its files. */
-  readonly keysCheck: string;
-}
-
 /** Returns null if nothing is missing. It reads the files' sizes, so it also sees a download by another process. */
-export async function pendingDownload(market: TradeMarket | undefined, documents: Documents, folders: Folders): Promise<Download | null> {
+export function pendingDownload(market: TradeMarket | undefined, artifactFolder: string): Download | null {
   const circuit = market?.circuits.requirement;
-  if (market === undefined || circuit === undefined) return null;
-  const parts = [circuit.witnessCalculator, circuit.provingKey].map((file) => progressOf(folders.artifacts, file));
-  if (market.ceremony !== undefined) {
-    // The check needs the phase 1 file unless the first keys are known. Finding that out is slow, so the size is an upper bound.
-    const { isChecked } = await import('../../ceremony/checks.ts');
-    if (!(await isChecked(documents, market))) parts.push(progressOf(folders.keysCheck, market.ceremony.powers));
-  }
+  if (circuit === undefined) return null;
+  const parts = [circuit.witnessCalculator, circuit.provingKey].map((file) => progressOf(artifactFolder, file));
   const total = parts.reduce((sum, part) => ({ bytes: sum.bytes + part.bytes, doneBytes: sum.doneBytes + part.doneBytes }));
   return total.doneBytes < total.bytes ? total : null;
 }

@@ -6,6 +6,7 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { isFree } from '../../../base/coins.ts';
 import type { ChainCall } from '../../../sharing/chain/chain.ts';
 import type { CeremonyWatch } from '../../../sharing/network/ceremony.ts';
 import { holdersOf } from '../../../sharing/network/network-proxies.ts';
@@ -17,8 +18,19 @@ import type { TradingHome } from './ports.ts';
 /** These calls begin a trade or lock money, so the market's proving keys are checked first. Calls that pay money back need no check. */
 const needCheckedKeys = ['publish', 'offer', 'buy'];
 
+/** The offer that the tools will send. */
+interface OwnOffer {
+  readonly isSealed: boolean;
+  readonly price: bigint;
+}
+
 /** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */
-export function tradeTools(openHome: TradingHome, watch: Watch = {}, address = openHome.network.contracts.tradeMarket): TradeTools {
+export function tradeTools(
+  openHome: TradingHome,
+  watch: Watch = {},
+  address = openHome.network.contracts.tradeMarket,
+  offer?: OwnOffer,
+): TradeTools {
   const { documents, network, engine, parameters, chain, pkg, keysOf, random } = openHome;
   const market = network.markets.find((known) => known.address === address);
   assert(market !== undefined, 'the address must be a version 2 market of this network');
@@ -30,7 +42,9 @@ export function tradeTools(openHome: TradingHome, watch: Watch = {}, address = o
 
   const atMarket = async (call: ChainCall): Promise<ChainCall> => {
     if ('to' in call || call.contract !== 'tradeMarket') return call;
-    if (needCheckedKeys.includes(call.method)) await openHome.checkKeys(keysWatch(watch), market);
+    // A forged proof can cost the owner of a free share nothing, and the check needs a large download (docs/spec/proving.md, "Checks").
+    const isFreeShare = call.method === 'offer' && offer?.isSealed && isFree(offer.price);
+    if (needCheckedKeys.includes(call.method) && !isFreeShare) await openHome.checkKeys(keysWatch(watch), market);
     return { ...call, address: market.address };
   };
   const outbox: TradeTools['outbox'] = {

@@ -198,7 +198,7 @@ export async function advanceSale(openHome: TradingHome, offerId: string, watch:
   const tables = await openHome.tables;
   const published = await requirePublishedRequest(openHome, work.requestId);
   const { request } = published;
-  const tools = tradeTools(openHome, watch, request.market);
+  const tools = tradeTools(openHome, watch, request.market, { isSealed: work.listed?.seal !== undefined, price: request.price });
   const guarded = work.listed?.skipsOverlaps ? tools : { ...tools, outbox: guardedOutbox(openHome, tools.outbox, request, work) };
   const machine = saleMachine(guarded, {
     dataset,

@@ -40,7 +40,7 @@ export async function describeSupply(context: SupplyContext, supply: Supply): Pr
     machines: await mapConcurrently(record.machines, 1, (machine) => describeMachine(context, supply, machine)),
     sendsStatus: await sendsStatus(context.member.openHome, supply),
     asksForStatus: await asksForStatus(context.member.openHome, supply),
-    download: await context.member.openHome.pendingDownload(),
+    download: context.member.openHome.pendingDownload(),
     obstacle: supply.task?.blockingError ?? null,
   };
 }

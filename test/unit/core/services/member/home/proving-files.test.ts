@@ -3,10 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { pendingDownload } from '../../../../../../core/services/member/home/proving-files.ts';
-import type { Documents } from '../../../../../../core/sharing/documents/documents.ts';
 import type { TradeMarket } from '../../../../../../core/sharing/network/network-file.ts';
 
-test("counts the files that a first offer needs as they arrive, and a ceremony's file until it is checked", async () => {
+test("counts the files that a first delivery needs as they arrive, and not a ceremony's file", () => {
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-download-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (bytes: number) => ({ sha256: `0x${bytes}`, bytes });
@@ -14,18 +13,11 @@ test("counts the files that a first offer needs as they arrive, and a ceremony's
     requirement: { witnessCalculator: file(10), provingKey: file(60) },
     readings: { witnessCalculator: file(20), provingKey: file(90) },
   };
-  const pending = (ceremony?: object, stored?: object) => {
-    const documents = { load: async () => stored } as unknown as Documents;
-    return pendingDownload({ circuits, ceremony } as unknown as TradeMarket, documents, { artifacts: folder, keysCheck: folder });
-  };
-  expect(await pending()).toEqual({ bytes: 70, doneBytes: 0 });
+  const pending = () => pendingDownload({ circuits, ceremony: { powers: file(30) } } as unknown as TradeMarket, folder);
+  expect(pending()).toEqual({ bytes: 70, doneBytes: 0 });
   writeFileSync(join(folder, '10'), new Uint8Array(10));
   writeFileSync(join(folder, '60.download'), new Uint8Array(25));
-  expect(await pending()).toEqual({ bytes: 70, doneBytes: 35 });
+  expect(pending()).toEqual({ bytes: 70, doneBytes: 35 });
   writeFileSync(join(folder, '60'), new Uint8Array(60));
-  expect(await pending()).toBeNull();
-
-  const ceremony = { powers: file(30), contributors: [] };
-  expect(await pending(ceremony)).toEqual({ bytes: 100, doneBytes: 70 });
-  expect(await pending(ceremony, { version: 1 })).toBeNull();
+  expect(pending()).toBeNull();
 });
