@@ -40,7 +40,7 @@ export class CeremonyClient implements ArtifactSource {
   }
 
   downloadArtifact(file: Parameters<ArtifactSource['downloadArtifact']>[0]): Promise<void> {
-    return downloadFile(this.#connection, { ...file, path: `/v3/ceremony/files/${file.sha256.slice(2)}` });
+    return downloadFile(this.#connection, { ...file, path: `/v3/ceremony/files/${file.sha256.slice(2)}`, allowsSlowLine: true });
   }
 
   post<Value>(route: string, schema: z.ZodType<Value>, value: object = {}): Promise<Value> {

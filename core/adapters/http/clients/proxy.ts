@@ -180,7 +180,7 @@ export class ProxyClient {
 
   /** Downloads one of the network's proving keys or circuits. This request needs no signature from a pseudonym. */
   async downloadArtifact(file: FileRequest): Promise<void> {
-    await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}` });
+    await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}`, allowsSlowLine: true });
   }
 
   /**

@@ -17,10 +17,12 @@ import { type HomeLock, isHeldByAnother, lockFile } from '../../home/home-lock.t
 import { renameDurably, writeFailure, writing } from '../../system/atomic-file.ts';
 import { poll } from '../../system/polling.ts';
 import type { RequestSigner } from '../request-signature.ts';
-import type { ServiceConnection } from './service-connection.ts';
+import { isTimeout, type ServiceConnection } from './service-connection.ts';
 
-/** The number of bytes in one range request. The whole range is buffered in memory. */
-const rangeBytes = 4 * 2 ** 20;
+/** The sizes of one range request. A range is buffered in memory, and must arrive within the connection's timeout of a minute. */
+const rangeBytes = { min: 64 * 2 ** 10, max: 4 * 2 ** 20 };
+/** On a slow line, a range should take about this long. */
+const rangeMs = 10_000;
 const lockRetryMs = 100;
 
 interface FileDownload {
@@ -31,6 +33,8 @@ interface FileDownload {
   readonly bytes: number;
   /** The local path of the finished file. During the download, the file has this path plus the suffix `.download`. */
   readonly destination: string;
+  /** Fits the ranges to the line's speed. Without this, a slow server times out, and the caller can turn to another. */
+  readonly allowsSlowLine?: boolean;
   readonly signer?: RequestSigner | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
@@ -67,8 +71,8 @@ async function downloadWhileLocked(connection: ServiceConnection, download: File
   let resumedBytes: number;
   try {
     resumedBytes = (await file.stat()).size;
-    for (let offset = resumedBytes; offset < bytes; ) {
-      const part = await readRange(connection, download, offset, Math.min(offset + rangeBytes, bytes) - 1);
+    let offset = resumedBytes;
+    for await (const part of readRanges(connection, download, resumedBytes)) {
       await writing(destination, () => file.appendFile(part));
       offset += part.length;
       download.onProgress?.(offset, bytes);
@@ -103,9 +107,29 @@ async function sha256Of(path: string): Promise<Hex> {
   return `0x${hash.digest('hex')}`;
 }
 
+/** Yields the file's bytes from `start` on. After a timeout, it tries the smallest range before it gives up. */
+async function* readRanges(connection: ServiceConnection, download: FileDownload, start: number): AsyncGenerator<Uint8Array> {
+  const smallest = download.allowsSlowLine ? rangeBytes.min : rangeBytes.max;
+  let size = smallest;
+  for (let offset = start; offset < download.bytes; ) {
+    const begunMs = performance.now();
+    try {
+      const part = await readRange(connection, download, offset, Math.min(offset + size, download.bytes) - 1);
+      const fitting = Math.floor((size * rangeMs) / (performance.now() - begunMs));
+      // A throttled line can pass a short burst at full speed, so the ranges grow in steps.
+      size = Math.max(smallest, Math.min(fitting, 4 * size, rangeBytes.max));
+      offset += part.length;
+      yield part;
+    } catch (error) {
+      if (size === smallest || !isTimeout(error)) throw error;
+      size = smallest;
+    }
+  }
+}
+
 async function readRange(connection: ServiceConnection, download: FileDownload, start: number, end: number): Promise<Uint8Array> {
   const { path, signer, signal } = download;
-  const request = { method: 'GET', path, headers: { range: `bytes=${start}-${end}` }, responseBytesMax: rangeBytes, signer, signal };
+  const request = { method: 'GET', path, headers: { range: `bytes=${start}-${end}` }, responseBytesMax: rangeBytes.max, signer, signal };
   const response = await connection.request(request);
   if (response.status !== 206 || response.body.length !== end - start + 1)
     throw connection.malformed(say`it is not the requested part of the file`);

@@ -10,7 +10,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { openForReading } from '../../system/encrypted-file.ts';
 import type { RequestSigner } from '../request-signature.ts';
-import type { ServiceConnection, ServiceResponse } from './service-connection.ts';
+import { isTimeout, type ServiceConnection, type ServiceResponse } from './service-connection.ts';
 
 const chunkBytes = 4 * 2 ** 20;
 /** The delay before each retry, if the service is unreachable or busy. */
@@ -84,7 +84,7 @@ function uploadFailed(connection: ServiceConnection, cause: Error): AppError {
 
 function isWorthRepeating(error: Error, failure: unknown): boolean {
   // Do not retry after a timeout, because the service would probably hang again.
-  if (isAppError(failure, 'SERVICE_UNREACHABLE')) return (failure.cause as { name?: unknown } | undefined)?.name !== 'TimeoutError';
+  if (isAppError(failure, 'SERVICE_UNREACHABLE')) return !isTimeout(failure);
   const status = error instanceof DetailedError ? error.originalResponse?.getStatus() : undefined;
   return status !== undefined && [409, 423, 503].includes(status);
 }

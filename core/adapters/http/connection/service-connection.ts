@@ -6,7 +6,7 @@
 
 import type { Agent, IncomingMessage } from 'node:http';
 import { z } from 'zod';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import { concatBytes, utf8 } from '../../../base/bytes.ts';
 import { errorCodeShape } from '../../../base/error-code-shape.ts';
 import { tryParseJson } from '../../../base/json.ts';
@@ -300,6 +300,11 @@ export class ServiceConnection {
       { data: { service: english(this.serviceName), url: this.#base }, cause },
     );
   }
+}
+
+/** Whether a request has failed because its response did not arrive in time. */
+export function isTimeout(error: unknown): boolean {
+  return isAppError(error, 'SERVICE_UNREACHABLE') && (error.cause as { name?: unknown } | undefined)?.name === 'TimeoutError';
 }
 
 function isClosedConnection(error: unknown): boolean {
