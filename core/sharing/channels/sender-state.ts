@@ -27,7 +27,7 @@ export type PendingMessage = z.infer<typeof pendingSchema>;
 
 /** A count that falls as time passes, as in a leaky bucket. */
 const usageSchema = z.strictObject({ count: z.number(), atMs: z.int() });
-export type Usage = z.infer<typeof usageSchema>;
+type Usage = z.infer<typeof usageSchema>;
 
 export const senderStateSchema = z.strictObject({
   version: z.literal(1),

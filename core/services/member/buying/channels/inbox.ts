@@ -3,10 +3,11 @@
  * can cause (docs/spec/channel-receiving.md, "Limits"). Each node has its own limits, so one node cannot hold up the messages of another.
  */
 import type { Clock } from '../../../../base/ports.ts';
+import { TokenBucket } from '../../../../base/token-bucket.ts';
 import { type ListedSlot, WAITING_MESSAGES_MAX } from '../../../../sharing/channels/slots.ts';
 
 /** Messages that bring no new period may come this many at once, which covers two corrections of 30 days. Then one may come a minute. */
-const ALLOWANCE = { messages: 1440, refillMs: 60_000 };
+const ALLOWANCE = { burst: 1440, perSecond: 1 / 60 };
 /** Messages under the previous key can wait beside those under the newest. */
 const LISTED_MAX = 2 * WAITING_MESSAGES_MAX;
 
@@ -19,8 +20,8 @@ const keyOf = ({ name, tag, nodes }: ListedSlot) => [name, tag, nodes].join();
 
 export class Inbox {
   readonly #clock: Clock;
-  /** When each node's allowance will be full again. */
-  readonly #refilledMs = new Map<number, number>();
+  /** Each node's allowance. */
+  readonly #allowances = new Map<number, TokenBucket>();
   #waiting = new Map<string, Entry>();
   #lastMs = 0;
   #setBackMs = 0;
@@ -40,14 +41,15 @@ export class Inbox {
   /** Returns the message to fetch now. The node that has wasted the least work comes first, and then a message that was not tried yet. */
   next(): ListedSlot | undefined {
     const nowMs = this.#nowMs();
-    const due = [...this.#waiting.values()].filter((entry) => this.#allowedMs(entry) <= nowMs);
-    const debtOf = ({ slot }: Entry) => Math.max(nowMs, this.#refillOf(slot));
+    const due = [...this.#waiting.values()].filter((entry) => this.#waitMs(entry, nowMs) === 0);
+    const debtOf = ({ slot }: Entry) => this.#secondsUntil(ALLOWANCE.burst, slot, nowMs);
     return due.sort((left, right) => debtOf(left) - debtOf(right) || left.dueMs - right.dueMs)[0]?.slot;
   }
 
   /** How long until a message may be fetched. Infinite if none waits. */
   get pauseMs(): number {
-    return Math.max(0, Math.min(...this.#waiting.values().map((entry) => this.#allowedMs(entry))) - this.#nowMs());
+    const nowMs = this.#nowMs();
+    return Math.min(...this.#waiting.values().map((entry) => this.#waitMs(entry, nowMs)));
   }
 
   postpone(slot: ListedSlot, ms: number): void {
@@ -58,16 +60,20 @@ export class Inbox {
   /** Counts a message that has brought no new period, or only a very old one. A large message counts once for each MiB. */
   charge({ nodes, bytes }: ListedSlot): void {
     const nowMs = this.#nowMs();
-    const costMs = Math.max(1, Math.ceil(bytes / 2 ** 20)) * ALLOWANCE.refillMs;
-    for (const node of nodes) this.#refilledMs.set(node, Math.max(nowMs, this.#refilledMs.get(node) ?? 0) + costMs);
+    for (const node of nodes) {
+      const allowance = this.#allowances.get(node) ?? new TokenBucket(ALLOWANCE);
+      allowance.spend(Math.max(1, Math.ceil(bytes / 2 ** 20)), nowMs);
+      this.#allowances.set(node, allowance);
+    }
   }
 
-  #refillOf({ nodes }: ListedSlot): number {
-    return Math.min(...nodes.map((node) => this.#refilledMs.get(node) ?? 0));
+  /** How long until one of the slot's nodes has an allowance of this many messages. */
+  #secondsUntil(messages: number, { nodes }: ListedSlot, nowMs: number): number {
+    return Math.min(...nodes.map((node) => this.#allowances.get(node)?.secondsUntil(messages, nowMs) ?? 0));
   }
 
-  #allowedMs({ slot, dueMs }: Entry): number {
-    return Math.max(dueMs, this.#refillOf(slot) - (ALLOWANCE.messages - 1) * ALLOWANCE.refillMs);
+  #waitMs({ slot, dueMs }: Entry, nowMs: number): number {
+    return Math.max(dueMs - nowMs, Math.round(1000 * this.#secondsUntil(1, slot, nowMs)));
   }
 
   /** Returns a time that never goes back, so setting the clock prolongs no wait. */

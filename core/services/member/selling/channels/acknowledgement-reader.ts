@@ -4,11 +4,11 @@
  */
 import { nodeAead } from '../../../../adapters/system/node-aead.ts';
 import { isAppError } from '../../../../base/app-error.ts';
+import { TokenBucket } from '../../../../base/token-bucket.ts';
 import { type Acknowledgement, acknowledgement } from '../../../../sharing/channels/acknowledgement.ts';
 import type { Channel } from '../../../../sharing/channels/channel.ts';
 import { openEnvelope } from '../../../../sharing/channels/envelope.ts';
 import { COMPARE_MS } from '../../../../sharing/channels/sender-rules.ts';
-import { addUsage, type Usage } from '../../../../sharing/channels/sender-state.ts';
 import { fetchSlot, type ListedSlot } from '../../market/slots.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 
@@ -30,7 +30,7 @@ export class AcknowledgementReader {
   readonly #channelOf: (offerId: string) => Promise<Channel | null>;
   /** The last attempt to read each listed slot. The pause is infinite after a success. */
   #attempts = new Map<string, { readonly atMs: number; readonly pauseMs: number }>();
-  #reads: Usage = { count: 0, atMs: 0 };
+  readonly #reads = new TokenBucket({ burst: READS_MAX, perSecond: 1000 / READ_REFILL_MS });
 
   constructor(member: MemberContext, pseudonymIndex: number, channelOf: (offerId: string) => Promise<Channel | null>) {
     this.#member = member;
@@ -48,7 +48,7 @@ export class AcknowledgementReader {
     const slots = [...Map.groupBy(listed, ({ nodes }) => nodes[0]).values()].flatMap((ofNode) => ofNode.slice(0, SLOTS_PER_NODE));
     this.#attempts = new Map([...this.#attempts].filter(([id]) => slots.some((slot) => idOf(slot) === id)));
     // The limit is checked once for all nodes, so one node cannot use it up before another has its turn.
-    const isLimited = this.#charge(0) >= READS_MAX;
+    const isLimited = this.#reads.secondsUntil(1, this.#member.openHome.clock.nowMs()) > 0;
     for (const slot of slots.filter((each) => !isLimited && this.#waitMs(each) <= 0)) {
       this.#charge(Math.ceil(slot.bytes / READ_BYTES));
       const received = await this.#open(slot);
@@ -65,9 +65,8 @@ export class AcknowledgementReader {
     return attempt === undefined ? 0 : attempt.pauseMs - Math.abs(this.#member.openHome.clock.nowMs() - attempt.atMs);
   }
 
-  #charge(amount: number): number {
-    this.#reads = addUsage(this.#reads, amount, this.#member.openHome.clock.nowMs(), READ_REFILL_MS);
-    return this.#reads.count;
+  #charge(reads: number): void {
+    this.#reads.spend(reads, this.#member.openHome.clock.nowMs());
   }
 
   async #open(slot: ListedSlot): Promise<Acknowledgement | undefined> {
