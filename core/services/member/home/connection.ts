@@ -86,6 +86,13 @@ export class Connection {
     await this.#probing;
   }
 
+  /** Reads the chain. Only unexpected errors are thrown, because the view shows the others. */
+  async probeChain(): Promise<void> {
+    await this.#ports.index.catchUp().catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+    });
+  }
+
   /**
    * Takes the nodes' news as evidence, and returns whether it covers all hosts.
    * News only prolongs a probe's success, because a front cannot see a firewall that blocks one of its paths.
@@ -119,9 +126,7 @@ export class Connection {
   #waitBriefly({ chain, authorities, storage }: ConnectionView): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const timer = setResponseTimeout(resolve, WAIT_MS);
-    // Ignore expected failures, because the index's status shows them. Only unexpected errors are thrown.
-    const ignoreAppError = (error: unknown) => (isAppError(error) ? undefined : Promise.reject(error));
-    const reading = chain.state === 'unknown' ? this.#ports.index.catchUp().catch(ignoreAppError) : undefined;
+    const reading = chain.state === 'unknown' ? this.probeChain() : undefined;
     const probing = authorities.state === 'unknown' || storage.state === 'unknown' ? this.probe() : undefined;
     Promise.all([reading, probing])
       .finally(() => {

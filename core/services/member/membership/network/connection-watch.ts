@@ -16,6 +16,8 @@ export function watchConnection({ openHome: { connection, addresses, news, clock
   const run = async () => {
     await lastProbe.getUnless(connection.adoptNews(), () => connection.probe());
     await addresses.flush();
+    // The chain's last answer counts for 30 seconds, so it can be older than the trouble that seems to have ended.
+    if (reported !== '' && (await connection.recentView()).state === 'working') await connection.probeChain();
     const view = await connection.recentView();
     const trouble = explainParts(troubledParts(view)).map(english).join(' ');
     if (trouble !== reported && (trouble !== '' || view.state === 'working')) {
