@@ -29,7 +29,16 @@ const proxies = [1, 2, 3, 4].map(
   }),
 );
 
-/** No place allows an inner key or a private partner key, because the members' programs derive them when they need them. */
+const tickets = [1, 2, 3, 4].map(
+  (index): AllowedPlace => ({
+    file: new RegExp(`^(memory/proxy-${index}|traffic/proxy-${index}-\\d+-answer)$`),
+    secret: new RegExp(`^a news ticket of proxy ${index}$`),
+    reason: `proxy ${index} remembers the ticket that it sends to a member (unencrypted only on loopback)`,
+    mustHold: true,
+  }),
+);
+
+/** No place allows an inner key, a channel key or a private partner key, because the members' programs store none of them. */
 const shares: readonly AllowedPlace[] = [
   {
     file: /^invitations\//,
@@ -87,6 +96,7 @@ export const allowedPlaces: readonly AllowedPlace[] = [
     reason: "the keeper opens the PKG's documents and makes identity keys",
   },
   ...shares,
+  ...tickets,
   ...proxies,
   ...groups,
   {

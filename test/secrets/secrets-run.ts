@@ -1,4 +1,4 @@
-/** Runs the demo trade, here called the story, and three shares. Then searches logs, folders, HTTP traffic and memory for every secret. */
+/** Runs the demo trade (the story), three shares and a channel. Then searches logs, folders, HTTP traffic and memory for every secret. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
@@ -87,7 +87,7 @@ class SecretsRun {
     onNote('dumped the memory of the demo trade in stage 8; restarting the trade');
     await this.#runStory(data, names);
     const ofShares = await playShares({ folder: this.#folder, lock: { passphrase, cost: cheapCost }, artifactFolder: network.artifacts });
-    onNote('three shares have delivered');
+    onNote('three shares and a channel have delivered');
     for (const [name, service] of this.#running) {
       await this.#copyAndEnd(name, service);
       onNote(`the memory of ${name} was copied`);

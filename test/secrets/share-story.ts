@@ -1,5 +1,6 @@
 /**
  * A plant shares a dataset and two feeds with a newcomer, who joins with an admission. One feed is unsealed, and serves as a control.
+ * The plant then sends a machine's hour through a channel.
  * The programs' logs and errors go to `logs/shares`. Their events and responses, which the app passes to its window, go to `views`.
  */
 import assert from 'node:assert/strict';
@@ -14,12 +15,15 @@ import type { ShareChoice } from '../../core/operations/shares.ts';
 import { createMemberHome } from '../../core/services/member/home/home-opening.ts';
 import type { OpenHome } from '../../core/services/member/home/open-home.ts';
 import { type MemberProgram, openProgram } from '../../core/services/member/program/program.ts';
+import { supplyDocument } from '../../core/services/member/selling/supplies/record.ts';
 import type { Call } from '../../core/services/member/work/member-context.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { admit } from '../../core/services/operator/admissions.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { entityRoles } from '../../core/sharing/chain/chain-reader.ts';
+import { KEY_COLUMN, openKeyCell } from '../../core/sharing/channels/key-trade.ts';
 import { columnsHash } from '../../core/sharing/listings/delivery.ts';
+import { type Template, templateText } from '../../core/sharing/listings/template.ts';
 import type { Admission } from '../../core/sharing/membership/admission.ts';
 import { innerKeyOf, openInnerKey, partnerKeyOf } from '../../core/sharing/seal/keys.ts';
 import { sendLines } from '../kit/sources/line-protocol.ts';
@@ -34,6 +38,15 @@ const columns = {
   'the sealed dataset': { title: 'Planted torque 5d21', unit: 'plantedunit5d21' },
   'the sealed feed': { title: 'Planted speed 8e47', unit: 'plantedunit8e47' },
   'the unsealed feed': { title: 'Planted level 93b6', unit: 'plantedunit93b6' },
+};
+
+const template: Template = {
+  name: 'ovens',
+  columns: [{ title: 'heat', unit: 'Cel', kind: 'number' }],
+  cadence: { periodSeconds: 3600, zone: null, every: null },
+  promise: { between: [], minRows: 1, coverage: null, maxGapSeconds: null },
+  everyReading: false,
+  recordWithinSeconds: null,
 };
 
 interface Place {
@@ -64,9 +77,12 @@ export async function playShares(place: Place): Promise<Secret[]> {
       const listingId = await share(plant.call, maker.call, { ...choice, path, admission: maker.admission });
       if (!choice.unsealed) sealedListings.push(listingId);
     }
+    const machineListing = await supplyMachine(place, plant.call, maker.call);
     return [
       ...[plant, maker].map(({ admission }) => key("an admission's private key", admission.secret)),
-      ...(await sealKeys(plant.openHome, maker.openHome, sealedListings)),
+      ...(await sealKeys(plant.openHome, maker.openHome, [...sealedListings, machineListing])),
+      await channelKey(plant.openHome, maker.openHome, machineListing),
+      ...(await newsTickets(plant.openHome)),
       ...columnSecrets(),
     ];
   } finally {
@@ -118,20 +134,43 @@ async function importDataset({ folder }: Place, call: Call): Promise<ShareChoice
   return { datasetId };
 }
 
-/** Gives each feed a source with the readings of one past hour. */
+/** Gives each feed a source. */
 async function addSources(call: Call): Promise<ShareChoice[]> {
-  const seconds = (Math.floor(Date.now() / HOUR_MS) - 5) * 3600;
   const choices: ShareChoice[] = [];
   for (const [source, column, unsealed] of [
     ['press', columns['the sealed feed'], false],
     ['tank', columns['the unsealed feed'], true],
   ] as const) {
-    const { address, token } = await call('source.add', { name: source, url: 'influx://127.0.0.1:0' });
-    const lines = [0, 60].map((offset) => `${source} value=${offset + 0.5} ${seconds + offset}`);
-    await sendLines({ port: Number(new URL(address).port), token: token as string }, lines.join('\n'));
+    await addSource(call, source);
     choices.push({ source, series: [{ series: `${source}.value`, ...column }], unsealed });
   }
   return choices;
+}
+
+/** Adds a source with the readings of one past hour. */
+async function addSource(call: Call, source: string): Promise<void> {
+  const seconds = (Math.floor(Date.now() / HOUR_MS) - 5) * 3600;
+  const { address, token } = await call('source.add', { name: source, url: 'influx://127.0.0.1:0' });
+  const lines = [0, 60].map((offset) => `${source} value=${offset + 0.5} ${seconds + offset}`);
+  await sendLines({ port: Number(new URL(address).port), token: token as string }, lines.join('\n'));
+}
+
+/** Takes an invited machine up to its first acknowledged hour, and returns its listing. */
+async function supplyMachine({ folder }: Place, customer: Call, maker: Call): Promise<Hex> {
+  const { name } = template;
+  const path = join(folder, 'invitations', 'fleet.vouchsafe-invitation');
+  await maker('fleet.create', { name, template: templateText(template), path: join(folder, 'fleet-table') });
+  const { code } = await maker('customer.invite', { name, customer: 'Plant' });
+  await maker('customer.save', { name, customer: 'Plant', path });
+  await customer('supply.accept', { invitation: readFileSync(path, 'utf8'), code });
+  await addSource(customer, 'oven');
+  const heat = { title: 'heat', series: 'oven.value', unit: 'Cel' };
+  const { machines } = await customer('supply.add', { supply: name, machine: 'oven', source: 'oven', columns: [heat], fromMs: 0 });
+  const listingId = machines[0]?.listingId as Hex;
+  await customer('feed.change', { name: listingId, graceSeconds: 0 });
+  await maker('customer.refresh', { name });
+  await waitFor('the maker acknowledges an hour', async () => (await customer('supply.list', {}))[0]?.machines[0]?.delivered);
+  return listingId;
 }
 
 /** Takes a share up to its first delivery, and returns its listing. */
@@ -173,6 +212,28 @@ async function sealKeys(owner: OpenHome, partner: OpenHome, listings: readonly H
   }
   assert.equal(secrets.length, 2 * listings.length, 'each sealed share must have one offer with a box');
   return secrets;
+}
+
+/** Takes the channel's key out of the maker's purchase, so the search looks for the key that was really used. */
+async function channelKey(customer: OpenHome, maker: OpenHome, listingId: Hex): Promise<Secret> {
+  const { account } = maker.keysOf(0);
+  const partnerKey = partnerKeyOf(account, listingId);
+  const shareId = (await customer.records(supplyDocument))[0]?.machines[0]?.shareId as Hex;
+  const { items: offers } = await maker.index.offers({ buyers: [account.address] });
+  for (const { offerId, requestId, words } of offers) {
+    if ((await openInnerKey(partnerKey, offerId, words)) === null) continue;
+    const cell = await (await maker.tables).firstReceivedText(String(offerId), KEY_COLUMN);
+    const opened = await openKeyCell(partnerKey, { listingId, shareId, requestId }, cell);
+    if (opened !== null) return key('a channel key', opened);
+  }
+  throw new Error('the maker has bought no channel key');
+}
+
+/** The story asks for the tickets itself, because a program does so only in a network of companies' nodes. */
+async function newsTickets({ world, network, keysOf }: OpenHome): Promise<Secret[]> {
+  const nodes = world.storageNodes(network, network.proxies, keysOf(0));
+  const tickets = await Promise.all(nodes.map((node) => node.newsTicket(AbortSignal.timeout(PATIENCE_MS))));
+  return tickets.map((ticket, position) => text(`a news ticket of proxy ${position + 1}`, ticket));
 }
 
 function columnSecrets(): Secret[] {

@@ -86,6 +86,8 @@ export async function recordService(home: string, options: { name: string; folde
   const description = await readServiceDescription(home);
   const { port } = description.listen;
   const listen = { ...description.listen, port: options.target, publicHosts: [`127.0.0.1:${port}`] };
+  // A storage node issues news tickets only behind a front, so the recorder is declared as one.
+  if (description.service === 'proxy') listen.front = { urls: [`http://127.0.0.1:${port}`] };
   await writeServiceDescription(home, { ...description, listen });
   return TrafficRecorder.start({ ...options, port });
 }
