@@ -5,6 +5,7 @@ import { sendLines } from '../../kit/sources/line-protocol.ts';
 
 const patiently = { timeout: 120_000, interval: 500 };
 let fleet: ChannelFleet;
+const unusedAccounts: string[] = [];
 
 const hours = async () => (await fleet.rows()).map(([hour]) => hour);
 
@@ -16,12 +17,14 @@ async function paidOffers(): Promise<string[]> {
 async function transactionsOf(work: () => Promise<void>): Promise<string[]> {
   const before = await fleet.scene.transactions();
   await work();
-  // The authority gives new accounts their first coins at any time, so plain transfers do not count.
-  return (await fleet.scene.transactions()).slice(before.length).filter((transaction) => !transaction.endsWith(' 0x'));
+  // The authority gives each member's unused second pseudonym its first coins at any time. All other transfers count.
+  const isAllowance = (transaction: string) => unusedAccounts.some((account) => transaction.toLowerCase().endsWith(` ${account} 0x`));
+  return (await fleet.scene.transactions()).slice(before.length).filter((transaction) => !isAllowance(transaction));
 }
 
 beforeAll(async () => {
   fleet = await startChannelFleet();
+  for (const member of [fleet.maker, fleet.customer]) unusedAccounts.push((await member.cli('identity', 'show')).pseudonyms[1].address);
 });
 afterAll(() => fleet.scene.end());
 
