@@ -8,6 +8,8 @@ import { isProvedAsListed } from '../listings/as-listed.ts';
 import { otherColumns, otherOwner, type PurchaseRules, purchaseRules, type SubscriptionSnapshot } from '../listings/buyer-rules.ts';
 import type { FeedOffer, FeedRequest } from '../listings/feed-books.ts';
 
+const VERSIONS_PER_DAY = 10;
+
 type Books = Pick<SubscriptionSnapshot, 'subscribed' | 'books'>;
 
 export function newestRequest({ subscribed, books }: Books): FeedRequest | undefined {
@@ -59,4 +61,10 @@ export function hasKeyTradeFailed(snapshot: Books, unusable: Unusable): boolean 
 /** Whether a new request must replace a failed key trade. It waits a day, so a dishonest customer cannot cause many transactions. */
 export function isKeyRetryDue(snapshot: SubscriptionSnapshot, unusable: Unusable): boolean {
   return hasKeyTradeFailed(snapshot, unusable) && snapshot.nowSeconds >= (newestRequest(snapshot)?.publishedAt ?? 0) + DAY_SECONDS;
+}
+
+/** Whether the customer's next version must wait. Each accepted version costs the maker a request and a key trade. */
+export function hasTooManyVersions({ subscribed, books, nowSeconds }: SubscriptionSnapshot): boolean {
+  const recent = books.requestsOf(subscribed.subscriptionId).filter(({ publishedAt }) => nowSeconds < publishedAt + DAY_SECONDS);
+  return new Set(recent.map(({ version }) => version)).size >= VERSIONS_PER_DAY;
 }

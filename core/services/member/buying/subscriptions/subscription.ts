@@ -12,7 +12,7 @@ import { english, type LocalizedText, type Sentence, say } from '../../../../bas
 import { createQueue } from '../../../../base/task-queue.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import type { ChainChanges, IndexedEvent } from '../../../../sharing/chain/chain-index.ts';
-import { keyRules, keyTradesOf, openKeyOffers } from '../../../../sharing/channels/key-rules.ts';
+import { hasTooManyVersions, keyRules, keyTradesOf, openKeyOffers } from '../../../../sharing/channels/key-rules.ts';
 import {
   acceptedElsewhere,
   isStoppedOnChain,
@@ -326,6 +326,7 @@ export class Subscription {
     const { newest } = this.versions;
     if (fleet === undefined || !isActiveSubscription(snapshot) || !canAcceptAutomatically(fleet, listing, newest)) return false;
     if (this.newVersion(snapshot) === null && !fillsColumnsDifferently(listing, newest)) return false;
+    if (hasTooManyVersions(snapshot)) return false;
     await this.save({ listing: newest });
     return true;
   }

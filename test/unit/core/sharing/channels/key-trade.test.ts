@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { DAY_SECONDS } from '../../../../../core/base/durations.ts';
 import { boxOverheadBytes, messageKeyFrom } from '../../../../../core/crypto/message-box.ts';
-import { isKeyRetryDue, keyRules } from '../../../../../core/sharing/channels/key-rules.ts';
+import { hasTooManyVersions, isKeyRetryDue, keyRules } from '../../../../../core/sharing/channels/key-rules.ts';
 import {
   buildKeyTable,
   isKeySalt,
@@ -97,4 +97,14 @@ test('a failed key trade is repeated after a day, and does not pause the subscri
   expect([isDue('no-verdict', DAY_SECONDS), isDue('paid', DAY_SECONDS, '2')]).not.toContain(false);
   expect([isDue('no-verdict', DAY_SECONDS - 1), isDue('paid', DAY_SECONDS), isDue('sold', DAY_SECONDS)]).not.toContain(true);
   expect(blockingPurchases(snapshotWith([{ state: 'no-verdict' }]))).toEqual([]);
+});
+
+test("a customer's new versions cause at most ten key trades a day", () => {
+  const mustWait = (versions: number, seconds: number) => {
+    const snapshot = snapshotWith([], seconds);
+    for (let version = 2; version <= versions; version++)
+      snapshot.books.noteRequest({ ...common, version, requestId: id(), publishedAt: 0, deadline: DAY_SECONDS, isClosed: false, limits });
+    return hasTooManyVersions(snapshot);
+  };
+  expect([mustWait(9, 0), mustWait(10, DAY_SECONDS - 1), mustWait(10, DAY_SECONDS)]).toEqual([false, true, false]);
 });
