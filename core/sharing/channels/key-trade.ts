@@ -9,12 +9,15 @@ import type { Random } from '../../base/ports.ts';
 import { type BoxLabel, boxOverheadBytes, type MessageKey, openBox, sealBox } from '../../crypto/message-box.ts';
 import { type MadeTable, TIME_TITLE } from '../../dataset/readings/table-of-readings.ts';
 import { derived } from '../listings/listing.ts';
+import type { SizeBound } from '../listings/size-bound.ts';
 import { hexOfLength } from '../membership/enrolment.ts';
 
 const KEY_BYTES = 32;
 const boxSchema = hexOfLength(KEY_BYTES + boxOverheadBytes);
 /** The position of the column with the encrypted key. */
 export const KEY_COLUMN = 1;
+/** The maker keeps each key for good, so a key's table must not be as large as a period's. */
+export const keyBound: SizeBound = { rowsMax: 1, bytesMax: 1024 };
 
 /** The request that a key trade answers. `partnerKey` is the public key that the maker has signed in that request. */
 export interface KeyRequest {

@@ -4,6 +4,7 @@
  */
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { keyBound } from '../../../../sharing/channels/key-trade.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { periodNumber } from '../../../../sharing/listings/listing.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
@@ -24,6 +25,7 @@ export async function agreedSize(openHome: LocalHome, requestId: Hex, published:
 
   const requested = orderIn(published);
   if (requested?.subscription === undefined) return undefined;
+  if (requested.channel !== undefined && deliveryIn(offered) === null) return keyBound;
   const feed = await agreedFeed(openHome, requested.listing, requested.subscription.id);
   const period = periodNumber.safeParse(deliveryIn(offered)?.period).data ?? 0;
   return feed === undefined ? largestDelivery : deliveryBound(feed, period);

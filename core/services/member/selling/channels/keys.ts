@@ -126,7 +126,8 @@ async function paidKeyOffer({ index, keysOf }: ReadingHome, stored: StoredListin
   if (!paidKeyOffers.has(request)) {
     const owner = keysOf(stored.pseudonymIndex).account.address;
     const { items } = await index.offers({ requestId: request.requestId, states: ['paid'] });
-    const offer = items.find((each) => each.owner === owner && deliveryIn(each.words) === null);
+    // A forged chain can show several paid keys. The maker checks the oldest, which comes last here.
+    const offer = items.findLast((each) => each.owner === owner && deliveryIn(each.words) === null);
     if (offer !== undefined) paidKeyOffers.set(request, String(offer.offerId));
   }
   return paidKeyOffers.get(request);

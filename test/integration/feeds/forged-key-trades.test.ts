@@ -1,0 +1,113 @@
+/** A stranger, the operator and the customer itself make bad key trades. The tests build on each other. */
+import { randomBytes } from 'node:crypto';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { assert } from '../../../core/base/assert.ts';
+import type { MadeTable } from '../../../core/dataset/readings/table-of-readings.ts';
+import { advanceTable, newDataset } from '../../../core/services/member/data/datasets/tables.ts';
+import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
+import { storedListings } from '../../../core/services/member/home/listing-records.ts';
+import { addFeedDataset } from '../../../core/services/member/selling/feeds/closed-periods.ts';
+import { saltOf } from '../../../core/services/member/selling/listings/own-listings.ts';
+import { advanceSale, draftSale } from '../../../core/services/member/selling/offers/offers.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../core/sharing/chain/chain-index.ts';
+import { buildKeyTable } from '../../../core/sharing/channels/key-trade.ts';
+import { listingIdOf } from '../../../core/sharing/listings/listing.ts';
+import { orderIn } from '../../../core/sharing/listings/order.ts';
+import { saleStates } from '../../../core/sharing/trade/market.ts';
+import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
+import { forgeEvents, readChain } from '../../kit/feeds/forging-operator.ts';
+import { lock, type Person } from '../../kit/feeds/share-scene.ts';
+
+const patiently = { timeout: 90_000, interval: 1000 };
+let fleet: ChannelFleet;
+let eve: Person;
+
+const newestRequest = () => readChain(eve, (tables) => tables.requests({}).items[0] as IndexedRequest);
+const offerOf = (offerId: bigint) => readChain(eve, (tables) => tables.offer(offerId) as IndexedOffer);
+
+async function expectDelivery(hour: number): Promise<void> {
+  await fleet.send(hour, 20);
+  await expect.poll(async () => (await fleet.rows()).map(([each]) => each), patiently).toContain(hour);
+  await expect.poll(fleet.machine, patiently).toMatchObject({ unconfirmed: 0 });
+}
+
+/** Makes the maker publish a new request for a key. */
+async function renewRequest(): Promise<void> {
+  for (const option of ['--record-periods', '--no-record-periods']) {
+    const { requestId } = await newestRequest();
+    await fleet.maker.cli('fleet', 'change', 'presses', option);
+    await vi.waitUntil(async () => (await newestRequest()).requestId !== requestId, patiently);
+  }
+}
+
+/** Answers the newest request with a key of zeros, which is correctly encrypted for the maker. The seller's program must be stopped. */
+async function offerKey(seller: Person, edit = (table: MadeTable) => table): Promise<IndexedOffer> {
+  const { requestId, words, requirementHash, everyReading, atSeconds } = await newestRequest();
+  const order = orderIn(words);
+  assert(order?.share?.seal !== undefined, 'the request is for a sealed share');
+  const partnerKey = order.share.seal.key;
+  const request = { listingId: order.listing, shareId: order.share.id, requestId, partnerKey };
+
+  const openHome = await unlockMemberHome({ home: seller.home, lock });
+  try {
+    const [stored] = await storedListings(openHome);
+    const work = newDataset(openHome, 0, 'key');
+    const listingSalt = stored === undefined ? work.salt : saltOf(stored);
+    const table = edit(await buildKeyTable(openHome.random, request, atSeconds, new Uint8Array(32)));
+    await advanceTable(openHome, await addFeedDataset(openHome, { ...work, sealed: { listingSalt, period: null } }, table));
+
+    const seal = { partnerKey, requirementHash: String(requirementHash), everyReading };
+    const listed = { listingId: listingIdOf(work.owner, listingSalt), terms: null, isKeyTrade: true, skipsOverlaps: true, seal } as const;
+    const { offerId } = await draftSale(openHome, requestId, work.datasetId, { listed, columns: [0], acceptUnits: true });
+    await advanceSale(openHome, offerId);
+    return await openHome.index.read((tables) => tables.offer(BigInt(offerId)) as IndexedOffer);
+  } finally {
+    await openHome.close();
+  }
+}
+
+function forgePaid({ offerId, requestId, owner, buyer, datasetId, grantHash, answer, words, dueAt }: IndexedOffer): Promise<void> {
+  return forgeEvents(
+    fleet.scene,
+    ['Offered', offerId, requestId, owner, datasetId, grantHash, answer, Array(8).fill(0), words],
+    ['Bought', offerId, buyer, dueAt],
+    ['Ended', offerId, saleStates.indexOf('paid')],
+  );
+}
+
+beforeAll(async () => {
+  fleet = await startChannelFleet();
+  eve = await fleet.scene.member('eve');
+  await fleet.supply();
+  await vi.waitUntil(async () => (await fleet.rows()).length > 0, { ...patiently, timeout: 200_000 });
+});
+afterAll(() => fleet.scene.end());
+
+test('the true key stays in use if the chain shows a second paid key for its request', async () => {
+  const genuine = await readChain(eve, (tables) => tables.offers({}).items[0] as IndexedOffer);
+  await Promise.all([fleet.customer.stop(), fleet.maker.stop()]);
+  await forgePaid({ ...genuine, offerId: genuine.offerId + 1n });
+  await Promise.all([fleet.customer.start(), fleet.maker.start()]);
+  await expectDelivery(1);
+});
+
+test("the maker buys neither a stranger's key nor a large one, and uses none that the customer has not signed", async () => {
+  await fleet.customer.stop();
+  await renewRequest();
+  const foreign = await offerKey(eve);
+  const rows = 100;
+  const texts = Array.from({ length: rows }, () => randomBytes(4000).toString('hex'));
+  const times = BigInt64Array.from(texts, (_, row) => BigInt(3600 * fleet.firstHour + row));
+  const large = await offerKey(fleet.customer, (table) => ({ ...table, rows, cells: [times, texts] }));
+  // The maker tries the older offers first, so it has seen both once it has bought this one.
+  const small = await offerKey(fleet.customer);
+  await expect.poll(() => offerOf(small.offerId), patiently).toMatchObject({ state: 'paid' });
+  expect([await offerOf(foreign.offerId), await offerOf(large.offerId)]).toMatchObject([{ state: 'open' }, { state: 'open' }]);
+
+  const warnings = async () => (await fleet.maker.cli('subscription', 'list'))[0].warnings;
+  expect(await warnings()).toEqual([]);
+  await fleet.maker.stop();
+  await forgePaid({ ...foreign, owner: small.owner });
+  await fleet.maker.start();
+  await expect.poll(warnings, patiently).toContainEqual(expect.stringContaining('has not arrived intact'));
+});
