@@ -81,7 +81,8 @@ export class AddressRules implements AddressGuard {
   }
 
   isNew(endpoint: Endpoint): boolean {
-    return this.#limits.get(hostAndPort(endpoint)) === 'public';
+    const address = hostAndPort(endpoint);
+    return this.#limits.get(address) === 'public' || this.#record.laterAddresses?.includes(address) === true;
   }
 
   onRefused(endpoint: Endpoint): void {
@@ -125,7 +126,9 @@ export class AddressRules implements AddressGuard {
     if (this.#isPrivate) {
       const { firstUrls, serviceHosts } = firstRecord(next, this.#record);
       // The present URLs stay, because a crash may leave either file in the home.
-      this.#record = { ...this.#record, serviceHosts, firstUrls: [...new Set([...firstUrls, ...urlsOf(this.#network)])] };
+      const urls = [...new Set([...firstUrls, ...urlsOf(this.#network)])];
+      const later = urls.filter((url) => !this.#record.firstUrls.includes(url) || this.isNew(endpointOf(url)));
+      this.#record = { ...this.#record, serviceHosts, firstUrls: urls, laterAddresses: [...new Set(later.map(addressOf))] };
       this.#limits.clear();
       this.#watch(this.#network);
     }

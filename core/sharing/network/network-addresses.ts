@@ -10,6 +10,8 @@ export const addressRecordSchema = z.object({
   firstUrls: z.array(z.string()),
   /** Whether these URLs may be private only if the server's certificate is checked. */
   needsCertificate: z.boolean(),
+  /** The addresses, as `host:port`, that later files have added to `firstUrls`. */
+  laterAddresses: z.array(z.string()).optional(),
   /** The hosts of that file's authorities and storage nodes. */
   serviceHosts: z.array(z.string()),
   /** The hosts that have shown a valid certificate at a private address. */

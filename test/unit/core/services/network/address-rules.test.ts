@@ -137,6 +137,8 @@ test.each([
   if (isAllowed) await rules.allow([server.address]);
   await rules.admit(networkAt(server));
   await expect(getUnchecked({ url: server.url })).rejects.toThrow(/certificate/);
+  await rules.beforeStoring(networkAt(server));
+  await expect(getUnchecked({ url: server.url })).rejects.toThrow(/certificate/);
   expect(server.seen.paths).toEqual([]);
   expect((await getUnchecked(server)).statusCode).toBe(200);
 });
