@@ -13,6 +13,8 @@ import { writeFailure } from '../system/atomic-file.ts';
 
 /** An SQL statement waits at most this long for another process to unlock the file. */
 const busyTimeoutMs = 2000;
+/** A rewrite of a database delays the start, and can hold the whole file in memory. */
+const REWRITTEN_BYTES_MAX = 128 * 2 ** 20;
 
 /**
  * Opens or creates `fileName` in `home`, the service's data folder.
@@ -56,6 +58,21 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
     );
   }
   return database;
+}
+
+/**
+ * Makes the database return the room of deleted rows to the disk. That needs one rewrite of the file, so a large file stays as it is.
+ * If the disk is full, the next start tries again.
+ */
+export function enableAutoVacuum(database: DatabaseSync): void {
+  const pragma = (name: string) => Number(database.prepare(`PRAGMA ${name}`).get()?.[name]);
+  const usedBytes = (pragma('page_count') - pragma('freelist_count')) * pragma('page_size');
+  if (pragma('auto_vacuum') !== 0 || usedBytes > REWRITTEN_BYTES_MAX) return;
+  try {
+    database.exec('PRAGMA auto_vacuum = FULL; VACUUM; PRAGMA wal_checkpoint(TRUNCATE)');
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+  }
 }
 
 /** @throws AppError `DISK_FULL` if `error` says that there was no room to write at `path` */

@@ -5,7 +5,7 @@
 import { statfsSync, statSync } from 'node:fs';
 import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
-import { fairRoom, type Room, requireFairRoom } from './fair-share.ts';
+import { fairRoom, lowerBaseline, type Room, requireFairRoom } from './fair-share.ts';
 import type { SlotStore } from './slot-store.ts';
 
 const REPORTED_STEP = 16 * 2 ** 20;
@@ -52,6 +52,11 @@ export class DiskSpace {
   /** Returns the bytes that this pseudonym may still add. */
   roomOf(owner: string): number {
     return fairRoom(this.#roomFor(owner, this.room()));
+  }
+
+  /** Notes that the pseudonym has given up a file that another one keeps. */
+  noteFileLeft(owner: string, size: number): void {
+    if (!this.#options.hasBucket) lowerBaseline(this.#roomFor(owner, this.room()), size);
   }
 
   #roomFor(owner: string, free: number): Room {

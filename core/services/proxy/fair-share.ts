@@ -44,3 +44,8 @@ export function requireFairRoom(room: Room, bytes: number): void {
   if (isRationed(room)) database.prepare('INSERT OR IGNORE INTO baseline VALUES (?, ?, ?)').run(resource, owner, held());
   else database.prepare('DELETE FROM baseline WHERE resource = ?').run(resource);
 }
+
+/** Call this when a pseudonym gives up bytes that stay on the node. It could otherwise replace them, although no room has become free. */
+export function lowerBaseline({ database, resource, owner }: Room, bytes: number): void {
+  database.prepare('UPDATE baseline SET held = MAX(0, held - ?) WHERE resource = ? AND owner = ?').run(bytes, resource, owner);
+}

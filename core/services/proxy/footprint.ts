@@ -9,6 +9,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say, verbatim } from '../../base/sentence.ts';
+import { SLOT_OVERHEAD_BYTES } from './slot-store.ts';
 
 /** The default charge for each file, header and key share. */
 export const OVERHEAD_BYTES = 8 * 2 ** 10;
@@ -49,20 +50,24 @@ type Footprint = { readonly owner: Hex; readonly bytes: number; readonly isFreed
 
 /** Returns the usage of every pseudonym at the storage node in `home`, which may be running. @throws AppError `HOME_UNREADABLE` */
 export function readFootprints(home: string): Footprint[] {
+  const messageQuery = 'SELECT sender, bytes + slots * ? AS bytes FROM slot_usage';
+  const messages = inDatabase(home, 'slots.sqlite', (database) => database.prepare(messageQuery).all(SLOT_OVERHEAD_BYTES)) ?? [];
   const query = `SELECT owner, TOTAL(file_bytes + other_bytes + items * ?) AS bytes, NOT (${notFreed}) AS isFreed
-    FROM footprint WHERE owner LIKE '0x%' GROUP BY owner HAVING bytes > 0`;
-  return inDatabase(home, (database) => database.prepare(query).all(OVERHEAD_BYTES) as Footprint[]) ?? [];
+    FROM (SELECT * FROM footprint UNION ALL SELECT value ->> 'sender', 0, 0, value ->> 'bytes' FROM json_each(?))
+    WHERE owner LIKE '0x%' GROUP BY owner HAVING bytes > 0`;
+  const read = (database: DatabaseSync) => database.prepare(query).all(OVERHEAD_BYTES, JSON.stringify(messages)) as Footprint[];
+  return inDatabase(home, 'proxy.sqlite', read) ?? [];
 }
 
 /** Tells the storage node in `home` to free these pseudonyms' storage. They are sorted, because their order could reveal their members. */
 export function orderFreeing(home: string, owners: readonly Hex[]): void {
   const insert = 'INSERT OR REPLACE INTO freed_owner SELECT value, 1 FROM json_each(?)';
-  inDatabase(home, (database) => database.prepare(insert).run(JSON.stringify(owners.toSorted())));
+  inDatabase(home, 'proxy.sqlite', (database) => database.prepare(insert).run(JSON.stringify(owners.toSorted())));
 }
 
 /** Returns undefined if the storage node has never run. */
-function inDatabase<Result>(home: string, work: (database: DatabaseSync) => Result): Result | undefined {
-  const path = join(home, 'proxy.sqlite');
+function inDatabase<Result>(home: string, fileName: string, work: (database: DatabaseSync) => Result): Result | undefined {
+  const path = join(home, fileName);
   if (!existsSync(path)) return undefined;
   let database: DatabaseSync | undefined;
   try {

@@ -10,7 +10,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
-import { openServiceDatabase, throwIfDiskFull } from '../../adapters/home/service-database.ts';
+import { enableAutoVacuum, openServiceDatabase, throwIfDiskFull } from '../../adapters/home/service-database.ts';
 import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-response.ts';
 import {
   createHttpServer,
@@ -234,6 +234,8 @@ export async function startProxy(config: ProxyConfig): Promise<RunningService & 
     slots = new SlotStore(config.home, config.random);
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON; PRAGMA temp_store = MEMORY');
+    // A member may replace what it deletes (fair-share.ts), so deleted rows must really free their room.
+    enableAutoVacuum(database);
     const options = {
       name: say`storage node`,
       logName: 'proxy',

@@ -21,7 +21,7 @@ export interface SlotRoom {
   readonly database: DatabaseSync;
   readonly slots: SlotStore;
   readonly disk: Pick<DiskSpace, 'requireRoom'>;
-  readonly usage: Pick<StorageUsage, 'requireRoomForMessage'>;
+  readonly usage: Pick<StorageUsage, 'requireQuota' | 'requireRoom'>;
   readonly limits: SlotLimits;
 }
 
@@ -62,7 +62,9 @@ function requireBytes({ slots, disk, usage }: SlotRoom, { kind, sender }: Channe
   if (growth <= 0) return;
   const isFree = kind !== 'data' && slots.usageOf(sender, kind).bytes + growth <= REPORT_BYTES_FREE;
   disk.requireRoom(isFree ? null : sender, growth);
-  if (!isFree) usage.requireRoomForMessage(sender, growth);
+  if (isFree) return;
+  usage.requireQuota(sender, growth);
+  usage.requireRoom(sender, growth);
 }
 
 function tooManyMessages(): AppError {

@@ -169,14 +169,19 @@ export class SlotStore {
     return this.#removeAll(this.#select('sender = ?', sender), signal);
   }
 
-  /** Removes slots, and returns the file's free pages to the disk. Members' requests are handled between the steps. */
+  /** Members' requests are handled between two removals. */
   async #removeAll(slots: readonly Slot[], signal: AbortSignal): Promise<void> {
     for (const slot of slots) {
       if (signal.aborted) return;
       this.remove(slot, null);
       await new Promise(setImmediate);
     }
-    while (!signal.aborted && Number(this.#database.prepare('PRAGMA freelist_count').get()?.freelist_count) > 2 * SPARE_PAGES) {
+    await this.shrink();
+  }
+
+  /** Returns the file's free pages to the disk. A sender may reuse the room of a removed message, so that room must really be free. */
+  async shrink(): Promise<void> {
+    while (this.#database.isOpen && Number(this.#database.prepare('PRAGMA freelist_count').get()?.freelist_count) > 2 * SPARE_PAGES) {
       this.#database.exec(`PRAGMA incremental_vacuum(${SPARE_PAGES}); PRAGMA wal_checkpoint(TRUNCATE)`);
       await new Promise(setImmediate);
     }

@@ -52,6 +52,7 @@ export function addSlotRoutes(app: FastifyInstance, options: SlotOptions): void 
     requireSignedBody(request);
     const slot = permitted.get(request.raw) as ChannelSlot;
     acceptPiece(options, slot, fromPath(decimal, request.params.piece), bodyBytes(request), watch.trustedMs());
+    await slots.shrink();
     return reply.code(204).send();
   });
   app.get<{ Params: { cursor: string } }>('/v2/slot-changes/:cursor', async (request) => {
@@ -68,6 +69,7 @@ export function addSlotRoutes(app: FastifyInstance, options: SlotOptions): void 
     const { pseudonym } = await authenticateParty(request);
     const slot = requestedSlot(options, pseudonym, request);
     if (slot !== undefined) slots.remove(slot, pseudonym);
+    await slots.shrink();
     return reply.code(204).send();
   });
 }

@@ -509,10 +509,13 @@ export class ProxyUploads {
 
   /** Gives the owner's quota back, and removes the file unless another owner holds it too. */
   async release(sha256: Hex, owner: Hex): Promise<void> {
-    const { database } = this.#options;
-    const holders = database.prepare('SELECT owner FROM ciphertext WHERE sha256 = ?').all(sha256);
+    const { database, usage, disk } = this.#options;
+    const holders = database.prepare('SELECT owner, size FROM ciphertext WHERE sha256 = ?').all(sha256);
+    const own = holders.find((holder) => holder.owner === owner);
+    if (own === undefined) return;
     // Delete the database row last. After a crash or a failure, a repeated request then still finds the file, even in a bucket.
-    if (holders.length === 1 && holders[0]?.owner === owner) await this.#removeBlob(sha256);
+    if (holders.length === 1) await this.#removeBlob(sha256);
+    else for (const room of [usage, disk]) room.noteFileLeft(owner, Number(own.size));
     database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ?').run(sha256, owner);
   }
 }

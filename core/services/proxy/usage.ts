@@ -7,7 +7,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { fairRoom, type Room, requireFairRoom } from './fair-share.ts';
+import { fairRoom, lowerBaseline, type Room, requireFairRoom } from './fair-share.ts';
 import type { SlotStore } from './slot-store.ts';
 
 export interface UsageLimits {
@@ -91,15 +91,20 @@ export class StorageUsage {
     return largest.get(this.#limits.overheadBytes) as { owner: Hex; used: number } | undefined;
   }
 
-  /** Returns how much of the total quota the pseudonym may still take. */
+  /** Returns how much of the total quota the pseudonym may still take. It leaves out others' messages, because the member can read it. */
   roomOf(owner: Hex): number {
-    return fairRoom(this.#roomForFiles(owner));
+    return fairRoom(this.#roomFor(owner, this.#slots.usageOf(owner).bytes));
   }
 
-  #roomForFiles(owner: Hex): Room {
+  /** Notes that the pseudonym has given up a file that another one keeps. */
+  noteFileLeft(owner: Hex, size: number): void {
+    lowerBaseline(this.#roomFor(owner), size);
+  }
+
+  #roomFor(owner: Hex, messageBytes = this.#slots.totals().bytes): Room {
     const { totalBytesMax } = this.#limits;
-    let free = totalBytesMax - this.totals().bytes;
-    let own = this.#held(owner, 'bytes');
+    let free = totalBytesMax - this.totals().bytes - messageBytes;
+    let own = this.#held(owner, 'bytes') + this.#slots.usageOf(owner).bytes;
     for (const file of this.#arriving) {
       free -= file.size;
       if (file.owner === owner) own += file.size;
@@ -132,25 +137,13 @@ export class StorageUsage {
   }
 
   /**
-   * Checks that `size` more bytes fit into the proxy's total quota. Unfinished uploads do not count towards this quota.
+   * Checks that `size` more bytes of files or messages fit into the total quota. Unfinished uploads do not count towards this quota.
    * Otherwise one owner could block all other owners just by starting uploads.
    */
   requireRoom(owner: Hex, size: number): void {
-    if (this.totals().bytes + size > this.#limits.totalBytesMax) throw nodeFull();
-    requireFairRoom(this.#roomForFiles(owner), size);
-  }
-
-  /**
-   * Checks the quotas for `size` more bytes of waiting messages.
-   * Only this check counts messages towards the total, because every member can read the room that is left for files.
-   */
-  requireRoomForMessage(sender: Hex, size: number): void {
-    this.requireQuota(sender, size);
-    const { totalBytesMax } = this.#limits;
-    const free = totalBytesMax - this.totals().bytes - this.#slots.totals().bytes;
-    if (size > free) throw nodeFull();
-    const held = () => this.#held(sender, 'bytes') + this.#slots.usageOf(sender).bytes;
-    requireFairRoom({ database: this.#database, resource: 'messages', capacity: totalBytesMax, free, owner: sender, held }, size);
+    const room = this.#roomFor(owner);
+    if (size > room.free) throw nodeFull();
+    requireFairRoom(room, size);
   }
 
   /**

@@ -8,6 +8,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { DiskBlobStore } from '../../../../../core/adapters/blobs/blob-store.ts';
 import type { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
+import { pseudonymSigner, signRequest } from '../../../../../core/adapters/http/request-signature.ts';
+import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { DAY_MS } from '../../../../../core/base/durations.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
@@ -57,12 +59,14 @@ function newOwner() {
   return keys;
 }
 
-function uploadBytes(client: ProxyClient, bytes: number): Promise<void> {
+function newFile(bytes: number) {
   const content = randomBytes(bytes);
   const path = join(world.folder, 'source');
   fs.writeFileSync(path, content);
-  return client.uploadCiphertext({ path, bytes, sha256: toHex(createHash('sha256').update(content).digest()) });
+  return { path, bytes, sha256: toHex(createHash('sha256').update(content).digest()) };
 }
+
+const uploadBytes = (client: ProxyClient, bytes: number) => client.uploadCiphertext(newFile(bytes));
 
 /** Lets 16 pseudonyms upload all that each node offers them. */
 async function fill(urls: readonly string[]): Promise<void> {
@@ -153,6 +157,23 @@ test('a member with 16 pseudonyms leaves a part of a small disk to the others, a
   expect(free() - GIB).toBeGreaterThan(0.08 * 20e6);
   const other = newOwner();
   for (const url of urls) await uploadBytes(await world.proxyClient(url, other), 100_000);
+});
+
+test.each(['total quota', 'disk'])('giving up a file that another pseudonym keeps earns no room in the %s', async (resource) => {
+  if (resource === 'disk') simulateDisk(GIB + 10e6);
+  const limits = { overheadBytes: 0, freeBytesMin: GIB, totalBytesMax: resource === 'disk' ? GIB : 10e6 };
+  const { url } = await world.startProxy({ limits });
+  const keys = newOwner();
+  const [first, second] = [await world.proxyClient(url, newOwner()), await world.proxyClient(url, keys)];
+  const file = newFile(((await first.limits())?.freeBytes ?? 0) - 40_000);
+  for (const client of [first, second]) await client.uploadCiphertext(file);
+  for (const client of [first, second]) await uploadBytes(client, 80_000);
+
+  const request = { method: 'DELETE', url: `${url}/v1/ciphertexts/${file.sha256.slice(2)}`, headers: {}, body: new Uint8Array() };
+  const headers = await signRequest(request, pseudonymSigner(keys), world.clock, systemRandom);
+  expect((await fetch(request.url, { method: 'DELETE', headers })).status).toBe(204);
+  expect(await codeOf(uploadBytes(second, 2e6))).toBe('PROXY_QUOTA_EXCEEDED');
+  await uploadBytes(second, 10_000);
 });
 
 test("nothing that a member stores takes the chain's reserve", async () => {

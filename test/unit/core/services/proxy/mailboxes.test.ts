@@ -1,6 +1,6 @@
 /** Tests what a storage node accepts into a mailbox, whom it lets read, and how nodes copy mailboxes. */
 
-import { rmSync } from 'node:fs';
+import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
@@ -159,6 +159,19 @@ describe('a storage node', () => {
     expect(await codeOf(node.put(guest, {}, second))).toBe('PROXY_QUOTA_EXCEEDED');
     await node.put(opener, { box: boxOf(5000), rules: closed });
     await node.put(guest, {}, second);
+  });
+
+  test('returns the room of removed letters to the disk', async () => {
+    const { addNode, opener, guest } = await mailboxScene();
+    const node = await addNode('only');
+    const fileBytes = () => {
+      node.alter('PRAGMA wal_checkpoint');
+      return statSync(join(node.home, 'proxy.sqlite')).size;
+    };
+    await node.put(guest, { box: boxOf(200_000) });
+    const before = fileBytes();
+    await node.put(opener, { rules: closed });
+    expect(fileBytes()).toBeLessThan(before - 200_000);
   });
 
   test("takes no letter into the disk's reserve", async () => {

@@ -1,6 +1,6 @@
 /** Tests the slots of real storage nodes through a member's functions, on an in-memory chain. */
-import { randomBytes } from 'node:crypto';
-import { statSync } from 'node:fs';
+import { hash, randomBytes } from 'node:crypto';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
@@ -12,6 +12,7 @@ import { DAY_MS } from '../../../../../core/base/durations.ts';
 import { boxOverheadBytes } from '../../../../../core/crypto/message-box.ts';
 import { SlotNode } from '../../../../../core/services/member/market/slot-node.ts';
 import { deleteSlot, fetchSlot, listSlots, putSlot } from '../../../../../core/services/member/market/slots.ts';
+import { readFootprints } from '../../../../../core/services/proxy/footprint.ts';
 import type { ProxyConfig } from '../../../../../core/services/proxy/proxy.ts';
 import { SlotStore } from '../../../../../core/services/proxy/slot-store.ts';
 import { entityRoles } from '../../../../../core/sharing/chain/chain-reader.ts';
@@ -139,6 +140,30 @@ test.each([
   expect(await codeOf(channel.put({}, randomBytes(bytes)))).toBe('SLOTS_FULL');
   await channel.put(status, randomBytes(bytes));
   await tradeKey(await enrol()).put();
+});
+
+test("a sender's messages and files share one part of the total quota", async () => {
+  const { channel, customer, tradeKey, enrol } = await startScene({ totalBytesMax: 1e6 });
+  await channel.put({}, randomBytes(700_000));
+  const content = randomBytes(300_000);
+  const file = { path: join(world.folder, 'file'), bytes: content.length, sha256: toHex(hash('sha256', content, 'buffer')) };
+  writeFileSync(file.path, content);
+  expect(await codeOf(customer.client.uploadCiphertext(file))).toBe('PROXY_QUOTA_EXCEEDED');
+  await tradeKey(await enrol()).put();
+});
+
+test("the operator sees waiting messages in their sender's usage", async () => {
+  const { channel, customer } = await startScene();
+  await channel.put({}, randomBytes(5000));
+  expect(readFootprints(join(world.folder, 'node-0'))).toEqual([{ owner: customer.address, bytes: 5000 + 1024, isFreed: 0 }]);
+});
+
+test.each(['deleted', 'replaced'])('the disk gets the room of a %s message back before its sender can use it again', async (way) => {
+  const { channel, customer } = await startScene();
+  await channel.put({ name: nameOf(1) }, new Uint8Array(36 * PIECE_BYTES));
+  if (way === 'replaced') await channel.put({ name: nameOf(1) });
+  else await deleteSlot(customer.home, 0, (await customer.list())[0] as ListedSlot);
+  expect(statSync(join(world.folder, 'node-0', 'slots.sqlite')).size).toBeLessThan(24 * PIECE_BYTES);
 });
 
 test("takes nothing from the disk's reserve", async () => {
