@@ -1,10 +1,14 @@
 /** A maker that also hosts the network tries to get more than its customer has agreed to. The tests build on each other. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openForBackup, restoreBackup, saveBackup } from '../../../core/services/backup/backup.ts';
 import { unlockMemberHome } from '../../../core/services/member/home/home-opening.ts';
+import { mailboxOf } from '../../../core/services/member/market/fleet-letters.ts';
+import { sendLetter } from '../../../core/services/member/market/mailboxes.ts';
 import { withCommandProgram } from '../../../core/services/member/program/command-program.ts';
 import { requireListing } from '../../../core/services/member/selling/listings/own-listings.ts';
+import { readFleetInvitation } from '../../../core/sharing/fleets/invitation.ts';
+import { sealMakerLetter } from '../../../core/sharing/fleets/letters.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
 import { hideVersions, listingDatabases } from '../../kit/feeds/forging-operator.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
@@ -159,4 +163,15 @@ test('a fleet that is named after the id of an invitation does not keep the cust
   await invite(supplyId);
   await acme.cli('fleet', 'supply', fileOf(supplyId));
   expect(await acme.cli('fleet', 'supplied', 'end', supplyId, '--all')).toMatchObject({ fleet: 'raw', machines: [{ state: 'ended' }] });
+});
+
+test('a machine ends if the maker claims that somebody else has taken its invitation', async () => {
+  const { supplyId } = await supply('presses', 'press1', '--accept-changes');
+  const { fleet, template } = readFleetInvitation(readFileSync(fileOf('presses'), 'utf8'));
+  const openHome = await unlockMemberHome({ home: maker.home, lock });
+  const letter = { version: 1 as const, bound: fleet.maker, secondUses: [], isWithdrawn: false, template, machinesMax: 20, decisions: [] };
+  const box = await sealMakerLetter(openHome.random, fleet, letter);
+  await sendLetter(openHome, 0, mailboxOf(fleet), box).finally(() => openHome.close());
+  const view = (await acme.cli('fleet', 'supplied', 'list')).find((each: { supplyId: string }) => each.supplyId === supplyId);
+  expect(view).toMatchObject({ state: 'taken', machines: [{ state: 'ended' }] });
 });

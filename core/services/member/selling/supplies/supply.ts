@@ -130,10 +130,10 @@ export class Supply {
     if (!isMember) return PAUSE_MS.joining;
     const isStored = this.record.letter.isWithdrawn || (await this.#lastRead.get(marker, () => this.#read()));
     const { letter, machines, viaDelegate } = this.record;
-    if (letter.isWithdrawn) {
+    // A customer who is shut out is told that its machines cannot join. They must end, because the maker could go on receiving them.
+    if (letter.isWithdrawn || isShutOut(letter, this.customer))
       for (const machine of machines) if ((await this.stateOfMachine(machine)) !== 'ended') await this.end(machine, caller);
-      return null;
-    }
+    if (letter.isWithdrawn) return null;
     // If someone else has used the invitation first, we keep writing our letter until the maker has noticed this second use.
     const isSeen = letter.secondUses.includes(this.customer) || letter.secondUses.length === SECOND_USES_MAX;
     if (viaDelegate || (isShutOut(letter, this.customer) && isSeen)) return PAUSE_MS.running;
