@@ -1,9 +1,12 @@
 /** Tests the format of a status message, and when a customer sends one early. */
+import { sha256 } from 'ethers/crypto';
+import { hashMessage } from 'ethers/hash';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { concatBytes, fromHex, toHex } from '../../../../../core/base/bytes.ts';
+import { concatBytes, fromHex, type Hex, toHex, utf8 } from '../../../../../core/base/bytes.ts';
 import { pseudonymKeys, storedSeed } from '../../../../../core/crypto/key-derivation.ts';
 import { sealBox } from '../../../../../core/crypto/message-box.ts';
+import { signDigest } from '../../../../../core/sharing/chain/signatures.ts';
 import { PIECE_BYTES } from '../../../../../core/sharing/channels/slots.ts';
 import {
   type ColumnStatus,
@@ -15,6 +18,7 @@ import {
 } from '../../../../../core/sharing/channels/status.ts';
 import { hasNews } from '../../../../../core/sharing/channels/status-rules.ts';
 import { boxKeyOf, invitationIdOf } from '../../../../../core/sharing/fleets/invitation.ts';
+import { derived } from '../../../../../core/sharing/listings/listing.ts';
 import { seededRandom } from '../../../../kit/runner/seeded-random.ts';
 
 const random = seededRandom('status');
@@ -23,6 +27,7 @@ const maker = newAccount();
 const customer = newAccount();
 const key = toHex(random.bytes(32));
 const invitation = { key, maker: maker.address, boxKey: toHex(boxKeyOf(maker, key).publicKey) };
+const label = { purpose: 'fleet-status', context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(customer.address)) } as const;
 const atMs = 1e13 - 1;
 const shareId = toHex(random.bytes(8));
 
@@ -58,12 +63,27 @@ test('the largest status fits into a slot', async () => {
 
 test('refuses a status with another signature, and arbitrary bytes', async () => {
   expect(await open(await sealStatus(random, { ...newAccount(), address: customer.address }, invitation, statusOf(), 1))).toBeNull();
-  const label = { purpose: 'fleet-status', context: concatBytes(fromHex(invitationIdOf(invitation)), fromHex(customer.address)) } as const;
   const isRefused = fc.asyncProperty(fc.uint8Array({ maxLength: 200, size: 'max' }), async (bytes) => {
     expect(await open(bytes)).toBeNull();
     expect(await open(await sealBox(random, fromHex(invitation.boxKey), label, bytes))).toBeNull();
   });
   await fc.assert(isRefused, { numRuns: 60 });
+});
+
+test('a customer that signs any JSON gets only a valid status through', async () => {
+  async function openSigned(value: unknown) {
+    const json = utf8(JSON.stringify(value));
+    const signature = signDigest(customer, hashMessage(derived(fromHex(key), label.purpose, maker.address, sha256(json) as Hex)));
+    return open(await sealBox(random, fromHex(invitation.boxKey), label, concatBytes(fromHex(signature), json)));
+  }
+  const valid = statusOf(machine(numbers(1)));
+  expect(await openSigned(valid)).toEqual(valid);
+
+  const isValidOrRefused = fc.asyncProperty(fc.jsonValue(), async (junk) => {
+    const damaged = [junk, { ...valid, atMs: junk }, { ...valid, machines: [junk] }, statusOf(machine(numbers(junk as number)))];
+    for (const status of damaged) expect(statusSchema.nullable().safeParse(await openSigned(status)).success).toBe(true);
+  });
+  await fc.assert(isValidOrRefused, { numRuns: 20 });
 });
 
 test.each([
