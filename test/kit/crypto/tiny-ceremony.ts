@@ -35,12 +35,15 @@ export async function writeAsPublic(powers: string, out: string): Promise<string
 
 function preloadFor(hash: string): string {
   return `
+    import { existsSync } from 'node:fs';
     import { basename, dirname, join } from 'node:path';
     import { pathToFileURL } from 'node:url';
     if (process.argv[1]?.endsWith('ceremony-process.ts')) {
       const program = pathToFileURL(process.argv[1]);
       const { Constraints } = await import(new URL('constraints.ts', program));
-      const { publicFiles } = await import(new URL('../../sharing/public-files.ts', program));
+      // Released programs have this file one folder higher.
+      const places = ['network/', ''].map((folder) => new URL('../../sharing/' + folder + 'public-files.ts', program));
+      const { publicFiles } = await import(places.find(existsSync));
       const { read } = Constraints;
       Constraints.read = (path) => read(join(import.meta.dirname, basename(dirname(path)) + '.r1cs'));
       publicFiles.push({ power: ${POWER}, algorithm: 'sha256', hash: '${hash}' });
