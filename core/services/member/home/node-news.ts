@@ -2,6 +2,7 @@
  * The latest news of each company's node, by which a resting member's polls skip their requests (docs/spec/resting.md).
  * A *marker* is a text that changes when something must be read again. It is undefined without recent news, and the poll then runs.
  */
+import type { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import type { Clock } from '../../../base/ports.ts';
 import type { Network } from '../../../sharing/network/network-file.ts';
 import { type Markers, type News, ROLE_TIMEOUT_MS } from '../../../sharing/nodes/news.ts';
@@ -133,4 +134,10 @@ export class LastRead<Result = void> {
     this.#last = { marker, atMs: this.#clock.nowMs(), result };
     return result;
   }
+}
+
+/** Takes the nodes' news as evidence, and returns whether it shows that the index has the newest block. */
+export function adoptNews({ news, index }: { readonly news: NodeNews; readonly index: ChainIndex }): boolean {
+  const head = news.commonHead(index.provider.urls);
+  return head !== undefined && index.confirmHead(head);
 }

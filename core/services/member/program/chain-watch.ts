@@ -8,7 +8,7 @@ import type { Topic } from '../../../operations/shapes.ts';
 import type { ChainChanges } from '../../../sharing/chain/chain-index.ts';
 import { type NextRun, RECHECK_MS, type Task } from '../../scheduler/task.ts';
 import { fetchNewerNetwork } from '../home/home-opening.ts';
-import { LastRead } from '../home/node-news.ts';
+import { adoptNews, LastRead } from '../home/node-news.ts';
 import type { OpenHome } from '../home/open-home.ts';
 import { type MemberContext, ownTopics } from '../work/member-context.ts';
 import { Notices } from './trade-notices.ts';
@@ -58,12 +58,6 @@ export function watchChain(member: MemberContext): Task {
     scheduler.retryTransient();
   }
 
-  /** Takes the nodes' news as evidence, and returns whether it shows that the index has the newest block. */
-  function adoptNews(): boolean {
-    const head = news.commonHead(index.provider.urls);
-    return head !== undefined && index.confirmHead(head);
-  }
-
   async function readChain(): Promise<void> {
     readMs = clock.nowMs();
     await index.catchUp().catch((error: unknown) => {
@@ -75,7 +69,7 @@ export function watchChain(member: MemberContext): Task {
 
   async function poll(): Promise<NextRun> {
     scheduler.checkClock();
-    await lastPoll.getUnless(!agenda.hasWork && adoptNews(), readChain);
+    await lastPoll.getUnless(!agenda.hasWork && adoptNews(openHome), readChain);
     agenda.wakeOverdue(Math.max(index.status().blockSeconds ?? 0, Math.floor(clock.nowMs() / 1000)));
 
     if (tasks.outbox.status.state !== 'waiting' || (await openHome.outbox.pending()).length === 0) outboxFineMs = clock.nowMs();
@@ -108,7 +102,7 @@ export function watchChain(member: MemberContext): Task {
   // The poll does not back off, because all other tasks learn from it that the chain is back.
   const task = scheduler.add({ name: 'chain', run: poll, retryMs: pauseMs, topics: ['network'], isInterruptible: true });
   news.onChange(() => {
-    if (!adoptNews()) task.wake(Math.max(0, readMs + pauseMs() - clock.nowMs()));
+    if (!adoptNews(openHome)) task.wake(Math.max(0, readMs + pauseMs() - clock.nowMs()));
   });
   news.watch(
     () => news.confirmsNetworkFile,

@@ -30,6 +30,7 @@ import { type SaleWork, saleDocument } from '../../../../sharing/trade/offer-wor
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
 import { requireVersion2Dataset } from '../../data/terms-of-use.ts';
 import { newestListing, type StoredListing } from '../../home/listing-records.ts';
+import { adoptNews } from '../../home/node-news.ts';
 import { requirePublishedRequest } from '../../market/requests/published-requests.ts';
 import { fundShare } from '../../market/shares/coins.ts';
 import { requireSealingJudges } from '../../market/shares/sealing-judges.ts';
@@ -104,8 +105,10 @@ export class Responder {
    * @throws AppError `CHAIN_UNREACHABLE`
    */
   async round(listings: readonly StoredListing[], mayOffer: (stored: StoredListing) => boolean): Promise<Map<Hex, Findings>> {
-    const { openHome, closing } = this.#member;
-    const round = await openHome.index.reading(() => this.#readRound(listings));
+    const { openHome, closing, agenda } = this.#member;
+    // Most rounds only repeat the last one. A block that the news has not told of yet starts another round.
+    const isResting = !agenda.hasWork && adoptNews(openHome);
+    const round = await openHome.index.reading(() => this.#readRound(listings), isResting ? { freshMs: Infinity } : {});
     const all = new Map<Hex, Findings>();
     for (const stored of listings) {
       const findings: Findings = { error: undefined, unadmitted: [], state: '' };
