@@ -12,11 +12,14 @@ export const feedRoute = (name: string) => `/feeds/feed/${routePart(name)}`;
 /** A new feed can take the name of an ended one, so an ended feed is opened by the id of its listing. */
 export const routeOfFeed = ({ name, listingId, state }: Pick<FeedView, 'name' | 'listingId' | 'state'>) =>
   feedRoute(state === 'ended' ? listingId : name);
-export const fleetRoute = (name: string) => `/received/fleet/${routePart(name)}`;
+export const newFleetRoute = '/fleets/new';
+export const fleetRoute = (name: string) => `/fleets/own/${routePart(name)}`;
+export const fleetMachineRoute = (fleet: string, machine: string) => `${fleetRoute(fleet)}/${routePart(machine)}`;
 /**
  * Returns the route of the page on which a customer supplies machines to a maker's fleet, given the invitation's id or the fleet's name.
  */
-export const supplyRoute = (supply: string) => `/shares/fleet/${routePart(supply)}`;
+export const supplyRoute = (supply: string) => `/fleets/supplied/${routePart(supply)}`;
+export const suppliedMachineRoute = (supply: string, listingId: string) => `${supplyRoute(supply)}/${listingId}`;
 export const shareRoute = (shareId: string, side: AboutView['side']) => `/shares/${side === 'owner' ? '' : 'received/'}${shareId}`;
 
 /** Returns the route of the screen that shows an item. Owners and buyers have different screens. */

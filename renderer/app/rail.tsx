@@ -26,7 +26,8 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   const due = useDecisionsDue(trader);
   const sharesDue = useSharesDue();
   const countOf = ({ name, group }: Screen) => {
-    if (name === 'shares') return sharesDue.length;
+    if (name === 'shares' || name === 'fleets')
+      return sharesDue.filter(({ route }) => screenOf(route)?.name === name).length + (due[name] ?? 0);
     if (name === 'members') return applications;
     if (name === 'authorities') return proposals;
     return group === 'bottom' || group === 'operate'

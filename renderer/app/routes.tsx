@@ -8,6 +8,7 @@ import {
   BookOpen,
   Coins,
   Database,
+  Factory,
   FileSearch,
   Gauge,
   History,
@@ -57,6 +58,7 @@ function screen(name: string, group: RouteGroup, icon: LucideIcon, path = `/${na
 export const screens: readonly Screen[] = [
   screen('home', 'top', House, '/'),
   screen('shares', 'top', Share2),
+  screen('fleets', 'top', Factory),
   screen('datasets', 'own', Database),
   screen('feeds', 'own', Activity),
   screen('open-requests', 'own', ListChecks, '/open-requirements'),

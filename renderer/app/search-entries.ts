@@ -30,9 +30,9 @@ import { useRequestText } from '../features/open-requests/request-text.tsx';
 import { onlyRole } from '../features/people/only-role.ts';
 import { receivedName } from '../features/received/received-name.ts';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
-import { useSupplies } from '../features/shares/use-shares.ts';
+import { supplyOfFeed, useSupplies } from '../features/shares/use-shares.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
-import { fleetRoute, routeOfFeed, sourceRoute, supplyRoute } from './item-routes.ts';
+import { fleetMachineRoute, fleetRoute, routeOfFeed, sourceRoute, suppliedMachineRoute, supplyRoute } from './item-routes.ts';
 import { operatorPath, screensFor } from './routes.tsx';
 import { useSetUpEntries } from './set-up-entries.ts';
 import { useApp } from './state.tsx';
@@ -161,19 +161,24 @@ function useFeedResults(search: string): { readonly sections: SearchSections; re
   const sources = useCall('source.list', {}, as('owner'));
   const subscriptions = useCall('subscription.list', { withoutFleets: true }, as('consumer'));
   const fleets = useCall('fleet.list', {}, as('consumer'));
+  const supplies = useSupplies().all;
+  const ownFeeds = feeds.data?.filter((feed) => !supplyOfFeed(supplies, feed));
   const machines = useMachineEntries(search === '' ? [] : (fleets.data ?? []));
   const found = <Item>(items: readonly Item[] | undefined, entryOf: (item: Item) => SearchEntry) =>
     (items ?? []).map(entryOf).filter(({ label, detail }) => matches(search, label, detail));
   return {
     sections: {
-      feeds: found(feeds.data, (feed) => ({
+      feeds: found(ownFeeds, (feed) => ({
         label: feed.name,
         detail: feed.columns.map(({ title }) => title).join(', '),
         icon: Activity,
         to: routeOfFeed(feed),
       })),
       sources: found(sources.data, ({ name, address }) => ({ label: name, detail: address, icon: Cable, to: sourceRoute(name) })),
-      fleets: found(fleets.data, ({ name }) => ({ label: name, icon: Factory, to: fleetRoute(name) })),
+      fleets: [
+        ...found(fleets.data, ({ name }) => ({ label: name, icon: Factory, to: fleetRoute(name) })),
+        ...found(supplies, ({ fleet, supplyId }) => ({ label: fleet, icon: Factory, to: supplyRoute(supplyId) })),
+      ],
       machines: found(machines.entries, (entry) => entry),
       subscriptions: found(subscriptions.data, ({ title, conditions, subscriptionId }) => ({
         label: title,
@@ -198,11 +203,11 @@ function useMachineEntries(fleets: readonly { readonly name: string }[]) {
       label: name,
       detail: customer === null ? fleet.name : `${fleet.name} · ${customer}`,
       icon: Cog,
-      to: subscriptionId === null ? fleetRoute(fleet.name) : `/subscriptions/${subscriptionId}`,
+      to: subscriptionId === null ? fleetRoute(fleet.name) : fleetMachineRoute(fleet.name, name),
     })),
   );
   const supplied = supplies.all.flatMap(({ supplyId, fleet, machines }) =>
-    machines.map(({ name }) => ({ label: name, detail: fleet, icon: Cog, to: supplyRoute(supplyId) })),
+    machines.map(({ name, listingId }) => ({ label: name, detail: fleet, icon: Cog, to: suppliedMachineRoute(supplyId, listingId) })),
   );
   return { entries: [...collected, ...supplied], isLoading: [supplies, ...results].some(({ isLoading }) => isLoading) };
 }

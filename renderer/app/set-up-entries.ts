@@ -2,7 +2,7 @@
 import { Activity, Archive, Cable, Factory, FolderOpen, MailOpen, Share2, UserPlus } from 'lucide-react';
 import { openInvitation } from '../features/shares/use-shares.ts';
 import { toastError } from '../ui/index.ts';
-import { machineRoute } from './item-routes.ts';
+import { machineRoute, newFleetRoute } from './item-routes.ts';
 import { useTexts } from './texts.ts';
 import { useOperated, useTrader } from './trader.ts';
 
@@ -17,8 +17,8 @@ export function useSetUpEntries() {
     { label: t('action.shareFile'), icon: Share2, to: '/datasets/import/share' },
     { label: t('watched-folder:title'), icon: FolderOpen, to: '/datasets/watched' },
   ];
-  const forBuyer = [{ label: t('fleets:new'), icon: Factory, to: '/received/new-fleet' }];
   const forMember = [
+    { label: t('fleets:new'), icon: Factory, to: newFleetRoute },
     { label: t('shares:open'), icon: MailOpen, to: () => void openInvitation().catch(toastError) },
     { label: t('settings:backup.save'), icon: Archive, to: '/settings/backup' },
   ];
@@ -26,10 +26,5 @@ export function useSetUpEntries() {
     { label: t('members:invite.title'), icon: UserPlus, to: '/members/invite' },
     { label: t('network:backup'), icon: Archive, to: '/overview' },
   ];
-  return [
-    ...(trader?.roles.includes('owner') ? forOwner : []),
-    ...(trader?.roles.includes('consumer') ? forBuyer : []),
-    ...(trader === null ? [] : forMember),
-    ...(isOperator ? forOperator : []),
-  ];
+  return [...(trader?.roles.includes('owner') ? forOwner : []), ...(trader === null ? [] : forMember), ...(isOperator ? forOperator : [])];
 }

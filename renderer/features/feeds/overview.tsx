@@ -4,16 +4,17 @@
  */
 import { Activity, Plus } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation } from 'wouter';
+import { Redirect, useLocation } from 'wouter';
 import { roundsToZero } from '../../../core/base/coins.ts';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import { useCall } from '../../api/client.ts';
 import { useDialogRoute } from '../../app/dialog-route.ts';
-import { machineRoute, sourceRoute } from '../../app/item-routes.ts';
+import { machineRoute, sourceRoute, suppliedMachineRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { Button, EmptyState, LinkButton, ListHeader, ListPane, Query, Row, SplitView, Stack } from '../../ui/index.ts';
 import { SampleStart } from '../listings/sample-start.tsx';
+import { supplyOfFeed, useSupplies } from '../shares/use-shares.ts';
 import { type AddedSource, AddSource } from './add-source.tsx';
 import { FeedDetail } from './feed-detail.tsx';
 import { FeedTable, SourceTable } from './overview-tables.tsx';
@@ -33,6 +34,9 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   const sources = useCall('source.list', {}, { everyMs: SOURCE_REFRESH_MS });
   const feed = view === 'feed' ? feedNamed(feeds.data ?? [], name) : undefined;
   const source = view === 'sources' ? sources.data?.find((each) => each.name === name) : undefined;
+  const supplies = useSupplies().all;
+  const supply = feed && supplyOfFeed(supplies, feed);
+  if (feed && supply) return <Redirect to={suppliedMachineRoute(supply.supplyId, feed.listingId)} replace />;
   const close = () => navigate('/feeds');
   const added = async (newSource: AddedSource) => {
     setWithToken(newSource);
@@ -70,7 +74,7 @@ export function Overview({ view, name }: { readonly view: string | undefined; re
   );
   const tables = (
     <Stack gap={8}>
-      <Query result={feeds}>{(all) => <FeedTable feeds={all} search={search} />}</Query>
+      <Query result={feeds}>{(all) => <FeedTable feeds={all.filter((each) => !supplyOfFeed(supplies, each))} search={search} />}</Query>
       <Query result={sources}>{(all) => <SourceTable sources={all} search={search} />}</Query>
     </Stack>
   );

@@ -4,7 +4,8 @@ export const errorReference = 'docs/errors.md';
 /** A page also applies to the routes below its route, unless they have their own entry. */
 const pageByRoute: Readonly<Record<string, string>> = {
   '/shares': 'docs/manual/share.md',
-  '/shares/fleet': 'docs/manual/machine-to-maker.md',
+  '/fleets': 'docs/manual/fleets.md',
+  '/fleets/supplied': 'docs/manual/machine-to-maker.md',
   '/datasets': 'docs/manual/import.md',
   '/datasets/import/share': 'docs/manual/share.md',
   '/feeds': 'docs/manual/feeds.md',
@@ -16,7 +17,6 @@ const pageByRoute: Readonly<Record<string, string>> = {
   '/catalogue': 'docs/manual/buy.md',
   '/requirements': 'docs/manual/buy.md',
   '/received': 'docs/manual/buy.md',
-  '/received/fleet': 'docs/manual/fleets.md',
   '/subscriptions': 'docs/manual/subscribe.md',
   '/activity': 'docs/manual/buy.md',
   '/settings/backup': 'docs/manual/back-up.md',

@@ -5,6 +5,7 @@
 import type { ListingBuyerView } from '../../../core/operations/listings.ts';
 import type { ProfileView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
+import { supplyOfFeed, useSupplies } from '../shares/use-shares.ts';
 
 const asking = (buyers: readonly ListingBuyerView[]) => buyers.filter(({ state }) => state === 'asking').length;
 
@@ -25,9 +26,17 @@ export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<str
   // If a feed is in trouble only because of its source, count the problem once, for the source.
   const troubled = entries.filter(({ health }) => health.needsAttention && health.cause !== 'source');
   const subscriptions = troubled.filter(({ about }) => about.kind === 'subscription').length;
+  const supplies = useSupplies().all;
+  const machineIds = feeds.filter((feed) => supplyOfFeed(supplies, feed)).flatMap(({ name, listingId }) => [name, listingId]);
+  const machines = troubled.filter(({ about }) => about.kind === 'feed' && machineIds.includes(about.id)).length;
   return {
     datasets: asking(listings.flatMap(({ buyers }) => buyers)),
-    feeds: troubled.length - subscriptions + asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
-    received: subscriptions + fleets.filter(({ needAttention }) => needAttention > 0).length,
+    feeds:
+      troubled.length -
+      subscriptions -
+      machines +
+      asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
+    received: subscriptions,
+    fleets: machines + fleets.filter(({ needAttention }) => needAttention > 0).length,
   };
 }

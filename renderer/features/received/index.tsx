@@ -1,22 +1,19 @@
 /**
  * The "Purchases" screen, which lists all data that a buyer has received or is waiting for. The route selects the detail pane: a received
- * dataset, an order from the catalogue, a subscription to a machine's readings, or a fleet, which collects many machines in one table.
+ * dataset, an order from the catalogue, or a subscription to a feed. The subscription of a fleet's machine opens under Fleets.
  */
-import type { UseQueryResult } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { useLocation, useRoute } from 'wouter';
-import { roundsToZero } from '../../../core/base/coins.ts';
+import { Redirect, useLocation, useRoute } from 'wouter';
 import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
-import { fleetRoute } from '../../app/item-routes.ts';
+import { fleetMachineRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
-import { textOfPart } from '../../model/route-part.ts';
-import { DetailPane, Query, SplitView } from '../../ui/index.ts';
-import { FleetDetail } from '../fleets/fleet-detail.tsx';
+import { DetailPane, SplitView } from '../../ui/index.ts';
 import { OrderDetail } from '../listings/orders.tsx';
 import { Protection } from '../protection/protection.tsx';
 import { FoundDetail } from '../subscriptions/found-detail.tsx';
 import { SubscriptionDetail } from '../subscriptions/subscription-detail.tsx';
+import { LoadingPane } from './loading-pane.tsx';
 import { PurchaseList } from './purchase-list.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 import { receivedName } from './received-name.ts';
@@ -24,13 +21,14 @@ import { receivedName } from './received-name.ts';
 /** Subscriptions are polled, because no event reports that a delivery period has ended. */
 const REFRESH_MS = 15_000;
 
-/** Routes: `/received/:offerId?/:tab?`, `/received/order/:requestId`, `/received/fleet/:name` and `/subscriptions/:subscriptionId?`. */
+/** Routes: `/received/:offerId?/:tab?`, `/received/order/:requestId` and `/subscriptions/:subscriptionId?`. */
 export default function Purchases() {
   const [, navigate] = useLocation();
   const subscribed = useSubscription();
   const fleet = subscribed.subscription?.fleet;
-  const close = () => navigate(fleet ? fleetRoute(fleet.name) : '/received');
+  const close = () => navigate('/received');
   const { label, detail } = useDetail(subscribed, close);
+  if (fleet) return <Redirect to={fleetMachineRoute(fleet.name, fleet.machine)} replace />;
   return <SplitView list={<PurchaseList />} detail={detail} detailLabel={label} onClose={close} />;
 }
 
@@ -56,10 +54,8 @@ function useDetail(
   const ofProtection = useTexts('protection');
   const { id: offerId, tab } = useRoute('/received/:id/:tab?')[1] ?? {};
   const requestId = useRoute('/received/order/:id')[1]?.id;
-  const fleet = textOfPart(useRoute('/received/fleet/:name')[1]?.name);
   const sought = useCall('received.list', { offerId: offerId ?? '0' }, { enabled: offerIdText.safeParse(offerId).success });
   const received = sought.data?.items.find((each) => each.offerId === offerId);
-  if (fleet) return { label: fleet, detail: <Fleet key={fleet} name={fleet} onClose={onClose} /> };
   if (received) return { label: receivedName(received), detail: <ReceivedDetail key={offerId} received={received} onClose={onClose} /> };
   if (requestId) return { label: t('kind.order'), detail: <OrderDetail key={requestId} requestId={requestId} onClose={onClose} /> };
   if (offerId && tab === 'protection' && sought.isSuccess) {
@@ -82,23 +78,5 @@ function useDetail(
     return { label, detail };
   }
   if (found) return { label, detail: <FoundDetail key={subscriptionId} found={found} onClose={onClose} /> };
-  return { label, detail: subscriptionId && <Loading title={label} result={alone} onClose={onClose} /> };
-}
-
-function Fleet({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
-  const result = useCall('fleet.get', { name }, { everyMs: REFRESH_MS });
-  if (result.data === undefined) return <Loading title={name} result={result} onClose={onClose} />;
-  return (
-    <UsesCoins value={result.data.budget !== '0' || !roundsToZero(result.data.spent)}>
-      <FleetDetail fleet={result.data} error={result.error} onClose={onClose} />
-    </UsesCoins>
-  );
-}
-
-function Loading({ result, ...pane }: { readonly title: string; readonly result: UseQueryResult; readonly onClose: () => void }) {
-  return (
-    <DetailPane wide {...pane}>
-      <Query result={result}>{() => null}</Query>
-    </DetailPane>
-  );
+  return { label, detail: subscriptionId && <LoadingPane title={label} result={alone} onClose={onClose} /> };
 }

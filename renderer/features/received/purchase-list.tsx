@@ -1,16 +1,14 @@
 /**
- * The table of the "Purchases" screen. It lists a buyer's open orders, fleets (many machines in one table), subscriptions and received
- * datasets, in that order. Orders that have ended without data come last.
+ * The table of the "Purchases" screen. It lists a buyer's open orders, subscriptions and received datasets, in that order.
+ * Orders that have ended without data come last.
  */
-import { Factory, PackageOpen } from 'lucide-react';
+import { PackageOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import { useCall } from '../../api/client.ts';
-import { useDialogRoute } from '../../app/dialog-route.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
-  Button,
   type DataColumn,
   DataTable,
   EmptyState,
@@ -26,7 +24,6 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { NewFleetDialog } from '../fleets/new-fleet.tsx';
 import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { joinedPage } from './joined-page.ts';
 import { type PurchaseRow, usePurchaseRows } from './purchase-rows.tsx';
@@ -43,18 +40,15 @@ export function PurchaseList() {
   const [offset, setOffset] = useState(0);
   const nameOf = usePersonName();
   const columns = useColumns();
-  const { ofFleet, ofOrder, ofReceived, ofSubscription } = usePurchaseRows();
+  const { ofOrder, ofReceived, ofSubscription } = usePurchaseRows();
   const subscriptions = useCall('subscription.list', { withoutFleets: true });
-  const fleets = useCall('fleet.list', {});
   const found = useCall('subscription.found', {});
   const orders = useCall('order.list', { withoutData: true });
 
   const isMatch = ({ title, origin, owner }: PurchaseRow) => matches(query, title, origin, owner ? nameOf(owner, 'owner') : '');
   const ordered = orders.data?.items ?? [];
   const subscribed = [...(subscriptions.data ?? []), ...(found.data ?? [])];
-  const head = [...ordered.filter(isOpen).map(ofOrder), ...(fleets.data ?? []).map(ofFleet), ...subscribed.map(ofSubscription)].filter(
-    isMatch,
-  );
+  const head = [...ordered.filter(isOpen).map(ofOrder), ...subscribed.map(ofSubscription)].filter(isMatch);
   const tail = ordered
     .filter((order) => !isOpen(order))
     .map(ofOrder)
@@ -72,8 +66,8 @@ export function PurchaseList() {
   };
   const header = (
     <>
-      <ListHeader title={t('title')} action={<NewFleet />} search={{ label: t('search'), value: query, onChange: search }} />
-      <ErrorPanel error={subscriptions.error ?? fleets.error ?? orders.error} compact />
+      <ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: search }} />
+      <ErrorPanel error={subscriptions.error ?? orders.error} compact />
       {found.isError && (
         <Text size="small" tone="quiet">
           {ofSubscriptions('found.unknown')}
@@ -93,26 +87,11 @@ export function PurchaseList() {
             rowKey={({ route }) => route}
             selected={path}
             onOpen={({ route }) => navigate(route)}
-            empty={
-              subscriptions.isLoading || fleets.isLoading || orders.isLoading ? <Skeleton /> : <NoPurchase isSearching={query !== ''} />
-            }
+            empty={subscriptions.isLoading || orders.isLoading ? <Skeleton /> : <NoPurchase isSearching={query !== ''} />}
           />
         )}
       </Query>
     </ListPane>
-  );
-}
-
-function NewFleet() {
-  const t = useTexts('fleets');
-  const [isOpen, setOpen] = useDialogRoute('/received/new-fleet');
-  return (
-    <>
-      <Button icon={<Factory />} onPress={() => setOpen(true)}>
-        {t('new')}
-      </Button>
-      {isOpen && <NewFleetDialog onClose={() => setOpen(false)} />}
-    </>
   );
 }
 

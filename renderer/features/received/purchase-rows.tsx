@@ -1,16 +1,13 @@
 /**
- * The table of a buyer's purchases mixes four kinds of entries: fleets of machines, subscriptions, orders from the catalogue, and received
- * datasets. This file converts each kind to a common row.
+ * The table of a buyer's purchases mixes three kinds of entries: subscriptions, orders from the catalogue, and received datasets.
+ * This file converts each kind to a common row.
  */
 import type { ReactNode } from 'react';
-import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
 import type { OrderView } from '../../../core/operations/listings.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
-import { fleetRoute } from '../../app/item-routes.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Badge, formatCount, StateBadge } from '../../ui/index.ts';
-import { FleetBadge } from '../fleets/fleet-badge.tsx';
 import { HealthBadge } from '../listings/health.tsx';
 import { useRequestTitle } from '../my-requests/request-text.ts';
 import { PaymentBadge } from './payment-badge.tsx';
@@ -29,19 +26,10 @@ export interface PurchaseRow {
 export function usePurchaseRows() {
   const t = useTexts('received');
   const ofSubscriptions = useTexts('subscriptions');
-  const ofFleets = useTexts('fleets');
   const language = useLanguage();
   const titleOf = useRequestTitle();
   const notHere = <Badge>{ofSubscriptions('found')}</Badge>;
   return {
-    ofFleet: (fleet: FleetSummaryView): PurchaseRow => ({
-      route: fleetRoute(fleet.name),
-      title: fleet.name,
-      origin: ofFleets('fleet'),
-      owner: null,
-      size: ofFleets('machines.count', { count: fleet.machineCount }),
-      state: <FleetBadge fleet={fleet} />,
-    }),
     ofSubscription: (entry: SubscriptionView | FoundSubscriptionView): PurchaseRow => ({
       route: `/subscriptions/${entry.subscriptionId}`,
       title: entry.title ?? ofSubscriptions('found.unnamed'),

@@ -1,15 +1,13 @@
 /**
- * The "Shares" screen. It lists three kinds of entries: shares, in which this profile gives data to one partner; invitations, through which
- * it receives data from others; and supplies, in which it sends its machines' readings to their maker's fleet.
+ * The "Shares" screen. It lists shares, in which this profile gives data to one partner, and invitations, through which it receives data
+ * from others. The share of a machine in a maker's fleet opens under Fleets.
  */
 import { useMutation } from '@tanstack/react-query';
 import { MailOpen, Share2 } from 'lucide-react';
 import { useState } from 'react';
-import { useLocation, useRoute } from 'wouter';
-import type { SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { Redirect, useLocation, useRoute } from 'wouter';
 import { supplyRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
-import { textOfPart } from '../../model/route-part.ts';
 import {
   Button,
   type DataColumn,
@@ -26,18 +24,13 @@ import {
 import styles from '../queue/queue.module.css';
 import { QueueCard } from '../queue/queue-list.tsx';
 import { useQueue } from '../queue/use-queue.ts';
-import { SupplyBadge, SupplyDetail } from '../supplies/supply-detail.tsx';
 import { type AnyShare, routeOfShare, ShareBadge, useShareFormat } from './facts.tsx';
 import { InvitationDetail } from './invitation-detail.tsx';
 import { Readers } from './readers.tsx';
 import { ShareDetail } from './share-detail.tsx';
 import { openInvitation, REFRESH_MS, supplyOfShare, useInvitation, useInvitations, useShares, useSupplies } from './use-shares.ts';
 
-type Entry = AnyShare | SupplyView;
-
-const routeOfEntry = (entry: Entry) => ('supplyId' in entry ? supplyRoute(entry.supplyId) : routeOfShare(entry));
-
-/** Routes: `/shares/:shareId?`, `/shares/received/:shareId` and `/shares/fleet/:supply`. */
+/** Routes: `/shares/:shareId?` and `/shares/received/:shareId`. */
 export default function Shares() {
   const t = useTexts('shares');
   const [path, navigate] = useLocation();
@@ -49,17 +42,16 @@ export default function Shares() {
     ({ kind, state, title, partner }) => kind === 'share' && state !== 'sent' && matches(search, title, partner ?? ''),
   );
   const opening = useMutation({ mutationFn: openInvitation });
-  const all = [...supplies.all, ...invitations.all, ...shares.all.filter((share) => !supplyOfShare(supplies.all, share))];
+  const all = [...invitations.all, ...shares.all.filter((share) => !supplyOfShare(supplies.all, share))];
   // The list omits invitations for the machines of a fleet, but a notification can link to one.
   // So the invitation in the route is loaded separately.
   const sought = useInvitation(useRoute('/shares/received/:id')[1]?.id ?? '');
-  const fleet = textOfPart(useRoute('/shares/fleet/:supply')[1]?.supply);
   const own = shares.all.find((share) => routeOfShare(share) === path);
-  const supply = own ? supplyOfShare(supplies.all, own) : supplies.all.find((each) => [each.supplyId, each.fleet].includes(fleet ?? ''));
-  const shown = supply ?? all.find((entry) => routeOfEntry(entry) === path) ?? sought;
+  const supply = own && supplyOfShare(supplies.all, own);
+  if (supply) return <Redirect to={supplyRoute(supply.supplyId)} replace />;
+  const shown = all.find((entry) => routeOfShare(entry) === path) ?? sought;
   const close = () => navigate('/shares');
-  const detail = (entry: Entry) => {
-    if ('supplyId' in entry) return <SupplyDetail key={path} supply={entry} onClose={close} />;
+  const detail = (entry: AnyShare) => {
     if ('with' in entry) return <ShareDetail key={path} share={entry} onClose={close} />;
     return <InvitationDetail key={path} invitation={entry} onClose={close} />;
   };
@@ -88,26 +80,18 @@ export default function Shares() {
   return <SplitView detailLabel={t('detail')} onClose={close} detail={shown && detail(shown)} list={list} />;
 }
 
-function ShareTable({ shares, search }: { readonly shares: readonly Entry[]; readonly search: string }) {
+function ShareTable({ shares, search }: { readonly shares: readonly AnyShare[]; readonly search: string }) {
   const t = useTexts('shares');
-  const ofSupplies = useTexts('supplies');
   const [path, navigate] = useLocation();
   const format = useShareFormat();
-  const shareRow = (share: AnyShare) => ({
+  const rows = shares.map((share) => ({
+    route: routeOfShare(share),
     title: share.title,
     party: 'with' in share ? t('to', { name: format.party(share) }) : t('from', { name: format.party(share) }),
     level: share.readers.level,
     price: format.price(share),
     badge: <ShareBadge share={share} />,
-  });
-  const supplyRow = (supply: SupplyView) => ({
-    title: supply.fleet,
-    party: ofSupplies('of', { name: supply.from ?? ofSupplies('maker') }),
-    level: 'partners' as const,
-    price: format.price({ price: '0', periodSeconds: null }),
-    badge: <SupplyBadge supply={supply} />,
-  });
-  const rows = shares.map((entry) => ({ route: routeOfEntry(entry), ...('supplyId' in entry ? supplyRow(entry) : shareRow(entry)) }));
+  }));
   const columns: readonly DataColumn<(typeof rows)[number]>[] = [
     { id: 'data', header: t('data'), width: '2fr', cell: ({ title, party }) => <TitleCell title={title}>{party}</TitleCell> },
     { id: 'readers', header: t('readers'), secondary: true, cell: ({ level }) => <Readers level={level} /> },

@@ -51,6 +51,11 @@ export function supplyOfShare(supplies: readonly SupplyView[], { listingId, part
   return supplies.find(({ maker, machines }) => maker === partner?.address && machines.some((each) => each.listingId === listingId));
 }
 
+/** Returns the supply that has this feed as one of its machines, if any. Such a feed opens under Fleets. */
+export function supplyOfFeed(supplies: readonly SupplyView[], { listingId }: { readonly listingId: string }): SupplyView | undefined {
+  return supplies.find(({ machines }) => machines.some((each) => each.listingId === listingId));
+}
+
 export function isSupplyDue(supply: SupplyView): boolean {
   const { state, machines } = supply;
   if (!takesMachines(supply)) return state === 'needs-role';

@@ -7,7 +7,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
 import { call } from '../../api/client.ts';
-import { feedRoute } from '../../app/item-routes.ts';
+import { suppliedMachineRoute } from '../../app/item-routes.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Badge,
@@ -173,7 +173,7 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
           columns={columns}
           rows={supply.machines.filter(({ name, source }) => matches(search, name, source))}
           rowKey={({ name }) => name}
-          onOpen={({ listingId }) => navigate(feedRoute(listingId))}
+          onOpen={({ listingId }) => navigate(suppliedMachineRoute(supply.supplyId, listingId))}
           empty={<EmptyState icon={<Factory />} title={ofFleets('noMatch')} text={t('noMatch.text')} />}
         />
       </div>
