@@ -11,6 +11,7 @@ import { say } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import { takes } from '../dataset/table/cut-choice.ts';
 import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
+import { columnKinds } from '../sharing/listings/template-draft.ts';
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing } from './listings.ts';
@@ -125,13 +126,15 @@ const machineChoice = machineRef.extend({ listing, ownerName, replaces: z.boolea
 
 /**
  * A column to add to the template. `unit` may use everyday spelling, such as °C.
- * `take` says how an interval is reduced to one value, and defaults to the template's rule.
+ * `take` says how an interval is reduced to one value. It defaults to the rule of the `kind`, and for a plain `number` to the template's.
+ * `withExtremes` also adds a measurement's maximum and minimum, even if the template has that measurement already.
  */
 const addedColumn = z.strictObject({
   title: z.string().max(300),
   unit: z.string().max(100),
-  kind: z.enum(['number', 'text']),
+  kind: z.enum(['number', ...columnKinds]),
   take: z.enum(takes).optional(),
+  withExtremes: z.boolean().optional(),
 });
 export type AddedColumn = z.infer<typeof addedColumn>;
 

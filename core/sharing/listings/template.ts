@@ -25,6 +25,8 @@ import type { ListedFeed, Listing } from './listing.ts';
 import { type Cadence, cadenceSchema, shortestPeriodMs } from './periods.ts';
 
 export const TEMPLATE_LENGTH_MAX = 65_536;
+/** Each range takes one slot of a request, and the time takes another. */
+export const RANGES_MAX = SLOTS_MAX - 1;
 export const TEMPLATE_FORMAT = 'vouchsafe-template-1';
 /**
  * The format of a template that has an optional column. Vouchsafe 0.3.0 cannot read this format, so all other templates keep the first one.
@@ -62,7 +64,7 @@ export const templateSchema = z.strictObject({
     .max(COLUMNS_MAX - 1),
   cadence: cadenceSchema,
   promise: z.strictObject({
-    between: z.array(z.strictObject({ title: label(300), low: decimal, high: decimal })).max(SLOTS_MAX - 1),
+    between: z.array(z.strictObject({ title: label(300), low: decimal, high: decimal })).max(RANGES_MAX),
     minRows: z.int().min(1),
     coverage: z.number().min(1).max(100).nullable(),
     maxGapSeconds: z.int().min(1).max(DAY_SECONDS).nullable(),
@@ -109,7 +111,7 @@ export function templateOf(name: string, listing: Shaped): Template {
     maxGapSeconds: Number(boundIn(time, 'longestGap', 'atMost')) || null,
   };
   const { cadence, recordWithinSeconds = null } = feed;
-  const template = validated({ name, columns, cadence, promise, everyReading, recordWithinSeconds }, refusal);
+  const template = validatedTemplate({ name, columns, cadence, promise, everyReading, recordWithinSeconds }, refusal);
   const misfit = misfitOf(template, listing);
   if (misfit !== null) throw refusal(misfit);
   return template;
@@ -127,7 +129,7 @@ export function readTemplate(text: string): Template {
   const refusal = (what: Sentence) => invalidTemplate(what, say`Correct the file, or ask its sender for another.`);
   const { format, ...fields } = Object(text.length > TEMPLATE_LENGTH_MAX ? undefined : tryParseJson(text.trim()));
   if (isTemplateFormat(format)) {
-    const template = validated(fields, refusal);
+    const template = validatedTemplate(fields, refusal);
     if (format === TEMPLATE_FORMAT && hasOptionalColumns(template))
       throw refusal(say`A template with optional columns must have the format "${OPTIONAL_FORMAT}".`);
     return template;
@@ -137,11 +139,11 @@ export function readTemplate(text: string): Template {
   throw refusal(say`This file is not a template.`);
 }
 
-function invalidTemplate(what: Sentence, remedy: Sentence): AppError {
+export function invalidTemplate(what: Sentence, remedy: Sentence): AppError {
   return new AppError('TEMPLATE_INVALID', { what, consequence: 'Nothing was changed.', remedy });
 }
 
-function validated(fields: object, refusal: (what: Sentence) => AppError): Template {
+export function validatedTemplate(fields: object, refusal: (what: Sentence) => AppError): Template {
   const { data, error } = templateSchema.safeParse(fields);
   if (error !== undefined) {
     const [issue] = error.issues;
@@ -295,7 +297,7 @@ export function takeOf({ kind, take }: Pick<Content, 'kind'> & Pick<TemplateColu
   return kind === 'text' ? 'last' : (take ?? every.take);
 }
 
-function isOrdered(low = '', high = ''): boolean {
+export function isOrdered(low = '', high = ''): boolean {
   const least = parseDecimal(low, '.');
   const greatest = parseDecimal(high, '.');
   return least !== null && greatest !== null && compareDecimals(least, greatest) <= 0;

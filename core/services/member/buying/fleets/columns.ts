@@ -6,10 +6,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { requiredColumns } from '../../../../adapters/export/growing/shapes.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { say, sentenceOf } from '../../../../base/sentence.ts';
-import { unitForPeople } from '../../../../dataset/units/for-people.ts';
-import { readUnit } from '../../../../dataset/units/spelling.ts';
 import type { AddedColumn } from '../../../../operations/fleets.ts';
-import { readTemplate, type Template, templateText } from '../../../../sharing/listings/template.ts';
+import { readTemplate, type Template, type TemplateColumn, takeOf, templateText } from '../../../../sharing/listings/template.ts';
+import { columnOfDraft } from '../../../../sharing/listings/template-draft.ts';
+import { extremeColumns } from '../../../../sharing/listings/template-extremes.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import { misfitIn } from '../subscriptions/fleet-rules.ts';
@@ -17,33 +17,35 @@ import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { subscriptionsOf } from './machines.ts';
 
 /** Returns the template with the column appended, or the same object if it already has this column. @throws AppError `FLEET_INVALID` */
-export function withColumn(template: Template, { title: typed, unit: spelling, kind, take }: AddedColumn): Template {
-  const title = typed.normalize().trim();
-  if (title === '') throw cannotBuy('FLEET_INVALID', say`The column needs a title.`);
-  if (kind === 'text' && (spelling !== '' || take !== undefined))
+export function withColumn(template: Template, added: AddedColumn): Template {
+  const { unit, kind, take, withExtremes } = added;
+  if (kind === 'text' && (unit !== '' || take !== undefined))
     throw cannotBuy('FLEET_INVALID', say`A text column cannot have a unit, and you cannot choose how its values are combined.`);
-  if (take !== undefined && template.cadence.every === null)
+  if ((take !== undefined || withExtremes) && template.cadence.every === null)
     throw cannotBuy(
       'FLEET_INVALID',
       say`This fleet keeps every reading as its own row, so you cannot choose how a column's readings are combined.`,
     );
-  const { recorded: unit, meanings } = spelling.trim() === '' ? { recorded: '', meanings: [] } : readUnit(spelling, title);
-  if (meanings.length > 1)
-    throw cannotBuy(
-      'FLEET_INVALID',
-      say`The unit "${spelling}" can mean ${meanings.map(unitForPeople).join(', ')}.`,
-      say`Write the unit out.`,
-    );
-
-  const column = { title, unit, kind, ...(take && { take }), optional: true as const };
-  if (template.columns.some((known) => isDeepStrictEqual(known, column))) return template;
   try {
+    const lacking = addedColumns(template, added).filter((column) => !template.columns.some((known) => isDeepStrictEqual(known, column)));
     // Owners get the template as a file, so write it and read it back to run the same checks as they will.
-    return readTemplate(templateText({ ...template, columns: [...template.columns, column] }));
+    return lacking.length === 0 ? template : readTemplate(templateText({ ...template, columns: [...template.columns, ...lacking] }));
   } catch (error) {
     if (!isAppError(error, 'TEMPLATE_INVALID')) throw error;
     throw cannotBuy('FLEET_INVALID', sentenceOf(error.sentences.what));
   }
+}
+
+function addedColumns({ columns, cadence }: Template, { title, unit, kind, take, withExtremes }: AddedColumn): TemplateColumn[] {
+  const column = columnOfDraft({ title, unit, kind: kind === 'number' ? 'measurement' : kind, optional: true }, cadence);
+  if (kind === 'number' || kind === 'text') delete column.take;
+  if (take !== undefined) column.take = take;
+  if (!withExtremes) return [column];
+
+  const measurement = columns.find((known) => known.title === column.title && (unit === '' || known.unit === column.unit)) ?? column;
+  if (takeOf(measurement, cadence) !== 'mean')
+    throw cannotBuy('FLEET_INVALID', say`Only a measurement whose rows are means can get a maximum and a minimum.`);
+  return [measurement, ...extremeColumns(measurement)];
 }
 
 /** Whether a template is `original`, apart from added columns. */

@@ -1,0 +1,17 @@
+/** Drafts the columns of a fleet's template from an example file of one machine's readings, which the import has inspected. */
+import { say } from '../base/sentence.ts';
+import { invalidTemplate } from '../sharing/listings/template.ts';
+import { type DraftColumn, guessKind } from '../sharing/listings/template-draft.ts';
+import type { ContentView } from './tables.ts';
+
+/** An example does not show which values are harmful, so no column gets limits. @throws AppError `TEMPLATE_INVALID` */
+export function columnsOfExample({ columns }: Pick<ContentView, 'columns'>): DraftColumn[] {
+  const drafted = columns.filter(({ type }) => type !== 'time').map(draftColumn);
+  if (drafted.length === 0) throw invalidTemplate(say`The example has no column of readings.`, say`Choose another file.`);
+  return drafted;
+}
+
+function draftColumn({ name, unit, type }: ContentView['columns'][number]): DraftColumn {
+  if (type === 'text') return { title: name, unit: '', kind: 'text' };
+  return { title: name, unit, kind: guessKind(name, unit), guessed: ['kind'] };
+}
