@@ -19,6 +19,7 @@ import { termsOfUseView } from './catalogue.ts';
 import { datasetView } from './datasets.ts';
 import { healthView } from './health.ts';
 import { type Admitted, admitted, cadenceView, columnCoverageView, listingBuyerView, promiseView } from './listings.ts';
+import { machineStateView } from './machine-state.ts';
 import { delegate } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementDescriptionView } from './requests.ts';
@@ -241,6 +242,8 @@ export const feedView = z.strictObject({
   warnings: z.array(localizedText),
   obstacle: errorView.nullable(),
   health: healthView,
+  /** Set if the feed sends a machine's readings to its maker's fleet. */
+  machineState: machineStateView.nullable(),
 });
 export type FeedView = z.infer<typeof feedView>;
 

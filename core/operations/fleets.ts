@@ -15,6 +15,7 @@ import { columnKinds } from '../sharing/listings/template-draft.ts';
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing } from './listings.ts';
+import { machineStateView, stateCountsView } from './machine-state.ts';
 import { machineStatusView } from './machine-status.ts';
 import { delegate } from './operation.ts';
 import { address, done, id32, line, localizedText, nothing, path, shortName, wei } from './shapes.ts';
@@ -50,6 +51,7 @@ export const fleetMachineView = z.strictObject({
   /** The same code for a sealed (end-to-end encrypted) feed. It stays available after the confirmation. */
   sealedCode: line(40).nullable(),
   readers: subscriptionView.shape.readers,
+  machineState: machineStateView,
   health: healthView,
   /** How the machine is doing now, whereas `health` is about its deliveries. Null unless its customer sends status messages. */
   status: machineStatusView.nullable(),
@@ -95,6 +97,7 @@ export const fleetSummaryView = z.strictObject({
   into: line(4096),
   ...destinationView,
   machineCount: z.int(),
+  stateCounts: stateCountsView,
   needAttention: z.int(),
   /** The machines whose health is `working`. */
   working: z.int(),

@@ -3,7 +3,9 @@
  * subscription (which receives them). If not, it gives the cause and a remedy.
  * This file has its schema, and declares the call that lists all statuses (docs/spec/health.md).
  */
+
 import { z } from 'zod';
+import { machineStateView } from './machine-state.ts';
 import { delegate } from './operation.ts';
 import { aboutView, line, localizedText } from './shapes.ts';
 import { webhookOperations } from './webhook.ts';
@@ -44,6 +46,8 @@ export const healthEntryView = z.strictObject({
   about: aboutView.extend({ kind: z.enum(['source', 'feed', 'subscription']) }),
   name: line(300),
   health: healthView,
+  /** Set for a machine of a fleet. */
+  machineState: machineStateView.exactOptional(),
 });
 export type HealthEntryView = z.infer<typeof healthEntryView>;
 

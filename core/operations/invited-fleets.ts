@@ -6,6 +6,7 @@
  * Each call has a request schema and a response schema. Its prefix (`vault`, `delegate` or `noWindow`) says which of the app's processes
  * runs it, or that no window may make it (see operation.ts).
  */
+
 import { z } from 'zod';
 import { type Sentence, say } from '../base/sentence.ts';
 import { COLUMNS_MAX } from '../dataset/table/constants.ts';
@@ -13,6 +14,7 @@ import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../sharing/fleets/limi
 import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
 import { templateSchema } from '../sharing/listings/template.ts';
 import { invitationExtrasSchema, statedName } from '../sharing/membership/admission.ts';
+import { machineStateView } from './machine-state.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { address, errorView, id32, line, localizedText, path, shortName } from './shapes.ts';
@@ -31,6 +33,8 @@ export const customerMachineView = z.strictObject({
   machine: line(80),
   /** `joining`: the maker's program has not decided yet. `removed`: by the maker. */
   state: z.enum(['joining', 'running', 'paused', 'ended', 'refused', 'removed']),
+  /** Set while the machine is in the fleet. */
+  machineState: machineStateView.nullable(),
   refusal: localizedText.nullable(),
   /** The template's columns that the customer does not supply, and those on which it has not decided. */
   declined: titles,
@@ -127,6 +131,11 @@ export const suppliedMachineView = z.strictObject({
   /** The periods whose newest revision the maker has refused. */
   refused: z.int(),
   delivery: shareDeliveryView.nullable(),
+  machineState: machineStateView,
+  /** The end of the latest period that the maker has received. */
+  lastDeliveryMs: z.int().nullable(),
+  /** When the next period is due to be sent. Null while something keeps the machine from sending. */
+  nextDeliveryMs: z.int().nullable(),
 });
 export type SuppliedMachineView = z.infer<typeof suppliedMachineView>;
 

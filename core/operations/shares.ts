@@ -16,6 +16,7 @@ import { confirmedNameView } from './confirmed-names.ts';
 import { destinationFields } from './destination.ts';
 import { feedChoice, gapWaitSeconds } from './feeds.ts';
 import { keepsSelling } from './listings.ts';
+import { machineStateView } from './machine-state.ts';
 import { noWindow, vault } from './operation.ts';
 import { acceptUnsealed, address, done, errorView, id32, line, localizedText, offerIdText, path, shortName, wei } from './shapes.ts';
 
@@ -172,6 +173,8 @@ export const shareView = sharedData.extend({
   openOffers: z.int(),
   /** Null unless the share is `active`, which only says that the partner is confirmed. */
   delivery: shareDeliveryView.nullable(),
+  /** Set for a machine of a fleet. */
+  machineState: machineStateView.nullable(),
   obstacle: errorView.nullable(),
 });
 export type ShareView = z.infer<typeof shareView>;
@@ -254,6 +257,8 @@ export const invitationView = sharedData.extend({
   isVouched: z.boolean(),
   /** Null before the partner's request is published, and after either side has ended the share. */
   delivery: shareDeliveryView.nullable(),
+  /** Set for a machine of a fleet. */
+  machineState: machineStateView.nullable(),
   /** The received dataset, or the subscription of the feed. */
   offerId: offerIdText.nullable(),
   subscriptionId: line(66).nullable(),

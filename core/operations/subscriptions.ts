@@ -13,6 +13,7 @@ import { termsOfUseView } from './catalogue.ts';
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing, cadenceView, columnCoverageView, promiseView } from './listings.ts';
+import { machineStateView } from './machine-state.ts';
 import { delegate, noWindow, vault } from './operation.ts';
 import { pageRequest, pageView } from './page.ts';
 import { requirementDescriptionView } from './requests.ts';
@@ -119,6 +120,8 @@ export const subscriptionView = z.strictObject({
   warnings: z.array(localizedText),
   obstacle: errorView.nullable(),
   health: healthView,
+  /** Set for a machine of a fleet. */
+  machineState: machineStateView.nullable(),
 });
 export type SubscriptionView = z.infer<typeof subscriptionView>;
 

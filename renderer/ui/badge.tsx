@@ -59,10 +59,14 @@ const tones: Readonly<Record<string, Tone>> = {
 /** Shows a state, such as that of a dataset, offer or service, with its translated name and its colour. */
 export function StateBadge({ state, tone }: { readonly state: string; readonly tone?: Tone }) {
   const t = useTexts('states');
+  return <DotBadge tone={tone ?? tones[state] ?? 'neutral'}>{hasText('states', state) ? t(state) : state}</DotBadge>;
+}
+
+/** Shows a state whose name the caller has translated. */
+export function DotBadge({ tone, children }: { readonly tone: Tone; readonly children: ReactNode }) {
   return (
-    <span className={classNames(styles.badge, styles[tone ?? tones[state] ?? 'neutral'])}>
-      <span className={styles.dot} />
-      {hasText('states', state) ? t(state) : state}
-    </span>
+    <Badge tone={tone} icon={<span className={styles.dot} />}>
+      {children}
+    </Badge>
   );
 }

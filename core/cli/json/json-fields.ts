@@ -253,7 +253,17 @@ const withLink = 'The `link` of an unlisted feed is **secret**.';
 const summary = {
   ...pick(subscriptionView, 'subscriptionId', 'listingId', 'version', 'title', 'owner', 'state', 'price', 'budget', 'spent', 'paid'),
   ...pick(subscriptionView, 'fromMs', 'untilMs', 'into', 'fleet', 'compact', 'keepDays', 'bucket', 'notInTable', 'months', 'promise'),
-  ...pick(subscriptionView, 'recordWithinSeconds', 'everyReading', 'newVersion', 'warnings', 'obstacle', 'health', 'readers'),
+  ...pick(
+    subscriptionView,
+    'recordWithinSeconds',
+    'everyReading',
+    'newVersion',
+    'warnings',
+    'obstacle',
+    'health',
+    'machineState',
+    'readers',
+  ),
   cadence: flat(object(pick(cadenceView, 'every', 'takes', 'hours'))),
   ownerName,
 };
@@ -266,7 +276,7 @@ const exportedPeriods = object({ file, periods: int, rows: int, warnings: messag
 
 const sharedData = pick(shareView, 'kind', 'title', 'price', 'periodSeconds', 'fromMs', 'untilMs', 'sealed', 'readers');
 const shared = {
-  ...pick(shareView, 'shareId', 'delivered', 'delivery', 'obstacle', 'isVouched'),
+  ...pick(shareView, 'shareId', 'delivered', 'delivery', 'machineState', 'obstacle', 'isVouched'),
   side: z.enum(['owner', 'partner']),
   ...sharedData,
 };
@@ -532,7 +542,12 @@ const declarations = {
       trust: flat(object(pick(trustView, 'authorities', 'needed'))),
       warnings: list({ company: text, warning: localizedText, atMs: named('time', int) }),
       updatesNeeded: previewOperations['offer.updatesNeeded'].response,
-      health: list({ about: flat(object(pick(healthEntryView.shape.about, 'kind', 'id'))), name: text, health: flat(healthView) }),
+      health: list({
+        about: flat(object(pick(healthEntryView.shape.about, 'kind', 'id'))),
+        name: text,
+        health: flat(healthView),
+        ...pick(healthEntryView, 'machineState'),
+      }),
     },
     'The exit status is 0 even if services are down. `connection` says [what answers](spec/health.md#the-connection), and `verification` how answers are checked. A home keeps warnings only while `run` runs.',
   ),

@@ -85,7 +85,20 @@ export async function openProgram(
   });
   const health = new HealthMonitor({ documents: openHome.documents, clock, scheduler, host, changed, onFault: fault });
   const throttles = { purchases: createThrottle(timers), listings: createThrottle(timers) };
-  const member: MemberContext = { openHome, agenda, scheduler, throttles, health, host, changed, warnings, closing: closing.signal };
+  const member: MemberContext = {
+    openHome,
+    agenda,
+    scheduler,
+    throttles,
+    health,
+    host,
+    changed,
+    warnings,
+    closing: closing.signal,
+    get machines() {
+      return router.machines;
+    },
+  };
 
   let watched: WatchedFiles | undefined;
   let chainPoll: Task | undefined;

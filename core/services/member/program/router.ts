@@ -9,7 +9,7 @@ import { type OperationName, operations } from '../../../operations/table.ts';
 import type { Fleets } from '../buying/fleets/fleets.ts';
 import type { WatchedFiles } from '../data/watched-folder/handlers.ts';
 import type { Feature, OnFault } from '../work/feature.ts';
-import type { Handlers, MemberContext } from '../work/member-context.ts';
+import type { Handlers, MachineLookup, MemberContext } from '../work/member-context.ts';
 
 type Running = Pick<Feature<never>, 'begin' | 'close'>;
 
@@ -101,11 +101,19 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
     'health.changeWebhook': (change) => member.health.webhook.change(change),
     'health.list': async ({ withoutFleets }) => {
       await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
-      return member.health.list(withoutFleets);
+      // The list must not wait for a chain that does not answer, so the machines' states use the stored index.
+      return member.openHome.index.reading(() => member.health.list(withoutFleets), { orOld: true, freshMs: Infinity });
     },
   };
 
+  const machines: MachineLookup = {
+    receivedState: async (listingId) => (await fleets()).machineState(listingId),
+    suppliedState: async (listingId, shareId) => (await supplies()).machineState(listingId, shareId),
+    offeredState: async (listingId) => (await customers()).offeredState(listingId),
+  };
+
   return {
+    machines,
     handlers: {
       ...health,
       ...route(['identity.'], identity),

@@ -9,9 +9,11 @@ import type { KeptSources } from '../../../adapters/sources/kept-sources.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { LocalizedText } from '../../../base/sentence.ts';
 import type { HealthEntryView } from '../../../operations/health.ts';
+import type { MachineStateView } from '../../../operations/machine-state.ts';
 import type { NetworkStatusView } from '../../../operations/network.ts';
 import type { ErrorView, Language, RoleName, TaskView, Topic } from '../../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../operations/table.ts';
+import type { OfferedMachine } from '../../../sharing/fleets/letters.ts';
 import { type CallContext, viewOfError } from '../../hosting/link.ts';
 import { isTransient } from '../../scheduler/retry-policy.ts';
 import type { Scheduler } from '../../scheduler/scheduler.ts';
@@ -106,6 +108,16 @@ export type Handlers<Subject extends string = string> = {
   ) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 };
 
+/** Lets any feature ask about a fleet's machine, by the listing of its feed. Each answer is null if there is no such machine. */
+export interface MachineLookup {
+  /** The state of a machine in one of this member's fleets. */
+  receivedState(listingId: Hex): Promise<MachineStateView | null>;
+  /** The state of a machine that this member supplies to a maker. With `shareId`, only if that share is the maker's. */
+  suppliedState(listingId: Hex, shareId?: Hex): Promise<MachineStateView | null>;
+  /** What the latest letter of one of this member's customers says about the machine. */
+  offeredState(listingId: Hex): Promise<OfferedMachine['state'] | null>;
+}
+
 /** An open home, with its agenda and its caches. */
 export interface MemberContext {
   readonly host: MemberHost;
@@ -115,6 +127,7 @@ export interface MemberContext {
   /** Limit how many purchases, and how many downloads of listings, the background work runs at a time. */
   readonly throttles: Readonly<Record<'purchases' | 'listings', Throttle>>;
   readonly health: HealthMonitor;
+  readonly machines: MachineLookup;
   /** The latest warning about each company's authority, the service that admits members and issues their keys. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */

@@ -30,7 +30,7 @@ import { requireFleet } from '../fleets/machines.ts';
 import { requireOutsideTables } from '../subscriptions/export-deliveries.ts';
 import type { Machine } from '../subscriptions/fleet-records.ts';
 import { Customer } from './customer.ts';
-import type { CustomerContext } from './joining.ts';
+import { type CustomerContext, type Offered, offeredMachines } from './joining.ts';
 import { type CustomerRecord, customerDocument } from './record.ts';
 import { describeCustomer } from './views.ts';
 
@@ -70,24 +70,25 @@ export class Customers implements Feature<'customer.'> {
   }
 
   readonly handlers: Handlers<'customer.'> = {
-    'customer.invite': async (request, caller) => describeCustomer(await this.#inviting(() => this.#invite(request, caller))),
+    'customer.invite': async (request, caller) =>
+      describeCustomer(this.#context.member, await this.#inviting(() => this.#invite(request, caller))),
     'customer.save': async (request) => {
       const customer = this.#require(request);
       await customer.mutex(() => this.#writeFile(customer, request));
-      return { ...describeCustomer(customer), path: request.path };
+      return { ...(await describeCustomer(this.#context.member, customer)), path: request.path };
     },
-    'customer.list': ({ name }) => this.#current(name).map(describeCustomer),
+    'customer.list': ({ name }) => this.#describeAll(name),
     'customer.refresh': async ({ name }, caller) => {
       await this.#round(this.#ofFleet(name), caller).catch((error: unknown) => {
         // An expected error is not thrown, because the returned views already show it.
         if (!isAppError(error) || caller.signal.aborted) throw error;
       });
-      return this.#current(name).map(describeCustomer);
+      return this.#describeAll(name);
     },
     'customer.withdraw': async (request, caller) => {
       const customer = this.#require(request);
       await this.#withdraw(customer, caller);
-      return describeCustomer(customer);
+      return describeCustomer(this.#context.member, customer);
     },
     'customer.readmit': async (request, caller) => {
       const customer = this.#require(request);
@@ -98,12 +99,25 @@ export class Customers implements Feature<'customer.'> {
         if (slot.state === 'removed') await customer.saveSlot({ ...slot, state: 'free' });
         await customer.step(true, caller);
       });
-      return describeCustomer(customer);
+      return describeCustomer(this.#context.member, customer);
     },
   };
 
   begin(): void {
     this.#task.start();
+  }
+
+  /** Only the customer through whose invitation a feed has joined can speak for it. */
+  offeredState(listingId: Hex): Offered['state'] | null {
+    const customer = this.#all.find(
+      ({ isWithdrawn, record }) => !isWithdrawn && record.places.some(({ listings }) => listings.at(-1) === listingId),
+    );
+    return (customer && offeredMachines(customer.record).find(({ share }) => share.listingId === listingId)?.state) ?? null;
+  }
+
+  #describeAll(fleet: string) {
+    const { member } = this.#context;
+    return member.openHome.index.reading(() => Promise.all(this.#current(fleet).map((customer) => describeCustomer(member, customer))));
   }
 
   /** Prevents a customer's machine from rejoining automatically (rule I3). Call this before the machine is removed from its fleet. */

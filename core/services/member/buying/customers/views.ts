@@ -2,13 +2,15 @@
  * Builds what the app and the command line show a machine maker about one invited customer: the state of the invitation, and the state of
  * each machine that the customer has offered to the maker's fleet.
  */
+
 import type { CustomerMachineView, CustomerView } from '../../../../operations/invited-fleets.ts';
 import { makerCode, nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
+import type { MemberContext } from '../../work/member-context.ts';
 import type { Customer } from './customer.ts';
 import { machineNameOf, type Offered, offeredMachines } from './joining.ts';
 
-export function describeCustomer(customer: Customer): CustomerView {
+export async function describeCustomer(member: MemberContext, customer: Customer): Promise<CustomerView> {
   const { record, invitation, invitationId, obstacle } = customer;
   const { name, invitedAtMs, machinesMax, terms, admissionId, bound, secondUses } = record;
   const offered = offeredMachines(record);
@@ -16,11 +18,12 @@ export function describeCustomer(customer: Customer): CustomerView {
   // They came with an earlier invitation, or the customer lost them by restoring a backup.
   const others = record.places.filter((slot) => !offered.some((machine) => nameKey(machine.name) === nameKey(slot.name)));
   const machines: CustomerMachineView[] = [
-    ...offered.map((machine) => describeMachine(customer, machine)),
+    ...(await Promise.all(offered.map((machine) => describeMachine(member, customer, machine)))),
     ...others.map((slot) => ({
       name: slot.name,
       machine: machineNameOf(name, slot.name),
       state: slot.state === 'removed' ? ('removed' as const) : ('ended' as const),
+      machineState: null,
       refusal: null,
       declined: [],
       unanswered: [],
@@ -49,7 +52,7 @@ function stateOf({ isWithdrawn, record }: Customer): CustomerView['state'] {
   return record.secondUses.length > 0 ? 'contested' : 'invited';
 }
 
-function describeMachine(customer: Customer, offered: Offered): CustomerMachineView {
+async function describeMachine(member: MemberContext, customer: Customer, offered: Offered): Promise<CustomerMachineView> {
   const { name, answered, declined, share } = offered;
   const titles = customer.fleet?.template.columns.map(({ title }) => title) ?? [];
   const cause = customer.record.refusals[share.shareId];
@@ -65,6 +68,7 @@ function describeMachine(customer: Customer, offered: Offered): CustomerMachineV
     name,
     machine: machineNameOf(customer.record.name, slot?.name ?? name),
     state,
+    machineState: state === 'running' || state === 'paused' ? await member.machines.receivedState(share.listingId) : null,
     refusal: state === 'refused' && cause !== undefined ? refusalTexts[cause] : null,
     declined: titles.filter((_, position) => declined.includes(position)),
     unanswered: state === 'ended' ? [] : titles.slice(answered),

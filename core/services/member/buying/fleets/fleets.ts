@@ -5,9 +5,10 @@
  */
 
 import { writeFileAtomically, writing } from '../../../../adapters/system/atomic-file.ts';
-import { utf8 } from '../../../../base/bytes.ts';
+import { type Hex, utf8 } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { invalidDestination, isCsvPath } from '../../../../operations/destination.ts';
+import type { MachineStateView } from '../../../../operations/machine-state.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import { readTemplate, type Template, templateOf, templateText } from '../../../../sharing/listings/template.ts';
 import type { CallContext } from '../../../hosting/link.ts';
@@ -21,7 +22,7 @@ import { type FleetRecord, isNewFormat, type Machine, tableIdOf } from '../subsc
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { hasGrownFrom, requireStillFitting, withColumn } from './columns.ts';
 import { checkMachine, findByName, type MachineChoice, readFeed, requireFleet, requireMachine, subscriptionsOf } from './machines.ts';
-import { type FleetContext, fleetSummaryView, fleetView, machineView } from './views.ts';
+import { type FleetContext, fleetSummaryView, fleetView, machineView, readMachineState } from './views.ts';
 
 /** Stops an invited machine from joining again by itself. */
 type KeepOut = (fleet: string, machine: Machine, caller: CallContext) => Promise<void>;
@@ -79,6 +80,11 @@ export class Fleets implements Feature<'fleet.'> {
         return {};
       }),
   };
+
+  async machineState(listingId: Hex): Promise<MachineStateView | null> {
+    const machine = this.#subscriptions.fleets.all.flatMap(({ machines }) => machines).find((each) => each.listingId === listingId);
+    return machine === undefined ? null : readMachineState(this.#context, machine);
+  }
 
   /**
    * Checks a feed and stores it as a machine of the fleet. Used by `fleet.add`, and for the machines of invited customers.

@@ -9,7 +9,8 @@ import type { FleetMachineView } from '../../../../operations/fleets.ts';
 import type { PeriodFinding } from '../../../../operations/subscriptions.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
-import { periodAt } from '../../../../sharing/listings/periods.ts';
+import { isSkipped } from '../../../../sharing/listings/listing.ts';
+import { type Cadence, periodAt } from '../../../../sharing/listings/periods.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import { lastMessageMs } from '../channels/stored-messages.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from '../subscriptions/findings.ts';
@@ -59,6 +60,7 @@ function cacheKeyOf({ subscription: { versions, checks }, snapshot: { subscribed
   return [
     subscribed.first,
     subscribed.version,
+    versions.newest.version,
     calendar.length,
     calendar.at(-1)?.fromMs,
     books.paidCount(),
@@ -105,12 +107,24 @@ function deliveredPercent(
   const last = lastShownPeriod(snapshot);
   // The period that has just ended may still be on its way.
   const lastDue = now - 2;
+  const isOwed = owedPeriods(subscription, cadence, subscriptions);
   let delivered = 0;
   let missing = 0;
   for (let period = first; period <= last; period++)
     if (all.some(({ books }) => books.deliveryFor(period) !== undefined)) delivered++;
-    else if (period <= lastDue && isExpected(timetable, period)) missing++;
+    else if (period <= lastDue && isOwed(period) && isExpected(timetable, period)) missing++;
   return delivered + missing === 0 ? null : Math.floor((1000 * delivered) / (delivered + missing)) / 10;
+}
+
+/**
+ * An invited machine owes no period from before it joined, because it may have no readings for the past that its customer shares.
+ * Nor does it owe the periods of a pause.
+ */
+function owedPeriods(newest: Subscription, cadence: Cadence, all: readonly SubscriptionWithSnapshot[]): (period: number) => boolean {
+  if (newest.record.fleet?.customer === undefined) return () => true;
+  const joined = periodAt(cadence, Math.min(...all.map(({ subscription }) => subscription.record.sinceMs)));
+  const listings = all.flatMap(({ subscription: { record, versions } }) => [record.listing, versions.newest]);
+  return (period) => period >= joined && !isSkipped(listings, period);
 }
 
 /**

@@ -8,11 +8,13 @@ import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../../../operations/fleets.ts';
 import type { HealthView } from '../../../../operations/health.ts';
+import { countStates, type MachineStateView } from '../../../../operations/machine-state.ts';
 import { limitsOf, uncountedWei } from '../../../../sharing/listings/buyer-rules.ts';
 import type { FeedBooks } from '../../../../sharing/listings/feed-books.ts';
 import { conversionsOf } from '../../../../sharing/listings/listing.ts';
 import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
+import { receivedMachineState } from '../../work/health/machine-state.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { Statuses } from '../status/statuses.ts';
@@ -44,6 +46,15 @@ const unsubscribed: HealthView = {
   why: say`This machine has no subscription.`,
   remedy: say`Add it again, and accept its price and terms.`,
   needsAttention: true,
+};
+
+const joining: HealthView = {
+  state: 'late',
+  sinceMs: null,
+  cause: 'waiting',
+  why: say`Vouchsafe is adding this machine to the fleet.`,
+  remedy: null,
+  needsAttention: false,
 };
 
 const withoutSubscription = {
@@ -88,6 +99,10 @@ export async function machineView(context: FleetContext, machine: Machine): Prom
   return describeMachine(context, await readMachine(context, machine));
 }
 
+export function readMachineState(context: FleetContext, machine: Machine): Promise<MachineStateView> {
+  return withIndex(context, async () => (await readMachine(context, machine)).machineState);
+}
+
 function withIndex<View>({ member }: FleetContext, read: () => Promise<View>): Promise<View> {
   const { index } = member.openHome;
   const readAll = async () => {
@@ -111,7 +126,7 @@ function heldUpMachines({ member }: FleetContext, machines: readonly MachineFact
   });
 }
 
-type MachineTotals = Pick<FleetMachineView, 'health' | 'status' | 'needsAttention' | 'paid' | 'spent'>;
+type MachineTotals = Pick<FleetMachineView, 'machineState' | 'health' | 'status' | 'needsAttention' | 'paid' | 'spent'>;
 
 function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): FleetSummaryView {
   const { name, sinceMs, into, compact = false, keepDays = null, bucket } = fleet;
@@ -123,6 +138,7 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
     keepDays,
     bucket: bucket ? { endpoint: bucket.endpoint, region: bucket.region, awsProfile: bucket.awsProfile } : null,
     machineCount: machines.length,
+    stateCounts: countStates(machines),
     needAttention: machines.filter(({ needsAttention }) => needsAttention).length,
     working: machines.filter(({ health }) => health.state === 'working').length,
     statusProblems: machines.filter(({ status }) => status?.hasProblem).length,
@@ -134,7 +150,8 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
 type MachineFacts = Awaited<ReturnType<typeof readMachine>>;
 
 /** Reads what a fleet's summary needs. `current` has the newest subscription of the machine's present feed. */
-async function readMachine({ member, subscriptions, statuses }: FleetContext, machine: Machine) {
+async function readMachine(context: FleetContext, machine: Machine) {
+  const { member, subscriptions, statuses } = context;
   const all = subscriptionsOf(subscriptions, machine);
   const idleStates = all.map((subscription) => restingState(member, subscription));
   const withSnapshots: (SubscriptionWithSnapshot & Awaited<ReturnType<typeof settledSnapshot>>)[] = [];
@@ -146,15 +163,46 @@ async function readMachine({ member, subscriptions, statuses }: FleetContext, ma
   const current = withSnapshots.find(({ subscription }) => subscription.listingId === machine.listingId);
   const health = current
     ? (idleStates[0]?.health ?? (await member.health.of(subscriptionSubject(member, current.subscription))))
-    : unsubscribed;
+    : await healthWithoutSubscription(context, machine);
   const month = await summarizeLastMonth(member, withSnapshots);
-  const hasLostPeriods = [...gaps.values()].some((reason) => reason !== null);
-  const needsAttention = health.needsAttention || hasLostPeriods || month.findings.some((finding) => finding.needsAttention);
+  const lostPeriod = [...gaps.values()].find((reason) => reason !== null);
+  const needsAttention = health.needsAttention || lostPeriod !== undefined || month.findings.some((finding) => finding.needsAttention);
   const hasChannel = current?.subscription.keys.isActive && isActiveSubscription(current.snapshot) && health.cause !== 'ended';
   const template = hasChannel ? current.subscription.record.fleet?.template : undefined;
   const watched = template && { listingId: machine.listingId, template, lastDeliveryMs: lastDeliveryMs(snapshots) };
   const status = watched ? describeStatus(statuses, watched, member.openHome.clock.nowMs()) : null;
-  return { machine, current, snapshots, error, health, status, needsAttention, month, notInTable: gaps.size, ...costOf(snapshots) };
+  const skipped = month.findings.find((finding) => finding.kind === 'skipped' && finding.needsAttention);
+  const outside =
+    status?.values.find((value) => value.outside)?.outside ??
+    month.findings.find((each) => each.kind === 'outside' && each.needsAttention)?.why;
+  const machineState = receivedMachineState({
+    health,
+    hasSubscription: current !== undefined,
+    status,
+    alarms: outside ? [{ kind: 'high', endMs: null, text: outside }] : [],
+    missingPeriod: lostPeriod ?? skipped?.why ?? null,
+  });
+  return {
+    machine,
+    machineState,
+    current,
+    snapshots,
+    error,
+    health,
+    status,
+    needsAttention,
+    month,
+    notInTable: gaps.size,
+    ...costOf(snapshots),
+  };
+}
+
+/** An invited machine is in the fleet before it has a subscription. That needs no attention, unless subscribing fails. */
+async function healthWithoutSubscription({ member, invitations }: FleetContext, { listingId, customer }: Machine): Promise<HealthView> {
+  const error = invitations.ofListing(listingId)?.task.blockingError;
+  if (error) return { ...unsubscribed, why: error.what, remedy: error.remedy };
+  const offered = customer === undefined ? null : await member.machines.offeredState(listingId);
+  return offered === 'running' || offered === 'paused' ? joining : unsubscribed;
 }
 
 async function describeMachine(context: FleetContext, facts: MachineFacts, heldUpBy?: string): Promise<FleetMachineView> {
@@ -166,6 +214,7 @@ async function describeMachine(context: FleetContext, facts: MachineFacts, heldU
     owner,
     customer,
     health,
+    machineState: facts.machineState,
     status: facts.status,
     needsAttention,
     ...month,
@@ -221,12 +270,12 @@ function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
   return ends.length === 0 ? null : Math.max(...ends);
 }
 
-/** Returns a machine's rank in the list, from 0 (stopped and needs attention) to 4 (ended). */
-function rankOf({ health, status, needsAttention, warnings, heldUpBy }: FleetMachineView): number {
-  if (needsAttention) return health.needsAttention && health.state === 'stopped' && health.cause !== 'not-running' ? 0 : 1;
-  if (status?.hasProblem) return 1;
-  if (health.cause === 'ended') return 4;
-  return health.cause === 'waiting' || warnings.length > 0 || heldUpBy !== null ? 2 : 3;
+/** Returns a machine's rank in the list, from 0 (the worst state) to 4 (ended). */
+function rankOf({ machineState: { state, tone }, warnings, heldUpBy }: FleetMachineView): number {
+  if (tone === 'danger') return 0;
+  if (tone === 'warning') return 1;
+  if (state === 'ended') return 4;
+  return state === 'joining' || state === 'waiting' || warnings.length > 0 || heldUpBy !== null ? 2 : 3;
 }
 
 function worstFirst(left: FleetMachineView, right: FleetMachineView): number {

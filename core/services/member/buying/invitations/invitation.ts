@@ -144,6 +144,7 @@ export class Invitation {
     const outcome = isEnded ? null : (progress.delivery ?? null);
     const readDelivery = () => (isRunning ? this.#delivery({ isConfirmed, offer, refusal, obstacle }, progress.price ?? price) : outcome);
     const [name = null] = await confirmedNames(openHome, { addresses: [owner] });
+    const isInFleet = this.#buying.subscriptions.fleets.destinationOf(share.listingId) !== undefined;
 
     return {
       shareId,
@@ -170,6 +171,7 @@ export class Invitation {
       isConfirmed,
       isVouched: isVouched(this.record),
       delivery: isTaken ? takenByOther : await readDelivery(),
+      machineState: isInFleet && !isEnded ? await this.#member.machines.receivedState(share.listingId) : null,
       obstacle,
     };
   }

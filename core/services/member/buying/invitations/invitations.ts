@@ -74,6 +74,11 @@ export class Invitations implements Feature<'invitation.'> {
     },
   };
 
+  /** Returns the accepted invitation to a listing, unless its share has ended. */
+  ofListing(listingId: Hex): Invitation | undefined {
+    return this.#all.find(({ record }) => record.share.listingId === listingId && !record.isEnded);
+  }
+
   begin(): void {
     this.#hasBegun = true;
     this.#member.openHome.index.onChange((changes) => {

@@ -25,7 +25,13 @@ export function subscriptionSubject(member: MemberContext, subscription: Subscri
     name: subscription.name,
     isInFleet: subscription.record.fleet !== undefined,
     examine: async (nowMs) => (isStopped ? endedSubscription : subscriptionHealth(await factsOf(member, subscription, nowMs), nowMs)),
+    readMachineState: () => readMachineState(member, subscription),
   };
+}
+
+/** Returns null unless the subscription's feed is the present feed of a fleet's machine. */
+export async function readMachineState({ machines }: MemberContext, { record, listingId }: Subscription) {
+  return record.fleet === undefined ? null : machines.receivedState(listingId);
 }
 
 /**
@@ -102,6 +108,7 @@ async function factsOf(member: MemberContext, subscription: Subscription, nowMs:
   return {
     state: stateOf(snapshot),
     isFeedEnded: versions.newest.ended,
+    isMachinePaused: record.fleet?.customer !== undefined && (await member.machines.offeredState(subscription.listingId)) === 'paused',
     // This is a getter because comparing two versions is slow, and only an overdue subscription needs the result.
     get hasNewVersion() {
       return subscription.newVersion(snapshot) !== null;

@@ -32,7 +32,7 @@ import type { MemberContext } from '../../work/member-context.ts';
 import { whyAbsent } from '../orders/automatic-purchase.ts';
 import { failedCheckMessage } from '../orders/order.ts';
 import { findingsOf } from './findings.ts';
-import { subscriptionSubject } from './health.ts';
+import { readMachineState, subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';
 import { failedDeliveries, lastEndedPeriod, type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';
@@ -90,6 +90,7 @@ export function subscriptionView(member: MemberContext, subscription: Subscripti
     const state = stateOf(snapshot);
     const runs = books.paidRuns(subscriptionId).map((run) => (uncounted > 0n && run.price === FREE_WEI ? { ...run, price: 0n } : run));
     const needsRun = (state === 'running' || [...snapshot.gaps.values()].includes(null)) && !subscription.task.isActive;
+    const health = await member.health.of(subscriptionSubject(member, subscription));
 
     return {
       subscriptionId,
@@ -124,7 +125,9 @@ export function subscriptionView(member: MemberContext, subscription: Subscripti
         ...(needsRun ? [say`Deliveries arrive only while "vouchsafe run" is running.`] : []),
       ],
       obstacle,
-      health: await member.health.of(subscriptionSubject(member, subscription)),
+      health,
+      // The machine may go on with a later subscription.
+      machineState: health.cause === 'ended' ? null : await readMachineState(member, subscription),
       recent: isBrief
         ? recentStates(subscription, snapshot)
         : (await periodPage(member, subscription, snapshot, { limit: RECENT_COUNT })).items.reverse(),

@@ -10,15 +10,28 @@ import type { ErrorView } from '../../../../operations/shapes.ts';
 import { isExpected } from '../../../../sharing/listings/calendar.ts';
 import { promiseOf } from '../../../../sharing/listings/coverage.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
+import { hasShareEnded } from '../../../../sharing/listings/share-rules.ts';
 import { saleDocument } from '../../../../sharing/trade/offer-workflow.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import { forkErrorOf } from '../../../network/verification-view.ts';
 import { isTransient } from '../../../scheduler/retry-policy.ts';
+import { newestListing } from '../../home/listing-records.ts';
 import { neededParts } from '../../work/health/connection.ts';
 import type { Subject } from '../../work/health/monitor.ts';
-import { type Demand, type FeedFacts, type Finding, feedHealth, idleFeed, UNSOLD_MAX } from '../../work/health/rules.ts';
+import {
+  type Demand,
+  type FeedFacts,
+  type Finding,
+  feedHealth,
+  idleFeed,
+  UNSOLD_MAX,
+  unconfirmedRestore,
+} from '../../work/health/rules.ts';
 import { hasLasted, type SeriesFlow } from '../../work/health/silence.ts';
 import { examineChannel } from '../channels/backlog.ts';
+import { requireListing } from '../listings/own-listings.ts';
+import { loadEpoch, sharesOf } from '../listings/partners.ts';
+import { supplyDocument } from '../supplies/record.ts';
 import type { Feed, FeedPorts } from './feed.ts';
 import { lostColumnError } from './listing.ts';
 import { seriesOf } from './records.ts';
@@ -38,12 +51,35 @@ export function feedSubject(ports: FeedPorts, feed: Feed): Subject {
     name,
     examine: async (nowMs) => {
       if (state !== 'running') return idleFeed[state];
+      if (await awaitsConfirmation(ports, feed)) return unconfirmedRestore;
       const finding = feedHealth(await healthFacts(ports, feed, nowMs), nowMs);
       const ofChannel = await examineChannel(ports, feed, nowMs);
       if (ofChannel !== null && (finding.state === 'working' || ofChannel.state === 'stopped')) return ofChannel;
       return (finding.cause === 'flowing' ? await withheldFinding(feed, nowMs) : null) ?? finding;
     },
+    readMachineState: () => readMachineState(ports, feed),
   };
+}
+
+/** A quick first check: the feed of every invited machine has a template that it does not promise. */
+const mayBeMachine = ({ stored }: Feed) => stored.unpromised !== undefined;
+
+/** Returns null unless the feed sends a machine's readings to its maker. */
+export async function readMachineState({ member }: FeedPorts, feed: Feed) {
+  return mayBeMachine(feed) ? member.machines.suppliedState(feed.stored.listingId) : null;
+}
+
+/** Whether this is a machine's feed of which no share was confirmed since the home was restored. */
+async function awaitsConfirmation({ member: { openHome } }: FeedPorts, feed: Feed): Promise<boolean> {
+  if (!mayBeMachine(feed)) return false;
+  const stored = await requireListing(openHome, feed.stored.listingId);
+  const epochs = sharesOf(stored).flatMap(({ shareId, confirmed }) =>
+    confirmed === null || hasShareEnded(newestListing(stored), shareId) ? [] : confirmed.epoch,
+  );
+  const epoch = await loadEpoch(openHome);
+  if (epochs.length === 0 || epochs.some((each) => each === epoch)) return false;
+  const supplies = await openHome.records(supplyDocument);
+  return supplies.some(({ machines }) => machines.some(({ listingId }) => listingId === feed.stored.listingId));
 }
 
 /** Describes what a feed needs from its source: which series of readings, since when, and in which working hours. */

@@ -21,7 +21,7 @@ import { newPublicConditions } from '../../market/shares/public-conditions.ts';
 import type { Timing } from './closed-periods.ts';
 import { meanWarnings } from './column-rules.ts';
 import type { Feed, FeedPorts } from './feed.ts';
-import { feedSubject } from './health.ts';
+import { feedSubject, readMachineState } from './health.ts';
 import { lostColumnError } from './listing.ts';
 import { PERIODS_SHOWN } from './plan.ts';
 import { gapWaitEndMs, maxPeriods, settingsOf } from './records.ts';
@@ -72,6 +72,7 @@ export async function feedView(ports: FeedPorts, feed: Feed): Promise<FeedView> 
     recent,
     isKeptGoing: feed.task.isActive,
     health: await ports.member.health.of(feedSubject(ports, feed)),
+    machineState: await readMachineState(ports, feed),
     warnings:
       state === 'ended'
         ? []

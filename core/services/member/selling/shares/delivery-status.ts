@@ -26,12 +26,17 @@ import type { OwnShare } from './own-share.ts';
 /** A feed's delivery is overdue after this many expected periods without progress. The partner's side uses the same limit. */
 const OVERDUE_PERIODS = 2;
 
-export function deliveryOf(openHome: OpenHome, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
+interface KnownFacts extends Pick<ShareView, 'price' | 'obstacle'> {
+  /** Whether the share sends a machine's readings to its maker's fleet. */
+  readonly isMachine: boolean;
+}
+
+export function deliveryOf(openHome: OpenHome, own: OwnShare, book: BookState, view: KnownFacts) {
   const { index } = openHome;
   return whileOnline(() => index.reading(() => readDelivery(openHome, own, book, view), { orOld: true }), unknown);
 }
 
-async function readDelivery(openHome: OpenHome, own: OwnShare, book: BookState, view: Pick<ShareView, 'price' | 'obstacle'>) {
+async function readDelivery(openHome: OpenHome, own: OwnShare, book: BookState, view: KnownFacts) {
   const { stored, share } = own;
   const { chain } = openHome;
   const { listing, owner } = knownListing(openHome, stored);
@@ -56,9 +61,11 @@ async function readDelivery(openHome: OpenHome, own: OwnShare, book: BookState, 
     obstacle: view.obstacle,
     ...(await progressOf(openHome, own, book, buyers)),
   } as const;
+  // Only the chain knows a balance, and a machine's state is read often. A lack of coins shows as an error once it prevents an offer.
+  const skipsBalances = view.isMachine && facts.obstacle === null && facts.overdueSinceMs === null;
   return ownerDelivery(facts, {
-    owner: () => shortageOf(openHome, 'owner', owner, view.price),
-    partner: async () => (asking === undefined ? null : shortageOf(openHome, 'partner', asking.buyer, view.price)),
+    owner: async () => (skipsBalances ? null : shortageOf(openHome, 'owner', owner, view.price)),
+    partner: async () => (skipsBalances || asking === undefined ? null : shortageOf(openHome, 'partner', asking.buyer, view.price)),
   });
 }
 

@@ -49,7 +49,21 @@ export function listAskers(openHome: LocalHome, { stored, share }: OwnShare, boo
   return [...askers.values()].sort((left, right) => right.atMs - left.atMs);
 }
 
-export async function shareView({ openHome }: MemberContext, selling: Selling, own: OwnShare): Promise<ShareView> {
+export function shareView(member: MemberContext, selling: Selling, own: OwnShare): Promise<ShareView> {
+  const { listingId, feed } = newestListing(own.stored);
+  return member.openHome.index.reading(async () => {
+    const machineState = feed === null ? null : await member.machines.suppliedState(listingId, own.share.shareId);
+    return { ...(await describeShare(member, selling, own, { isMachine: machineState !== null })), machineState };
+  });
+}
+
+/** Leaves out the state of the share's machine, which is derived from this description. */
+export async function describeShare(
+  { openHome }: MemberContext,
+  selling: Selling,
+  own: OwnShare,
+  { isMachine }: { readonly isMachine: boolean },
+): Promise<Omit<ShareView, 'machineState'>> {
   const { stored, share } = own;
   const { shareId, confirmed } = share;
   const listing = newestListing(stored);
@@ -74,7 +88,7 @@ export async function shareView({ openHome }: MemberContext, selling: Selling, o
   const price = acceptedPrice(own, book, openHome);
   const unsent = selling.sendingError(shareId);
   const obstacle = state === 'ended' ? null : ((await selling.own(listingId))?.obstacle ?? (unsent ? viewOfError(unsent) : null));
-  const readDelivery = () => (book === undefined ? unknown : deliveryOf(openHome, own, book, { price, obstacle }));
+  const readDelivery = () => (book === undefined ? unknown : deliveryOf(openHome, own, book, { price, obstacle, isMachine }));
 
   return {
     shareId,

@@ -5,12 +5,14 @@
  * customer can pass an invitation on to its delegate, a second home (a folder of keys and data) on an unattended computer. `letter` is the
  * maker's latest message to the customer.
  */
+
 import { isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import type { Hex } from '../../../../base/bytes.ts';
 import { say } from '../../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../../base/task-queue.ts';
 import { supplyProblems } from '../../../../operations/invited-fleets.ts';
+import type { MachineStateView } from '../../../../operations/machine-state.ts';
 import type { RequestOf } from '../../../../operations/table.ts';
 import {
   fleetInvitationText,
@@ -38,7 +40,7 @@ import { addMachine, answerColumns, planMachine, requireMachine } from './machin
 import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import { chooseMachines, exportSent, listSent } from './sent-periods.ts';
 import { Supply, type SupplyContext } from './supply.ts';
-import { describeSupply } from './views.ts';
+import { describeSupplies, describeSupply, readMachineState } from './views.ts';
 
 export async function openSupplies(context: SupplyContext): Promise<Supplies> {
   return new Supplies(context, await context.member.openHome.records(supplyDocument));
@@ -65,7 +67,7 @@ export class Supplies implements Feature<'supply.'> {
     },
     'supply.accept': async (request, caller) => this.#advance(await this.#accepting(() => this.#store(request)), caller),
     'supply.handOver': ({ supply, delegate }) => this.#handOver(this.#require(supply), delegate as Hex),
-    'supply.list': () => mapConcurrently(this.#all, 1, (supply) => describeSupply(this.#context, supply)),
+    'supply.list': () => describeSupplies(this.#context, this.#all),
     'supply.sent': (request) => this.#readSent(request, (machines) => listSent(this.#context, machines, request)),
     'supply.export': (request, caller) => this.#readSent(request, (machines) => exportSent(this.#context, machines, request, caller)),
     'supply.refresh': ({ supply: nameOrId }, caller) =>
@@ -115,6 +117,14 @@ export class Supplies implements Feature<'supply.'> {
     for (const supply of this.#all) taskOf(supply).start();
     this.#context.selling.afterRound(() => this.#recheckStatus());
     this.#recheckStatus();
+  }
+
+  async machineState(listingId: Hex, shareId?: Hex): Promise<MachineStateView | null> {
+    for (const supply of this.#all) {
+      const machine = supply.record.machines.find((each) => each.listingId === listingId && each.shareId === (shareId ?? each.shareId));
+      if (machine !== undefined) return readMachineState(this.#context, supply, machine);
+    }
+    return null;
   }
 
   #recheckStatus(): void {

@@ -8,22 +8,51 @@ import type { AppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
 import { mapConcurrently } from '../../../../base/task-queue.ts';
 import type { SuppliedMachineView, SupplyView } from '../../../../operations/invited-fleets.ts';
+import type { MachineStateView } from '../../../../operations/machine-state.ts';
 import type { ShareDeliveryView } from '../../../../operations/shares.ts';
+import { isOff } from '../../../../sharing/listings/calendar.ts';
+import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { newestListing } from '../../home/listing-records.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
+import { suppliedMachineState } from '../../work/health/machine-state.ts';
 import type { Finding } from '../../work/health/rules.ts';
 import { examineBacklog, readBacklog } from '../channels/backlog.ts';
 import { awaitsConsentToSales } from '../channels/keys.ts';
+import type { Feed, FeedPorts } from '../feeds/feed.ts';
+import { demandOf, feedSubject } from '../feeds/health.ts';
 import { lostColumnError } from '../feeds/listing.ts';
 import { requireListing } from '../listings/own-listings.ts';
 import { sharesOf } from '../listings/partners.ts';
-import { shareView } from '../shares/views.ts';
+import { describeShare } from '../shares/views.ts';
 import { asksForStatus, sendsStatus } from '../status/consent.ts';
+import { stateOfSource } from '../status/machine-status.ts';
 import { matchingOf } from './matching.ts';
 import type { SuppliedMachine } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
-export async function describeSupply(context: SupplyContext, supply: Supply): Promise<SupplyView> {
+/** The states in which a machine is expected to send its next period. */
+const sendingStates: readonly MachineStateView['state'][] = ['working', 'off-hours', 'waiting', 'unknown', 'late'];
+/** Limits the search for the next working period. With hours, this is more than a month. */
+const PERIODS_AHEAD = 800;
+
+export function describeSupplies(context: SupplyContext, supplies: readonly Supply[]): Promise<SupplyView[]> {
+  return withIndex(context, () => mapConcurrently(supplies, 1, (supply) => readSupply(context, supply)));
+}
+
+export function describeSupply(context: SupplyContext, supply: Supply): Promise<SupplyView> {
+  return withIndex(context, () => readSupply(context, supply));
+}
+
+export function readMachineState(context: SupplyContext, supply: Supply, machine: SuppliedMachine): Promise<MachineStateView> {
+  return withIndex(context, async () => (await describeMachine(context, supply, machine)).machineState);
+}
+
+/** Lets all lookups share one reading of the chain, or use the stored index while the chain does not answer. */
+function withIndex<View>({ member }: SupplyContext, read: () => Promise<View>): Promise<View> {
+  return member.openHome.index.reading(read, { orOld: true });
+}
+
+async function readSupply(context: SupplyContext, supply: Supply): Promise<SupplyView> {
   const { supplyId, file, record, template } = supply;
   const { bound, secondUses, machinesMax } = record.letter;
   return {
@@ -51,7 +80,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
   const stored = await requireListing(member.openHome, listingId);
   const share = sharesOf(stored).find((each) => each.shareId === shareId);
   assert(share !== undefined, 'a machine is stored after its share');
-  const view = await shareView(member, selling, { stored, share });
+  const view = await describeShare(member, selling, { stored, share }, { isMachine: true });
   const [ports, sendingFeed] = feeds.find(listingId);
   const { stored: feed, revisions } = sendingFeed;
   const backlog = await readBacklog(ports, sendingFeed, { stored, share });
@@ -60,7 +89,7 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
   const state = await supply.stateOfMachine(machine);
   const isLive = state !== 'ended';
   const refusal = isLive ? supply.record.letter.decisions.find((each) => each.shareId === shareId)?.refusal : undefined;
-  return {
+  const described = {
     name,
     feed: feed.name,
     listingId,
@@ -78,7 +107,32 @@ async function describeMachine({ member, feeds, selling }: SupplyContext, supply
     unconfirmed: backlog.unacknowledged.length,
     refused: backlog.refused.length,
     delivery: refusal === null && state === 'running' ? delivery : null,
-  } satisfies SuppliedMachineView;
+    lastDeliveryMs: view.stretches.at(-1)?.untilMs ?? null,
+  } satisfies Partial<SuppliedMachineView>;
+
+  const machineState = suppliedMachineState({ ...described, ...(await readFeedFacts(ports, sendingFeed)) });
+  const isSending = sendingStates.includes(machineState.state);
+  return { ...described, machineState, nextDeliveryMs: isSending ? nextDeliveryMs(sendingFeed, member.openHome.clock.nowMs()) : null };
+}
+
+/** Judges the source as the status messages do, so the customer and the maker read the same word. */
+async function readFeedFacts(ports: FeedPorts, feed: Feed) {
+  const nowMs = ports.member.openHome.clock.nowMs();
+  const health = await ports.member.health.of(feedSubject(ports, feed));
+  if (health.cause !== 'source' && health.cause !== 'silent') return { health, isSourceBroken: false };
+  const { facts } = await ports.sources.reportOf(feed.stored.source, nowMs);
+  return { health, isSourceBroken: stateOfSource(facts, demandOf(feed), nowMs) === 'source-broken' };
+}
+
+/** Returns when the next period closes that is neither paused nor outside the working hours. */
+function nextDeliveryMs(feed: Feed, nowMs: number): number | null {
+  const { cadence, firstPeriod, waitMs } = feed.stored;
+  const first = Math.max(firstPeriod, periodAt(cadence, nowMs - waitMs));
+  for (let period = first; period < first + PERIODS_AHEAD; period++) {
+    const range = periodRange(cadence, period);
+    if (!feed.closed.has(period) && !feed.isSkipped(period) && !isOff(feed.calendar, range)) return range.toMs + waitMs;
+  }
+  return null;
 }
 
 function blockedBy(error: AppError | null): ShareDeliveryView | null {

@@ -4,11 +4,13 @@
  * Views show the current result, but only lasting changes are announced, by notification, log and webhook.
  * The monitor saves what was announced, so a restart repeats no announcement.
  */
+
 import { hostname } from 'node:os';
 import { z } from 'zod';
 import { once } from '../../../../base/once.ts';
 import type { Clock } from '../../../../base/ports.ts';
 import { type HealthEntryView, type HealthView, healthView } from '../../../../operations/health.ts';
+import type { MachineStateView } from '../../../../operations/machine-state.ts';
 import type { Topic } from '../../../../operations/shapes.ts';
 import { type Documents, singleDocument } from '../../../../sharing/documents/documents.ts';
 import { Webhook } from '../../../health/webhook.ts';
@@ -16,6 +18,7 @@ import { viewOfError } from '../../../hosting/link.ts';
 import type { Scheduler } from '../../../scheduler/scheduler.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
 import { announceAfterMs, type Change, keyOf, needsAttention, noticeOf, postedChanges, severityOf, shouldNotify } from './announcements.ts';
+import { stateFromHealth } from './machine-state.ts';
 import { type Demand, errorFinding, type Finding, notRunning } from './rules.ts';
 
 const CHECK_MS = 10_000;
@@ -31,11 +34,13 @@ const documentShape = z.strictObject({ version: z.literal(1), announced: z.array
 const healthDocument = singleDocument('health', documentShape);
 
 /** A source, feed or subscription whose health is watched. */
-export interface Subject extends Omit<HealthEntryView, 'health'> {
+export interface Subject extends Pick<HealthEntryView, 'about' | 'name'> {
   /** Stays the same when the name changes. */
   readonly key: string;
   readonly isInFleet?: boolean;
   examine(nowMs: number): Promise<Finding>;
+  /** Returns the state of the fleet's machine that the subject belongs to, if any. */
+  readMachineState?(): Promise<MachineStateView | null>;
 }
 
 type SubjectProvider = () => readonly Subject[] | Promise<readonly Subject[]>;
@@ -117,11 +122,18 @@ export class HealthMonitor {
 
   async list(withoutFleets = false): Promise<HealthEntryView[]> {
     const subjects = (await this.#subjects()).filter(({ isInFleet }) => !(withoutFleets && isInFleet));
-    const entries = await Promise.all(subjects.map((subject) => this.#examine(subject)));
+    const entries = await Promise.all(subjects.map((subject) => this.#describe(subject)));
     const order = ['source', 'feed', 'subscription'];
     return entries
       .filter(({ health }) => health.cause !== 'ended')
       .sort((left, right) => order.indexOf(left.about.kind) - order.indexOf(right.about.kind));
+  }
+
+  async #describe(subject: Subject): Promise<HealthEntryView> {
+    const entry = await this.#examine(subject);
+    if (entry.health.cause === 'ended') return entry;
+    const machineState = await subject.readMachineState?.().catch((error: unknown) => stateFromHealth(errorFinding(viewOfError(error))));
+    return machineState ? { ...entry, machineState } : entry;
   }
 
   /** The last announced health of each subject. If the document is damaged, the current problems are simply announced again. */

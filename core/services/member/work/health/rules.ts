@@ -177,6 +177,14 @@ export const idleFeed: Readonly<Record<Exclude<FeedView['state'], 'running'>, Fi
   ended: { state: 'stopped', cause: 'ended', why: say`The feed has ended.` },
 };
 
+/** A customer's machine sends nothing after a restore, because the customer may have ended it since the backup. */
+export const unconfirmedRestore: Finding = {
+  state: 'stopped',
+  cause: 'error',
+  why: say`Your data was restored from a backup. Nothing is sent until you confirm this machine again.`,
+  remedy: say`Confirm it under Fleets in the app, or run "vouchsafe fleet supplied confirm".`,
+};
+
 /** Returns the worst of a feed's findings, so a small lasting problem cannot hide a greater one. */
 export function feedHealth(facts: FeedFacts, nowMs: number): Finding {
   const { source, error, offerError } = facts;
@@ -252,6 +260,8 @@ function unsoldPeriods(reasons: readonly LocalizedText[]): Finding | null {
 export interface SubscriptionFacts {
   readonly state: SubscriptionView['state'];
   readonly isFeedEnded: boolean;
+  /** Whether the feed is an invited machine that its customer has paused. */
+  readonly isMachinePaused?: boolean;
   readonly hasNewVersion: boolean;
   /** Whether the subscription's background task, which also writes the buyer's table, has succeeded since the program started. */
   readonly hasWorked: boolean;
@@ -293,6 +303,7 @@ export function subscriptionHealth(facts: SubscriptionFacts, nowMs: number): Fin
     return { state: 'stopped', cause: 'feed-ended', why: say`The owner has ended this feed.`, remedy: say`Stop the subscription.` };
   if (state === 'used-up')
     return { state: 'stopped', cause: 'used-up', why: say`The budget is used up.`, remedy: say`Raise it, or stop the subscription.` };
+  if (facts.isMachinePaused) return { state: 'stopped', cause: 'paused', why: say`The customer has paused this machine.` };
 
   const sinceMs = Math.max(startMs, deliveredMs ?? 0);
   const periods = expectedPeriods(timetable, sinceMs, nowMs + MARGIN_MS, OVERDUE_PERIODS.stopped);
