@@ -9,9 +9,11 @@
 import { z } from 'zod';
 import { say } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
+import { COLUMNS_MAX } from '../dataset/table/constants.ts';
 import { takes } from '../dataset/table/cut-choice.ts';
 import { TEMPLATE_LENGTH_MAX, templateSchema } from '../sharing/listings/template.ts';
 import { columnKinds } from '../sharing/listings/template-draft.ts';
+import { limitChange, limitView, watchedMachineFields } from './alarms.ts';
 import { destinationFields, destinationView, windowDestination } from './destination.ts';
 import { healthView } from './health.ts';
 import { acceptedListing } from './listings.ts';
@@ -28,12 +30,14 @@ export const replacedPeriodsNote = say`Late or corrected readings of an invited 
 export const recordedPeriodsNote = say`Each period of an invited machine is recorded on the chain, with its own proof. Every member can then see when the machine runs, and you get neither corrected periods nor live values. A machine whose periods were not recorded sends nothing until its customer agrees.`;
 
 const name = shortName.overwrite(visibleLine);
+const detail = line(80).overwrite(visibleLine).trim().optional();
 const fleetRef = z.strictObject({ name });
 const machineRef = fleetRef.extend({ machine: name });
 const { listing, ownerName } = acceptedListing.shape;
 
 export const fleetMachineView = z.strictObject({
   name: line(80),
+  ...watchedMachineFields,
   listingId: id32,
   /** The feed's title, which its owner has chosen. */
   title: line(120),
@@ -103,6 +107,7 @@ export const fleetSummaryView = z.strictObject({
   working: z.int(),
   /** The machines whose status has a problem. */
   statusProblems: z.int(),
+  openAlarms: z.int(),
   paid: z.int(),
   spent: wei,
 });
@@ -120,6 +125,7 @@ export const fleetView = fleetSummaryView.extend({
   /** The total budget of the machines whose subscriptions can still buy. */
   budget: wei,
   budgetLeft: wei,
+  limits: z.array(limitView),
   machines: z.array(fleetMachineView),
 });
 export type FleetView = z.infer<typeof fleetView>;
@@ -216,6 +222,13 @@ export const fleetOperations = {
       windowResponse: (response) => response.nullable(),
     },
   ),
+  /** Changes the limits for alarms, for the fleet or one machine, and returns those in force. The template does not change. */
+  'fleet.limits': delegate.action(
+    fleetRef.extend({ machine: name.optional(), changes: z.array(limitChange).max(COLUMNS_MAX) }),
+    z.array(limitView),
+  ),
+  /** Sets the given details of a machine. An empty text removes one. The machine's name in the table does not change. */
+  'fleet.describe': delegate.action(machineRef.extend({ displayName: detail, model: detail, serialNumber: detail }), fleetMachineView),
   /** Like `subscription.export`, with a column for the machine. The default is all machines. */
   'fleet.export': delegate.task(
     fleetRef.extend({ machines: z.array(shortName).max(MACHINES_MAX).optional(), ...exportFields }),

@@ -25,7 +25,7 @@ export const machineStatusView = z.strictObject({
       latest: cell.extend({ value: z.union([z.number(), z.string()]) }),
       lowest: cell.nullable(),
       highest: cell.nullable(),
-      /** Set if a value is outside the template's range. */
+      /** Set if a value is outside the machine's limits. */
       outside: localizedText.nullable(),
     }),
   ),

@@ -6,6 +6,7 @@
  */
 
 import type { z } from 'zod';
+import { alarmOperations } from './alarms.ts';
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
 import { delegateOperations } from './delegates.ts';
@@ -53,6 +54,7 @@ export const operations = {
   ...feedOperations,
   ...subscriptionOperations,
   ...fleetOperations,
+  ...alarmOperations,
   ...customerOperations,
   ...supplyOperations,
   ...shareOperations,

@@ -14,6 +14,8 @@ export const webhookView = z.strictObject({
   waiting: z.int(),
   /** Why the last post failed. */
   failure: errorView.nullable(),
+  /** Set if messages about a fleet's alarms contain the worst value and the limit. */
+  withValues: z.boolean().optional(),
 });
 export type WebhookView = z.infer<typeof webhookView>;
 
@@ -30,6 +32,8 @@ const fromWindow = {
 export const webhookOperations = {
   'health.webhook': delegate.query(nothing, webhookView),
   'health.changeWebhook': delegate.action(webhookChange, webhookView, fromWindow),
+  /** Chooses whether messages about alarms contain values. A new URL starts without them. */
+  'health.webhookValues': delegate.action(z.strictObject({ withValues: z.boolean() }), webhookView),
 } as const;
 
 export const operatorWebhookOperations = {

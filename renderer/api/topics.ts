@@ -26,7 +26,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   sources: ['source.list', 'source.get', 'source.series'],
   // The query that plans a feed is left out, because it is expensive: it reads up to 48 periods of the source's readings.
   feeds: ['feed.list', 'feed.get', 'feed.periods', 'supply.list'],
-  subscriptions: ['subscription.', 'fleet.', 'customer.list'],
+  subscriptions: ['subscription.', 'fleet.', 'alarm.', 'customer.list'],
   delegates: ['delegate.'],
   health: ['health.'],
   people: ['person.'],

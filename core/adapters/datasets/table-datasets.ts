@@ -42,6 +42,8 @@ import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import { type Evidence, periodEvidence } from '../../sharing/alarms/evidence.ts';
+import type { Limit } from '../../sharing/alarms/limits.ts';
 import type { Lineage } from '../../sharing/datasets/lineage.ts';
 import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise } from '../../sharing/listings/coverage.ts';
 import { type Delivery, matchesDelivery } from '../../sharing/listings/delivery.ts';
@@ -387,6 +389,10 @@ export class TableDatasets extends HomeFolders {
 
   checkTemplate(offerId: string, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {
     return withTable(this.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent));
+  }
+
+  periodEvidence(offerId: string, period: number, template: Template, limits: readonly Limit[]): Promise<Evidence> {
+    return withTable(this.receivedFiles(offerId), (table) => periodEvidence(table, period, template, limits));
   }
 
   matchesDelivery(offerId: string, delivery: Delivery): Promise<boolean> {

@@ -1,5 +1,6 @@
 /** Error codes and their meanings: shares, invitations and fleets. */
 export const shareCodes = {
+  ALARM_UNKNOWN: 'The fleet has no alarm with this id.',
   ALLOWANCES_USED_UP: 'The authority has reached its limit for the small amounts of coins that it provides for free shares.',
   AUTHORITY_NEEDS_COINS: 'The authority does not have the small amount of coins that it provides for a free share.',
   CUSTOMER_INVALID: 'You are not enrolled as a buyer, or the customer already has an invitation with other terms of use.',

@@ -7,6 +7,7 @@ import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
+import { addAlarmCommands } from './alarm-commands.ts';
 
 const actions = () => import('./fleet-actions.ts');
 const into = [
@@ -59,6 +60,7 @@ export function fleetCommand(): Command {
     'show',
     'list the machines, worst first, with their health, when their data last arrived, their delivered periods and their cost',
   ).action(async (name, options) => (await actions()).show(name, options));
+  addAlarmCommands(fleet);
   about('template', "save the fleet's template to a file, for the owners of the machines")
     .requiredOption(...out)
     .action(async (name, options) => (await actions()).saveTemplate(name, options));

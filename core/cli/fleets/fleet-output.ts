@@ -15,6 +15,7 @@ import { describeCompleteness, describeDeadline, describeRows } from '../listing
 import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output/output.ts';
 import { describeSum } from '../output/price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
+import { alarmLines } from './alarm-text.ts';
 
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
@@ -30,9 +31,10 @@ const STATUS_LABELS = {
   outside: 'out of range now',
 };
 
-export function describeMachineCount({ machineCount, working, needAttention, statusProblems }: FleetSummaryView): string {
+export function describeMachineCount({ machineCount, working, needAttention, statusProblems, openAlarms }: FleetSummaryView): string {
   const problems = statusProblems === 0 ? '' : `, with a problem now: ${statusProblems}`;
-  return `${machineCount} (working: ${working}, needing attention: ${needAttention}${problems})`;
+  const alarms = openAlarms === 0 ? '' : `, open alarms: ${openAlarms}`;
+  return `${machineCount} (working: ${working}, needing attention: ${needAttention}${problems}${alarms})`;
 }
 
 export function reportFleet(fleet: FleetView): void {
@@ -55,6 +57,7 @@ export function reportFleet(fleet: FleetView): void {
     ...(fleet.budget !== '0' && { budgets: `${describeSum(fleet.budget)} (left: ${describeSum(fleet.budgetLeft)})` }),
   });
   if (machines.length > 0) printMachines(machines);
+  print(...alarmLines(machines.flatMap(({ alarms }) => alarms)));
   if (fleet.keepDays !== null) warn(keepDaysWarning);
 }
 
@@ -108,7 +111,7 @@ function describeState({ health, status, findings }: FleetMachineView): string {
 function machineRow(machine: FleetMachineView, hasCosts: boolean): string[] {
   const { name, lastArrivalMs, deliveredPercent, spent, budgetLeft, subscriptionId } = machine;
   return [
-    name,
+    machine.displayName === name ? name : `${name} (${machine.displayName})`,
     describeState(machine),
     lastArrivalMs === null ? 'none' : formatMs(lastArrivalMs),
     deliveredPercent === null ? '-' : `${deliveredPercent} %`,

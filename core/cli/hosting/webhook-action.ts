@@ -18,20 +18,33 @@ interface WebhookOptions extends HomeOptions {
   readonly urlFile?: string;
 }
 
+const valuesNote = "Messages about alarms contain the worst value and the limit, so the webhook's service can read them.";
+
+const describeFailure = ({ failure }: WebhookView) => failure && `${english(failure.what)} ${english(failure.remedy)}`;
+
 export async function webhook(action: WebhookChange['action'] | 'show', options: WebhookOptions): Promise<void> {
   // Read the passphrase before the URL, because one file descriptor may supply both in that order.
   await lockOf(options);
   const url = action === 'set' ? await readUrl(options) : undefined;
   const isOperator = existsSync(join(options.home, 'operator'));
-  const { host, waiting, failure } = await (isOperator ? askOperator : askMember)(options, action === 'show' ? null : { action, url });
-  const problem = failure && `${english(failure.what)} ${english(failure.remedy)}`;
-  addResult('webhook show', { host, waiting, failure: problem });
+  const view = await (isOperator ? askOperator : askMember)(options, action === 'show' ? null : { action, url });
+  const { host, waiting } = view;
+  const problem = describeFailure(view);
+  addResult('webhook show', { ...view, failure: problem });
   if (host === null) return print(`No webhook is set. Set one with: ${command('webhook set', options.home)}`);
   if (action === 'show') printFields({ webhook: host, 'notifications not yet sent': String(waiting) });
   else print(`The webhook at ${host} has accepted a test message.`);
   if (action === 'set')
     print(`Problems and recoveries are reported while ${isOperator ? 'your authority' : '`vouchsafe run`'} is running.`);
+  if (view.withValues) print(valuesNote);
   if (problem !== null) print(problem);
+}
+
+export async function chooseValues(options: HomeOptions & { on?: true; off?: true }): Promise<void> {
+  if (options.on === options.off) throw argumentInvalid('give either --on or --off');
+  const view = await withMember(options, (call) => call('health.webhookValues', { withValues: options.on === true }));
+  addResult('webhook values', { ...view, failure: describeFailure(view) });
+  print(view.withValues ? valuesNote : 'Messages about new alarms name the machine and the column, and contain no readings.');
 }
 
 function readUrl({ urlFd, urlFile }: WebhookOptions): Promise<string> {

@@ -16,6 +16,10 @@ export function webhookCommand(): Command {
     .option('--url-file <file>', 'read the URL from the first line of this file');
   add('show', "show the webhook's host, and whether messages to it fail");
   add('test', 'send a test message');
+  homeCommand(webhook, 'values', "choose whether messages about a fleet's alarms contain readings")
+    .option('--on', "include the worst value and the limit; the webhook's service can then read them")
+    .option('--off', 'name only the machine and the column (the default)')
+    .action(async (options) => (await import('./webhook-action.ts')).chooseValues(options));
   add('remove', 'stop sending messages, and delete the stored URL');
   return webhook;
 }

@@ -7,6 +7,7 @@
 
 import { z } from 'zod';
 import { issuedAdmissionView, pseudonymLimitView } from '../../operations/admissions.ts';
+import { alarmView, limitView } from '../../operations/alarms.ts';
 import { listingView, pastRequestView, pastTradesView } from '../../operations/catalogue.ts';
 import { connectionProblemView } from '../../operations/connection.ts';
 import { columnView, datasetView, importReport, presetView, watchedFolderView } from '../../operations/datasets.ts';
@@ -97,7 +98,10 @@ const header = pick(operator.blockDetailView, 'hash', 'parentHash', 'epoch', 'vi
 const members = list({ ...operator.authoritiesView.shape.members.element.shape, account: text });
 const survey = { ...pick(operator.authoritiesView, 'threshold', 'mayFail', 'handOverPending'), members };
 const changedAuthorities = { ...survey, isNew: flag, faulty: texts, unfunded: texts };
-const webhook = object({ ...pick(webhookView, 'host', 'waiting'), failure: textOrNull }, '`host` is null if no webhook is set.');
+const webhook = object(
+  { ...pick(webhookView, 'host', 'waiting'), withValues: flag.optional(), failure: textOrNull },
+  '`host` is null if no webhook is set.',
+);
 const plan = object(
   { id: textOrNull, code: textOrNull, words: textOrNull, ...pick(planProgressSchema, 'state', 'missing') },
   '`missing` lists companies that have not approved. `id`, `code` and `words` are null if there is nothing to change.',
@@ -402,6 +406,7 @@ const declarations = {
   'webhook set': webhook,
   'webhook show': webhook,
   'webhook test': webhook,
+  'webhook values': webhook,
   'webhook remove': webhook,
   'network health': object(networkHealthView.shape, '`trading` is `possible`, `stopped` or `unknown`.'),
   'node status': object(
@@ -541,6 +546,7 @@ const declarations = {
       reconciliation: reconciliationView.shape.state,
       trust: flat(object(pick(trustView, 'authorities', 'needed'))),
       warnings: list({ company: text, warning: localizedText, atMs: named('time', int) }),
+      alarms: z.array(alarmView),
       updatesNeeded: previewOperations['offer.updatesNeeded'].response,
       health: list({
         about: flat(object(pick(healthEntryView.shape.about, 'kind', 'id'))),
@@ -826,6 +832,13 @@ const declarations = {
   'fleet export': exportedPeriods,
   'fleet remove': fleetView,
   'fleet dissolve': object({ removed: flag }),
+  'fleet alarms': list(
+    alarmView.shape,
+    '`end` is null while an alarm is open. `column`, `limit` and `worst` are null for a loss of contact.',
+  ),
+  'fleet acknowledge': object({ acknowledged: int }),
+  'fleet limits': list(limitView.shape),
+  'fleet describe': fleetMachineView,
   'fleet invite': object(
     { code: text, invitations: list({ ...customerView.shape, path: named('file', file.nullable()), isNew: flag }) },
     '`file` is null for a customer whose invitation is withdrawn.',

@@ -2,21 +2,24 @@
  * Implements `vouchsafe run`, the long-running process that does a member's background work without the desktop app.
  * It collects readings, continues trades, and sends and receives data until it is stopped.
  */
+
 import { resolve } from 'node:path';
 import { runMember } from '../../services/member/program/run/server.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { type HomeOptions, lockOf } from '../homes/unlock.ts';
 import type { MetricsOptions } from '../hosting/metrics-option.ts';
+import { argumentInvalid } from '../input/arguments.ts';
 import { printEvent, printLog } from '../output/output.ts';
 import { stopSignals } from '../stop-signals.ts';
 
 /** Runs a member's program until a signal arrives. */
-export async function run(options: HomeOptions & MetricsOptions): Promise<void> {
+export async function run(options: HomeOptions & MetricsOptions & { metricsValues?: true }): Promise<void> {
+  if (options.metricsValues && options.metrics === undefined) throw argumentInvalid('--metrics-values needs --metrics');
   const lock = await lockOf(options);
   const home = resolve(options.home);
   const started = Promise.withResolvers<Call>();
   // Open the metrics port first, so that an unusable port stops the command before any work begins.
-  const metrics = options.metrics && (await serveMetrics(options.metrics, home, started.promise));
+  const metrics = options.metrics && (await serveMetrics(options.metrics, home, started.promise, options.metricsValues));
 
   const ended = Promise.withResolvers<void>();
   const failures: unknown[] = [];
@@ -44,9 +47,9 @@ export async function run(options: HomeOptions & MetricsOptions): Promise<void> 
   }
 }
 
-async function serveMetrics({ host, port }: NonNullable<MetricsOptions['metrics']>, home: string, call: Promise<Call>) {
+async function serveMetrics({ host, port }: NonNullable<MetricsOptions['metrics']>, home: string, call: Promise<Call>, withValues = false) {
   const { MetricsPage } = await import('../../services/hosting/metrics-page.ts');
   const { memberMetrics } = await import('../../services/member/program/run/metrics.ts');
-  const page = new MetricsPage(async () => memberMetrics(home, await call));
+  const page = new MetricsPage(async () => memberMetrics(home, await call, withValues));
   return { page, url: await page.listen(host, port) };
 }

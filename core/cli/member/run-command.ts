@@ -11,5 +11,9 @@ export function runCommand(): Command {
     .requiredOption('--home <folder>', 'your home: the folder with your keys and data')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
+    .option(
+      '--metrics-values',
+      "add the latest readings of your fleets' machines to the metrics; anybody who reaches the port can read them",
+    )
     .action(async (options) => (await import('./run-action.ts')).run(options));
 }

@@ -6,6 +6,7 @@
 import { english } from '../../base/sentence.ts';
 import { connectionParts, explainParts } from '../../operations/connection.ts';
 import { needsAttention } from '../../operations/reconciliation.ts';
+import { alarmLines } from '../fleets/alarm-text.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
 import { command, shellWord } from '../output/command-hints.ts';
@@ -50,6 +51,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
       freshness: await call('network.freshness', {}),
       entries: await call('health.list', {}),
       reconciliation: await call('reconciliation.get', {}),
+      alarms: await call('alarm.list', { onlyCurrent: true }),
     };
   });
 
@@ -59,6 +61,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   addResult('status', {
     ...status,
     addressesToAllow,
+    alarms: answers.alarms,
     connectionTest: connectionTestFields(test),
     chain: state === 'unknown' ? 'offline' : state,
     checkedAtMs,
@@ -94,6 +97,6 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   for (const { company, warning } of status.warnings) print(`Warning about ${company}: ${english(warning)}`);
   if (needsAttention(reconciliation))
     print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
-  print(...updateLines(updatesNeeded));
+  print(...updateLines(updatesNeeded), ...alarmLines(answers.alarms));
   if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${describeHealth(health)}`));
 }

@@ -25,6 +25,7 @@ import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
 import { parseRequirement, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import { limitSchema } from '../../sharing/alarms/limits.ts';
 import { deliverySchema } from '../../sharing/listings/delivery.ts';
 import { listingSchema, periodNumber } from '../../sharing/listings/listing.ts';
 import { cadenceSchema } from '../../sharing/listings/periods.ts';
@@ -151,6 +152,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   receivedCoverage: { takes: [offerIdText, periodPromise, periodNumber] },
   isRoundedToFit: { takes: [offerIdText] },
   checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names] },
+  periodEvidence: { takes: [offerIdText, periodNumber, templateSchema, z.array(limitSchema)] },
   firstReceivedText: { takes: [offerIdText, z.int().min(0)] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },
   deliveriesHeld: { takes: [growingTarget, wantedPeriods] },

@@ -18,6 +18,8 @@ export const postedChange = z.object({
   cause: z.string(),
   why: z.string(),
   remedy: z.string().nullable(),
+  /** The alarms that a change of a fleet's machine stands for. */
+  alarms: z.array(z.record(z.string(), z.union([z.string(), z.number(), z.null()]))).optional(),
 });
 export type PostedChange = z.infer<typeof postedChange>;
 

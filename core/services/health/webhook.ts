@@ -22,7 +22,13 @@ const PAUSE_MS = 2000;
 /** After this many consecutive failures, the oldest change is posted on its own, because its content may be the cause. */
 const FAILURES_BEFORE_SINGLE = 2;
 
-const storedShape = z.strictObject({ version: z.literal(1), url: z.string(), waiting: z.array(postedChange), dropped: z.int() });
+const storedShape = z.strictObject({
+  version: z.literal(1),
+  url: z.string(),
+  waiting: z.array(postedChange),
+  dropped: z.int(),
+  withValues: z.literal(true).optional(),
+});
 const webhookDocument = singleDocument('webhook', storedShape);
 type Stored = z.infer<typeof storedShape>;
 
@@ -56,7 +62,20 @@ export class Webhook {
 
   async view(): Promise<WebhookView> {
     const stored = await this.#load();
-    return { host: stored && new URL(stored.url).host, waiting: stored?.waiting.length ?? 0, failure: this.#task.blockingError };
+    const view = { host: stored && new URL(stored.url).host, waiting: stored?.waiting.length ?? 0, failure: this.#task.blockingError };
+    return stored?.withValues ? { ...view, withValues: true } : view;
+  }
+
+  /** Chooses whether later messages about alarms contain readings. @throws AppError `WEBHOOK_MISSING` */
+  async allowValues(withValues: boolean): Promise<WebhookView> {
+    await this.#load();
+    await this.#mutex(async () => {
+      if (!this.#stored) throw noWebhook();
+      const next = { ...this.#stored, withValues: withValues || undefined };
+      await this.#ports.documents.save(webhookDocument, next);
+      this.#stored = next;
+    });
+    return this.view();
   }
 
   /** Sets, tests or removes the webhook. A new URL is saved only after a test message has succeeded. @throws AppError `WEBHOOK_*` */
@@ -82,12 +101,7 @@ export class Webhook {
   }
 
   async #test(url: string | undefined): Promise<void> {
-    if (url === undefined)
-      throw new AppError('WEBHOOK_MISSING', {
-        what: 'No webhook is set.',
-        consequence: 'Nothing was sent.',
-        remedy: 'Set one with `vouchsafe webhook set`.',
-      });
+    if (url === undefined) throw noWebhook();
     await this.#send(url, [this.#note('test', 'This is a test. The webhook works.')]);
   }
 
@@ -158,10 +172,20 @@ export class Webhook {
     await this.#load().catch(onFault);
     await this.#mutex(async () => {
       const next: Stored | null = url === null ? null : { version: 1, waiting: [], dropped: 0, ...this.#stored, url };
+      // The user has allowed readings only for the earlier recipient.
+      if (url !== this.#stored?.url) delete next?.withValues;
       await (next === null ? documents.remove(webhookDocument) : documents.save(webhookDocument, next));
       this.#stored = next;
     });
   }
+}
+
+function noWebhook(): AppError {
+  return new AppError('WEBHOOK_MISSING', {
+    what: 'No webhook is set.',
+    consequence: 'Nothing was sent.',
+    remedy: 'Set one with `vouchsafe webhook set`.',
+  });
 }
 
 function skipped(change: PostedChange): AppError {

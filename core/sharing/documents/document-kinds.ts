@@ -206,6 +206,10 @@ export const memberKinds = {
   'customer-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The newest status message from one computer of a customer. */
   'machine-status-': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The limits that the maker has set for a fleet or a machine, and a machine's display name, model and serial number. */
+  'machine-settings-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The alarms and the latest values of a fleet's machine. */
+  'alarms-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** An accepted invitation to a share. */
   'invitation-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
 

@@ -44,10 +44,13 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   feature(async () => (await import('../selling/channels/senders.ts')).openSenders(member, await listings(), await feeds()));
   const subscriptions = feature(async () => (await import('../buying/subscriptions/subscriptions.ts')).openSubscriptions(member));
   const statuses = feature(async () => (await import('../buying/status/statuses.ts')).openStatuses(member, await subscriptions()));
+  const alarms = feature(
+    async () => new (await import('../buying/alarms/alarms.ts')).Alarms(member, await subscriptions(), await statuses()),
+  );
   const fleets: () => Promise<Fleets> = feature(async () => {
     const { Fleets } = await import('../buying/fleets/fleets.ts');
     const context = { member, subscriptions: await subscriptions(), invitations: await invitations(), statuses: await statuses() };
-    return new Fleets(context, async (fleet, machine, caller) => (await customers()).keepOut(fleet, machine, caller));
+    return new Fleets(context, await alarms(), async (fleet, machine, caller) => (await customers()).keepOut(fleet, machine, caller));
   });
   const shares = feature(async () =>
     (await import('../selling/shares/shares.ts')).openShares(member, await listings(), { sources, feeds }),
@@ -99,6 +102,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const health: Handlers<'health.'> = {
     'health.webhook': () => member.health.webhook.view(),
     'health.changeWebhook': (change) => member.health.webhook.change(change),
+    'health.webhookValues': ({ withValues }) => member.health.webhook.allowValues(withValues),
     'health.list': async ({ withoutFleets }) => {
       await Promise.all([sources, feeds, subscriptions].map((open) => open().catch(onFault)));
       // The list must not wait for a chain that does not answer, so the machines' states use the stored index.
@@ -138,6 +142,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
       ...route(['order.'], orders),
       ...route(['subscription.'], subscriptions),
       ...route(['fleet.'], fleets),
+      ...route(['alarm.'], alarms),
       ...route(['customer.'], customers),
       ...route(['supply.'], supplies),
       ...route(['invitation.'], invitations),

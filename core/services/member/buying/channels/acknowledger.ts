@@ -6,13 +6,13 @@ import { hash } from 'node:crypto';
 import { nodeAead } from '../../../../adapters/system/node-aead.ts';
 import { isAppError } from '../../../../base/app-error.ts';
 import { assert } from '../../../../base/assert.ts';
+import { type Limit, limitsByPosition } from '../../../../sharing/alarms/limits.ts';
 import { type Acknowledgement, acknowledgement, HELD_RUNS_MAX } from '../../../../sharing/channels/acknowledgement.ts';
 import { acknowledgementSlotName, type Channel } from '../../../../sharing/channels/channel.ts';
 import type { DataHeader } from '../../../../sharing/channels/data-message.ts';
 import { openEnvelope, sealEnvelope } from '../../../../sharing/channels/envelope.ts';
 import type { ReceivingTerms } from '../../../../sharing/channels/receiver-rules.ts';
 import { type ListedSlot, slotTag } from '../../../../sharing/channels/slots.ts';
-import type { Template } from '../../../../sharing/listings/template.ts';
 import { invitationDocument } from '../../market/shares/accepted-invitations.ts';
 import { fetchSlot, putSlot } from '../../market/slots.ts';
 import type { MemberContext } from '../../work/member-context.ts';
@@ -30,6 +30,7 @@ const READ_MAX = 4;
 export interface AcknowledgedSubscription {
   readonly record: SubscriptionRecord;
   readonly keys: ChannelKeys;
+  readonly alarms: { readonly limits: readonly Limit[] };
   save(change: Partial<StoredSubscription>): Promise<void>;
 }
 
@@ -93,7 +94,7 @@ export class Acknowledger {
   }
 
   #content(holdings: Holdings, terms: ReceivingTerms): Content {
-    const { listing, fleet } = this.#subscription.record;
+    const { listing } = this.#subscription.record;
     const held = holdings.runs(this.#from);
     const from = held.at(-HELD_RUNS_MAX)?.[0] ?? this.#from;
     this.refusals.delete(0, Math.min(from, terms.firstRevisable));
@@ -103,7 +104,7 @@ export class Acknowledger {
       held: held.slice(-HELD_RUNS_MAX),
       refused: this.refusals.runs.map(({ first, count, value }) => ({ run: [first, count, value.revision], cause: value.cause })),
       takesRevisions: terms.takesRevisions,
-      limits: fleet === undefined ? [] : rangesOf(fleet.template),
+      limits: limitsByPosition(this.#subscription.alarms.limits),
     };
   }
 
@@ -130,12 +131,4 @@ export class Acknowledger {
       return null;
     });
   }
-}
-
-function rangesOf({ columns, promise }: Template): Acknowledgement['limits'] {
-  return promise.between.map(({ title, low, high }) => ({
-    column: columns.findIndex((column) => column.title === title),
-    low: Number(low),
-    high: Number(high),
-  }));
 }

@@ -14,6 +14,8 @@ import { readTemplate, type Template, templateOf, templateText } from '../../../
 import type { CallContext } from '../../../hosting/link.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, MemberContext } from '../../work/member-context.ts';
+import type { Alarms } from '../alarms/alarms.ts';
+import { changeNames } from '../alarms/settings.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import { withTableLock } from '../subscriptions/delivery-table.ts';
 import { checkedPath, chooseDestination, type FleetShape, fleetTable } from '../subscriptions/destination.ts';
@@ -31,12 +33,14 @@ export class Fleets implements Feature<'fleet.'> {
   readonly #member: MemberContext;
   readonly #subscriptions: Subscriptions;
   readonly #context: FleetContext;
+  readonly #alarms: Alarms;
   readonly #keepOut: KeepOut;
 
-  constructor(context: FleetContext, keepOut: KeepOut) {
+  constructor(context: FleetContext, alarms: Alarms, keepOut: KeepOut) {
     this.#member = context.member;
     this.#subscriptions = context.subscriptions;
     this.#context = context;
+    this.#alarms = alarms;
     this.#keepOut = keepOut;
   }
 
@@ -54,7 +58,7 @@ export class Fleets implements Feature<'fleet.'> {
       const { subscriptionId, version, fromMs, warnings } = await checkMachine(this.#member, this.#subscriptions, request);
       return { subscriptionId, version, fromMs, warnings };
     },
-    'fleet.add': async (request) => machineView(this.#context, await this.addMachine(request)),
+    'fleet.add': async (request) => machineView(this.#context, this.#require(request.name), await this.addMachine(request)),
     'fleet.remove': async (request, caller) => {
       const machine = requireMachine(this.#require(request.name), request.machine);
       if (machine.customer !== undefined) await this.#keepOut(request.name, machine, caller);
@@ -64,6 +68,13 @@ export class Fleets implements Feature<'fleet.'> {
       return this.#change(request.name, () => this.#remove(request, caller));
     },
     'fleet.into': (request) => this.#change(request.name, () => this.#changeTable(request)),
+    'fleet.limits': (request) => this.#alarms.changeLimits(request),
+    'fleet.describe': async (request) => {
+      const fleet = this.#require(request.name);
+      const machine = requireMachine(fleet, request.machine);
+      await changeNames(this.#subscriptions.alarms, { ...fleet, machine: machine.name }, request);
+      return machineView(this.#context, fleet, machine);
+    },
     'fleet.export': (request, caller) => {
       const fleet = this.#require(request.name);
       requireOutsideTables(this.#subscriptions.tables(), request.path);
@@ -75,6 +86,7 @@ export class Fleets implements Feature<'fleet.'> {
       this.#subscriptions.mutex(async () => {
         const fleet = this.#require(name);
         await this.#subscriptions.fleets.remove(fleet);
+        await this.#subscriptions.alarms.remove(fleet);
         this.#refill(fleet.machines);
         this.#context.invitations.wake(fleet.machines.map(({ listingId }) => listingId));
         return {};
@@ -96,6 +108,7 @@ export class Fleets implements Feature<'fleet.'> {
       const others = fleet.machines.filter(({ name }) => name !== machine.name);
       await this.#save({ ...fleet, machines: [...others, machine] }, [machine]);
       this.#context.statuses.wake();
+      this.#alarms.wake();
       return machine;
     });
   }
@@ -199,8 +212,11 @@ export class Fleets implements Feature<'fleet.'> {
       const { books } = await subscription.snapshot();
       hasDeliveries ||= books.lastDelivered >= 0 || books.chargedWei(subscriptionId) > books.freeWei(subscriptionId);
     }
+    this.#alarms.wake();
     // A machine with deliveries stays in the fleet, because a repair of the table needs its subscriptions.
-    if (!hasDeliveries) await this.#save({ ...fleet, machines: fleet.machines.filter((other) => other !== machine) }, [machine]);
+    if (hasDeliveries) return;
+    await this.#save({ ...fleet, machines: fleet.machines.filter((other) => other !== machine) }, [machine]);
+    await this.#subscriptions.alarms.remove({ ...fleet, machine: machine.name });
   }
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {

@@ -16,6 +16,7 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import { readersFor } from '../../market/shares/accepted-invitations.ts';
 import { receivedMachineState } from '../../work/health/machine-state.ts';
 import type { MemberContext } from '../../work/member-context.ts';
+import { currentAlarms, describeLimits, describeWatchedMachine, openAlarmsOf } from '../alarms/views.ts';
 import type { Invitations } from '../invitations/invitations.ts';
 import type { Statuses } from '../status/statuses.ts';
 import { describeStatus } from '../status/views.ts';
@@ -74,17 +75,18 @@ const sum = (counts: readonly number[]) => counts.reduce((total, count) => total
 const sumWei = (amounts: readonly bigint[]) => String(amounts.reduce((total, wei) => total + wei, 0n));
 
 export async function fleetSummaryView(context: FleetContext, fleet: FleetRecord): Promise<FleetSummaryView> {
-  return summaryOf(fleet, await withIndex(context, () => readMachines(context, fleet)));
+  return summaryOf(context, fleet, await withIndex(context, () => readMachines(context, fleet)));
 }
 
 export function fleetView(context: FleetContext, fleet: FleetRecord): Promise<FleetView> {
   return withIndex(context, async () => {
     const all = await readMachines(context, fleet);
     const heldUp = await heldUpMachines(context, all);
-    const machines = await Promise.all(all.map((facts) => describeMachine(context, facts, heldUp.get(facts.machine.name))));
+    const machines = await Promise.all(all.map((facts) => describeMachine(context, fleet, facts, heldUp.get(facts.machine.name))));
     return {
-      ...summaryOf(fleet, machines),
+      ...summaryOf(context, fleet, machines),
       template: fleet.template,
+      limits: describeLimits(context.subscriptions.alarms, fleet),
       checkColumns: fleet.checkColumns ?? false,
       recordsPeriods: fleet.recordsPeriods ?? false,
       replacesPeriods: fleet.replacesPeriods ?? false,
@@ -95,8 +97,8 @@ export function fleetView(context: FleetContext, fleet: FleetRecord): Promise<Fl
   });
 }
 
-export async function machineView(context: FleetContext, machine: Machine): Promise<FleetMachineView> {
-  return describeMachine(context, await readMachine(context, machine));
+export async function machineView(context: FleetContext, fleet: FleetRecord, machine: Machine): Promise<FleetMachineView> {
+  return describeMachine(context, fleet, await readMachine(context, machine));
 }
 
 export function readMachineState(context: FleetContext, machine: Machine): Promise<MachineStateView> {
@@ -128,7 +130,7 @@ function heldUpMachines({ member }: FleetContext, machines: readonly MachineFact
 
 type MachineTotals = Pick<FleetMachineView, 'machineState' | 'health' | 'status' | 'needsAttention' | 'paid' | 'spent'>;
 
-function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): FleetSummaryView {
+function summaryOf({ subscriptions }: FleetContext, fleet: FleetRecord, machines: readonly MachineTotals[]): FleetSummaryView {
   const { name, sinceMs, into, compact = false, keepDays = null, bucket } = fleet;
   return {
     name,
@@ -142,6 +144,7 @@ function summaryOf(fleet: FleetRecord, machines: readonly MachineTotals[]): Flee
     needAttention: machines.filter(({ needsAttention }) => needsAttention).length,
     working: machines.filter(({ health }) => health.state === 'working').length,
     statusProblems: machines.filter(({ status }) => status?.hasProblem).length,
+    openAlarms: sum(fleet.machines.map((machine) => openAlarmsOf(subscriptions.alarms, { ...fleet, machine: machine.name }).length)),
     paid: sum(machines.map(({ paid }) => paid)),
     spent: sumWei(machines.map(({ spent }) => BigInt(spent))),
   };
@@ -169,7 +172,12 @@ async function readMachine(context: FleetContext, machine: Machine) {
   const needsAttention = health.needsAttention || lostPeriod !== undefined || month.findings.some((finding) => finding.needsAttention);
   const hasChannel = current?.subscription.keys.isActive && isActiveSubscription(current.snapshot) && health.cause !== 'ended';
   const template = hasChannel ? current.subscription.record.fleet?.template : undefined;
-  const watched = template && { listingId: machine.listingId, template, lastDeliveryMs: lastDeliveryMs(snapshots) };
+  const watched = template && {
+    listingId: machine.listingId,
+    template,
+    limits: current?.subscription.alarms.limits ?? [],
+    lastDeliveryMs: lastDeliveryMs(snapshots),
+  };
   const status = watched ? describeStatus(statuses, watched, member.openHome.clock.nowMs()) : null;
   const skipped = month.findings.find((finding) => finding.kind === 'skipped' && finding.needsAttention);
   const outside =
@@ -205,11 +213,19 @@ async function healthWithoutSubscription({ member, invitations }: FleetContext, 
   return offered === 'running' || offered === 'paused' ? joining : unsubscribed;
 }
 
-async function describeMachine(context: FleetContext, facts: MachineFacts, heldUpBy?: string): Promise<FleetMachineView> {
+async function describeMachine(
+  context: FleetContext,
+  fleet: FleetRecord,
+  facts: MachineFacts,
+  heldUpBy?: string,
+): Promise<FleetMachineView> {
   const { machine, current, snapshots, error, health, needsAttention, month, notInTable, paid, spent } = facts;
   const { name, listingId, title, owner, customer = null } = machine;
+  const watched = { ...fleet, machine: name };
   const common = {
     name,
+    ...describeWatchedMachine(context.subscriptions.alarms, watched),
+    alarms: currentAlarms(context.subscriptions.alarms, watched),
     listingId,
     owner,
     customer,

@@ -1,18 +1,19 @@
 /** Turns a customer's newest status message into what the maker sees of one machine. */
+
 import type { Hex } from '../../../../base/bytes.ts';
 import { type Sentence, say } from '../../../../base/sentence.ts';
-import { formatDecimal } from '../../../../dataset/decimal.ts';
-import { decimalOfReading } from '../../../../dataset/readings/readings.ts';
-import { unitForPeople } from '../../../../dataset/units/for-people.ts';
 import type { MachineStatusView } from '../../../../operations/machine-status.ts';
+import { excess, type Limit, sides } from '../../../../sharing/alarms/limits.ts';
 import type { ColumnStatus } from '../../../../sharing/channels/status.ts';
 import { isFresh, STALE_MS } from '../../../../sharing/channels/status-rules.ts';
 import type { Template, TemplateColumn } from '../../../../sharing/listings/template.ts';
+import { describeExcursion } from '../alarms/views.ts';
 import type { Statuses } from './statuses.ts';
 
 interface WatchedMachine {
   readonly listingId: Hex;
   readonly template: Template;
+  readonly limits: readonly Limit[];
   /** The end of the latest period that has arrived. */
   readonly lastDeliveryMs: number | null;
 }
@@ -34,7 +35,7 @@ const explanations: Readonly<Record<Exclude<State, 'unreachable'>, Sentence>> = 
 /** Returns null if the machine's customer sends no status messages. */
 export function describeStatus(
   statuses: Pick<Statuses, 'ofListing' | 'isListening'>,
-  { listingId, template, lastDeliveryMs }: WatchedMachine,
+  { listingId, template, limits, lastDeliveryMs }: WatchedMachine,
   nowMs: number,
 ): MachineStatusView | null {
   const status = statuses.ofListing(listingId);
@@ -50,24 +51,27 @@ export function describeStatus(
     state === 'unreachable'
       ? say`The customer's computer has not reported since ${new Date(atMs)}. Ask the customer whether Vouchsafe is running and connected.`
       : explanations[state];
-  const values = template.columns.flatMap((column, position) => describeColumn(template, column, machine.columns[position] ?? null) ?? []);
+  const values = template.columns.flatMap((column, position) => {
+    const limit = limits.find(({ positions }) => positions.includes(position));
+    return describeColumn(limit, column, machine.columns[position] ?? null) ?? [];
+  });
   const hasProblem = problemStates.includes(state) || (state !== 'unknown' && values.some(({ outside }) => outside !== null));
   return { state, why, hasProblem, atMs, version, values };
 }
 
-function describeColumn({ promise }: Template, { title, unit, kind }: TemplateColumn, cells: ColumnStatus) {
+function describeColumn(limits: Limit | undefined, { title, unit, kind }: TemplateColumn, cells: ColumnStatus) {
   if (cells === null || (kind === 'number') !== (cells.length === 3)) return null;
   const latest = { title, unit, latest: cellView<number | string>(cells[0]) };
   if (cells.length === 1) return { ...latest, lowest: null, highest: null, outside: null };
 
   const extremes = { lowest: cellView(cells[1]), highest: cellView(cells[2]) };
-  const range = promise.between.find((each) => each.title === title);
-  const isTooHigh = range !== undefined && extremes.highest.value > Number(range.high);
-  const isTooLow = range !== undefined && extremes.lowest.value < Number(range.low);
-  if (!isTooHigh && !isTooLow) return { ...latest, ...extremes, outside: null };
-  const worst = isTooHigh ? extremes.highest : extremes.lowest;
-  const suffix = unit === '' ? '' : ` ${unitForPeople(unit)}`;
-  const outside = say`"${title}" was ${{ decimal: formatDecimal(decimalOfReading(worst.value)) }}${suffix} at ${new Date(worst.atMs)}. The expected range is ${{ decimal: range.low }} to ${{ decimal: range.high }}.`;
+  const [outside = null] = sides.flatMap((side) => {
+    const limit = limits?.[side] ?? null;
+    const worst = side === 'high' ? extremes.highest : extremes.lowest;
+    return limit !== null && excess(side, limit, worst.value) > 0
+      ? describeExcursion({ kind: side, column: title, unit, limit, worst })
+      : [];
+  });
   return { ...latest, ...extremes, outside };
 }
 

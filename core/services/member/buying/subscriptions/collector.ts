@@ -26,6 +26,7 @@ import type { Task } from '../../../scheduler/task.ts';
 import type { ReadingHome } from '../../home/ports.ts';
 import { type MemberContext, progressOf } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
+import type { DeliveryAlarms } from '../alarms/deliveries.ts';
 import { fetchPaid, whyAbsent } from '../orders/automatic-purchase.ts';
 import { refusalOfSealed } from '../purchases/delivery-check.ts';
 import { refusalOfKept } from '../purchases/kept-deliveries.ts';
@@ -61,6 +62,7 @@ export class Collector implements TableWriter {
   readonly written = new Set<number>();
   readonly #member: MemberContext;
   readonly #checks: TemplateChecks;
+  readonly #alarms: DeliveryAlarms;
   /**
    * A fleet's table collects many machines, and a machine's feed can be replaced. These are the free periods that the table already has
    * from another feed of the same machine. Nothing is lost by skipping them, so they do not count as gaps.
@@ -89,9 +91,15 @@ export class Collector implements TableWriter {
   #filledCount = 0;
 
   /** `beforeUpkeep` runs before a compaction, while each new delivery still has a file of its own. */
-  constructor(member: MemberContext, checks: TemplateChecks, beforeUpkeep: (snapshot: SubscriptionSnapshot) => Promise<void>) {
+  constructor(
+    member: MemberContext,
+    checks: TemplateChecks,
+    alarms: DeliveryAlarms,
+    beforeUpkeep: (snapshot: SubscriptionSnapshot) => Promise<void>,
+  ) {
     this.#member = member;
     this.#checks = checks;
+    this.#alarms = alarms;
     this.#beforeUpkeep = beforeUpkeep;
   }
 
@@ -206,6 +214,7 @@ export class Collector implements TableWriter {
     const unarchived = snapshot.books.unarchived.filter((payment) => isWanted(payment, covered));
     this.#fetched = new Set(unarchived.map(({ offerId }) => offerId).filter((offerId) => this.#fetched.has(offerId)));
     for (const payment of unarchived) if (!this.#fetched.has(payment.offerId)) await this.#fetch(payment, caller);
+    await this.#alarms.update(snapshot, (payment) => this.#isFetched(payment), caller.signal);
     await this.#checks.update(snapshot, (payment) => this.#isFetched(payment), caller.signal);
 
     const watched = await this.#follow(record);

@@ -39,6 +39,8 @@ import { claimFor } from '../../market/shares/accepted-invitations.ts';
 import { renewFirst } from '../../membership/identity/renewal.ts';
 import type { MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
+import { DeliveryAlarms } from '../alarms/deliveries.ts';
+import type { AlarmStore } from '../alarms/store.ts';
 import { ChannelKeys } from '../channels/keys.ts';
 import { Receiver } from '../channels/receiver.ts';
 import { agreeToListing, isRevoked, termsFor } from '../orders/accepted-listing.ts';
@@ -79,6 +81,7 @@ export class Subscription {
   readonly receiver: Receiver;
   readonly contents: Contents;
   readonly checks: TemplateChecks;
+  readonly alarms: DeliveryAlarms;
   /**
    * The open offers whose purchase failed through a fault of the offer.
    * They are skipped for a while, so that they do not block other offers.
@@ -96,7 +99,7 @@ export class Subscription {
   #joined: { readonly stored: StoredSubscription; readonly destination: object; readonly record: SubscriptionRecord } | undefined;
   #mustRefill = false;
 
-  constructor(member: MemberContext, record: StoredSubscription, fleets: FleetRecords) {
+  constructor(member: MemberContext, record: StoredSubscription, fleets: FleetRecords, alarms: AlarmStore) {
     this.#member = member;
     this.subscriptionId = record.subscriptionId;
     this.listingId = record.listing.listingId;
@@ -109,7 +112,8 @@ export class Subscription {
     this.contents = new Contents(member.openHome, this.versions);
     this.#events = new DeliveryEvents(member, this);
     this.checks = new TemplateChecks(member, this);
-    this.collector = new Collector(member, this.checks, (currentSnapshot) => this.#events.send(currentSnapshot));
+    this.alarms = new DeliveryAlarms(member, this, alarms);
+    this.collector = new Collector(member, this.checks, this.alarms, (currentSnapshot) => this.#events.send(currentSnapshot));
     this.task = member.scheduler.add({
       name: `subscription ${record.subscriptionId}`,
       run: (signal) => this.#round({ signal, onProgress: () => undefined }),
@@ -149,6 +153,7 @@ export class Subscription {
   /** Call this before a revision is stored. The revision then gets its check and its event, even if the program crashes in between. */
   async prepareRevision(period: number): Promise<void> {
     await this.checks.forget([period]);
+    await this.alarms.forget(period);
     await this.#events.expectRevision(period);
   }
 

@@ -16,6 +16,7 @@ import { requirementProblem } from '../../market/requests/requirement-check.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, MemberContext } from '../../work/member-context.ts';
 import type { Caller } from '../../work/progress.ts';
+import { type AlarmStore, openAlarmStore } from '../alarms/store.ts';
 import { agreeToListing, cannotBuy, readAcceptedListing } from '../orders/accepted-listing.ts';
 import { acceptVersion, changeLimits, requireNotStopped } from './changes.ts';
 import { budgetOf, firstPeriodOf, lastPeriodOf, requireDeadline } from './choices.ts';
@@ -36,13 +37,15 @@ import { periodsView, refreshedView, subscriptionView } from './views.ts';
 export async function openSubscriptions(member: MemberContext): Promise<Subscriptions> {
   const { openHome } = member;
   const records = await openHome.records(subscriptionDocument);
-  return new Subscriptions(member, records, new FleetRecords(openHome.documents, await openHome.records(fleetDocument)));
+  const fleets = new FleetRecords(openHome.documents, await openHome.records(fleetDocument));
+  return new Subscriptions(member, records, fleets, await openAlarmStore(member));
 }
 
 export class Subscriptions implements Feature<'subscription.'> {
   /** Newest first. */
   readonly all: Subscription[];
   readonly fleets: FleetRecords;
+  readonly alarms: AlarmStore;
   /** Runs one change of the subscriptions or fleets at a time. */
   readonly mutex = createQueue();
   readonly cleanup: Task;
@@ -52,10 +55,13 @@ export class Subscriptions implements Feature<'subscription.'> {
   readonly #byListing: Map<Hex, Subscription[]>;
   #hasBegun = false;
 
-  constructor(member: MemberContext, records: readonly SubscriptionRecord[], fleets: FleetRecords) {
+  constructor(member: MemberContext, records: readonly SubscriptionRecord[], fleets: FleetRecords, alarms: AlarmStore) {
     this.#member = member;
     this.fleets = fleets;
-    this.all = records.toSorted((left, right) => right.sinceMs - left.sinceMs).map((record) => new Subscription(member, record, fleets));
+    this.alarms = alarms;
+    this.all = records
+      .toSorted((left, right) => right.sinceMs - left.sinceMs)
+      .map((record) => new Subscription(member, record, fleets, alarms));
     this.#byListing = Map.groupBy(this.all, ({ listingId }) => listingId);
     member.health.watch(() => this.all.map((subscription) => subscriptionSubject(member, subscription)));
     this.cleanup = cleanupTask(member, this.all);
@@ -184,7 +190,7 @@ export class Subscriptions implements Feature<'subscription.'> {
     await agreeToListing(openHome, record.listing);
     await openHome.documents.save(subscriptionDocument(record.subscriptionId), record);
 
-    const subscription = new Subscription(this.#member, record, this.fleets);
+    const subscription = new Subscription(this.#member, record, this.fleets, this.alarms);
     try {
       await subscription.reconcileRequests(caller);
     } catch (error) {

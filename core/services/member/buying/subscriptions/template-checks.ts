@@ -1,12 +1,12 @@
 /**
  * Checks a machine's delivered data against its fleet's template, which says what value ranges and how many readings are expected. This is
  * needed where the feed itself does not promise them, as with the machines of invited customers. Each period (such as an hour) is checked
- * once for each revision, and the user is notified of values outside their range (docs/spec/fleets.md, "Invited machines"). Invariant: a period's result is
+ * once for each revision (docs/spec/fleets.md, "Invited machines"). Invariant: a period's result is
  * stored before its rows reach the table. The copy of the data in the home (the member's data folder) is deleted only after that.
  */
 import type { WrittenCheck } from '../../../../adapters/export/growing/shapes.ts';
 import { DAY_MS } from '../../../../base/durations.ts';
-import { english, say } from '../../../../base/sentence.ts';
+import { english } from '../../../../base/sentence.ts';
 import { paymentsCovered, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
 import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
@@ -25,7 +25,6 @@ export const ATTENTION_MS = 3 * DAY_MS;
 
 interface SubscriptionPort {
   readonly record: SubscriptionRecord;
-  readonly name: string;
   save(change: Partial<StoredSubscription>): Promise<void>;
 }
 
@@ -78,11 +77,10 @@ export class TemplateChecks {
   /** Checks the new periods for which `isFetched` holds. */
   async update(snapshot: SubscriptionSnapshot, isFetched: (payment: PaidPeriod) => boolean, signal: AbortSignal): Promise<void> {
     const { openHome } = this.#member;
-    const { results, needsAttention: wasNotified } = this;
+    const { results } = this;
     const { fleet, listing } = this.#subscription.record;
     if (results === undefined || fleet === undefined) return;
     const done = this.#done;
-    let outside: Miss | undefined;
     for (const payment of paymentsCovered(snapshot, done).filter(isFetched)) {
       signal.throwIfAborted();
       const { period } = payment;
@@ -93,12 +91,10 @@ export class TemplateChecks {
         const miss = await this.#check(payment, fleet.template);
         results.note(period, miss, openHome.clock.nowMs());
         this.#isSaved = false;
-        if (miss?.kind === 'range') outside = miss;
       }
       done.add(period);
     }
 
-    if (outside !== undefined && !wasNotified) this.#notify(outside);
     if (!this.#isSaved) await this.#subscription.save({ checks: results.stored });
     this.#isSaved = true;
   }
@@ -114,15 +110,5 @@ export class TemplateChecks {
   async #check({ offerId, period }: Delivered, template: Template): Promise<Miss | null> {
     const absent = absentIn(template, this.#subscription.record.listing);
     return (await this.#member.openHome.tables).checkTemplate(offerId, template, period, absent);
-  }
-
-  #notify(miss: Miss): void {
-    const { host } = this.#member;
-    const { record, name } = this.#subscription;
-    const body = describeMiss(miss);
-    // Log the details too, because the log of `vouchsafe run` shows only the title of a notice.
-    host.log(`${name}: ${english(body)}`);
-    const about = { kind: 'subscription', id: record.subscriptionId, side: 'consumer' } as const;
-    host.notify('notice', { about, title: say`"${name}" has left its range`, body });
   }
 }

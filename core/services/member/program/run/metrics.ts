@@ -42,6 +42,12 @@ const helpTexts = {
   member_subscription_blocked: 'Whether the subscription is paused, has used its budget, or is held up by an error.',
   member_delegate_balance_coins: 'Coins of the delegate, with its balance on the markets.',
   member_delegate_blocked: 'Whether the delegate needs a decision, or an error holds up its top-ups, renewal or end.',
+  member_machine_info: "Always 1. The labels describe a fleet's machine.",
+  member_machine_alarms_open: "The machine's open alarms of this kind.",
+  member_machine_alarms_unacknowledged: "The machine's open and ended alarms that nobody has acknowledged.",
+  member_machine_value: 'The latest value of the column. Only with --metrics-values.',
+  member_machine_value_timestamp_seconds: 'The time of that value. Only with --metrics-values.',
+  member_machine_limit: 'The high or low limit of the column. Only with --metrics-values.',
   disk_free_bytes: 'Free space on the disk that holds the home folder.',
 };
 
@@ -51,10 +57,12 @@ type SetGauge = (
   labels?: Readonly<Record<string, string>>,
 ) => void;
 
+const machineLabels = ['fleet', 'machine', 'customer', 'model', 'serial', 'column', 'unit'];
+
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
 /** The functions that read each group of metrics. If one fails, its key appears in the label `part` of `member_unreadable`. */
-const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge) => Promise<void>>> = {
+const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge, withValues: boolean) => Promise<void>>> = {
   async identity(call, setGauge) {
     const { pseudonyms } = await call('identity.get', {});
     // Without the chain, these values are unknown. A zero would raise a false alarm.
@@ -109,6 +117,29 @@ const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge) => Pr
       setGauge('member_subscription_blocked', state !== 'running' || obstacle !== null, { subscription });
     }
   },
+  async machines(call, setGauge, withValues) {
+    for (const view of await call('alarm.machines', {})) {
+      const labels = { fleet: view.fleet, machine: view.machine, name: view.displayName };
+      setGauge('member_machine_info', 1, {
+        ...labels,
+        customer: view.customer ?? '',
+        model: view.model ?? '',
+        serial: view.serialNumber ?? '',
+      });
+      for (const [kind, count] of Object.entries(view.open)) setGauge('member_machine_alarms_open', count, { ...labels, kind });
+      setGauge('member_machine_alarms_unacknowledged', view.unacknowledged, labels);
+      if (!withValues) continue;
+      for (const { title: column, unit, value, atMs } of view.latest) {
+        if (typeof value !== 'number') continue;
+        setGauge('member_machine_value', value, { ...labels, column, unit });
+        setGauge('member_machine_value_timestamp_seconds', atMs / 1000, { ...labels, column, unit });
+      }
+      for (const { column, unit, low, high } of view.limits) {
+        if (low !== null) setGauge('member_machine_limit', low, { ...labels, column, unit, kind: 'low' });
+        if (high !== null) setGauge('member_machine_limit', high, { ...labels, column, unit, kind: 'high' });
+      }
+    }
+  },
   async delegates(call, setGauge) {
     for (const { number, state, balance, obstacle } of await call('delegate.list', {})) {
       if (state === 'ended') continue;
@@ -119,10 +150,10 @@ const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge) => Pr
   },
 };
 
-/** Returns the metrics as text. A part that cannot be read is marked, and does not hide the others. */
-export async function memberMetrics(home: string, call: Call): Promise<string> {
+/** Returns the metrics as text. A part that cannot be read is marked, and does not hide the others. `withValues` adds readings. */
+export async function memberMetrics(home: string, call: Call, withValues = false): Promise<string> {
   const registry = new Registry();
-  const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state'];
+  const labelNames = ['home', 'part', 'source', 'feed', 'subscription', 'delegate', 'kind', 'name', 'state', ...machineLabels];
   const gauges = new Map(
     [...Object.entries(helpTexts), ...verificationGauges].map(([name, help]) => [
       name,
@@ -142,7 +173,7 @@ export async function memberMetrics(home: string, call: Call): Promise<string> {
   const timer = connection.chain.state === 'working' ? undefined : setResponseTimeout(() => timeout.resolve(false), OFFLINE_TIMEOUT_MS);
   const readings = Object.entries(collectors).map(async ([part, read]) => {
     setGauge('member_unreadable', false, { part });
-    const reading = read(call, setGauge).then(
+    const reading = read(call, setGauge, withValues).then(
       () => true,
       (error: unknown) => (isAppError(error) ? false : Promise.reject(error)),
     );

@@ -55,7 +55,8 @@ async function startMaker() {
   await run();
   return {
     statuses,
-    state: (lastDeliveryMs: number | null = null) => describeStatus(statuses, { ...own, template, lastDeliveryMs }, nowMs)?.state,
+    state: (lastDeliveryMs: number | null = null) =>
+      describeStatus(statuses, { ...own, template, limits: [], lastDeliveryMs }, nowMs)?.state,
     async receive(minute: number, state: MachineStatus['state']) {
       const machines = shares.map(({ shareId }) => ({ shareId, state, columns: [] }));
       const message = await sealStatus(random, customer, invitation, { atMs: minute * MINUTE_MS, version: '1', machines }, 0);

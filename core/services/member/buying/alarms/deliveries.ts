@@ -1,0 +1,89 @@
+/** Reads each delivery and revision of a fleet's machine once, for its alarms and latest values. It does nothing for other feeds. */
+import { isDeepStrictEqual } from 'node:util';
+import { isAppError } from '../../../../base/app-error.ts';
+import type { AlarmView } from '../../../../operations/alarms.ts';
+import { applyEvidence, markScanned, markUnscanned } from '../../../../sharing/alarms/alarm-log.ts';
+import { type Evidence, emptyEvidence } from '../../../../sharing/alarms/evidence.ts';
+import { TREND_PERIODS } from '../../../../sharing/alarms/latest.ts';
+import type { Limit } from '../../../../sharing/alarms/limits.ts';
+import { paymentsCovered, type SubscriptionSnapshot } from '../../../../sharing/listings/buyer-rules.ts';
+import type { PaidPeriod } from '../../../../sharing/listings/feed-books.ts';
+import { PeriodSet } from '../../../../sharing/listings/period-set.ts';
+import { sealedForOf } from '../../../../sharing/seal/purpose.ts';
+import type { MemberContext } from '../../work/member-context.ts';
+import { whyAbsent } from '../orders/automatic-purchase.ts';
+import type { SubscriptionRecord } from '../subscriptions/record.ts';
+import type { AlarmStore, MachineRef } from './store.ts';
+import { currentAlarms } from './views.ts';
+
+export class DeliveryAlarms {
+  readonly #member: MemberContext;
+  readonly #subscription: { readonly record: SubscriptionRecord };
+  readonly #store: AlarmStore;
+
+  constructor(member: MemberContext, subscription: { readonly record: SubscriptionRecord }, store: AlarmStore) {
+    this.#member = member;
+    this.#subscription = subscription;
+    this.#store = store;
+  }
+
+  get limits(): Limit[] {
+    const { fleet } = this.#subscription.record;
+    return fleet === undefined ? [] : this.#store.limitsOf(fleet);
+  }
+
+  /** Returns the machine's alarms that are open or not acknowledged. */
+  current(): AlarmView[] {
+    const { fleet } = this.#subscription.record;
+    return fleet === undefined ? [] : currentAlarms(this.#store, fleet);
+  }
+
+  /** Call this before a revision is stored. The next `update` then reads it, even after a crash. */
+  async forget(period: number): Promise<void> {
+    const { fleet } = this.#subscription.record;
+    if (fleet === undefined) return;
+    this.#store.update(fleet, (log) => markUnscanned(log, period));
+    await this.#store.flush();
+  }
+
+  /** Reads the new periods for which `isFetched` holds. */
+  async update(snapshot: SubscriptionSnapshot, isFetched: (payment: PaidPeriod) => boolean, signal: AbortSignal): Promise<void> {
+    const { fleet } = this.#subscription.record;
+    if (fleet === undefined) return;
+    const store = this.#store;
+    const { scanned } = store.logOf(fleet);
+    const payments = paymentsCovered(snapshot, new PeriodSet(scanned ?? [])).toSorted((left, right) => left.period - right.period);
+    if (scanned === null) {
+      // A feed can have years of deliveries from before it was watched.
+      const old = payments.splice(0, payments.length - TREND_PERIODS).map(({ period }) => period);
+      store.update(fleet, (log) => markScanned(log, old));
+    }
+    for (const payment of payments.filter(isFetched)) {
+      signal.throwIfAborted();
+      if (payment.isAdopted) store.update(fleet, (log) => markScanned(log, [payment.period]));
+      else await this.#scan(fleet, payment);
+    }
+    await store.flush();
+  }
+
+  async #scan(machine: MachineRef, payment: PaidPeriod): Promise<void> {
+    const rules = this.#store.rulesOf(machine);
+    const evidence = payment.isEmpty ? emptyEvidence(payment.period) : await this.#read(machine, payment, rules.limits);
+    // If the limits have changed meanwhile, the next round reads the period again.
+    if (evidence !== null && isDeepStrictEqual(rules.limits, this.limits))
+      this.#store.update(machine, (log) => applyEvidence(log, evidence, rules));
+  }
+
+  /** Returns null if the data is absent or unreadable. That must not keep other periods from the table. */
+  async #read({ template }: MachineRef, { offerId, period }: PaidPeriod, limits: readonly Limit[]): Promise<Evidence | null> {
+    const { openHome, host } = this.#member;
+    if ((await whyAbsent(openHome, offerId, sealedForOf(this.#subscription.record.listing, period))) !== null) return null;
+    try {
+      return await (await openHome.tables).periodEvidence(offerId, period, template, limits);
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      host.log(`${error.code} ${error.text.what}`);
+      return null;
+    }
+  }
+}
