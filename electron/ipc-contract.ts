@@ -278,6 +278,8 @@ export const contract = {
   'profile.rehearsePhrase': main.action(nothing, z.strictObject({ correct: z.boolean() })),
   /** Creates a network and two profiles with coins, and imports the sample data into the owner's profile. */
   'profile.trySample': main.task(nothing, z.strictObject({ owner: localId, consumer: localId })),
+  /** Gives the sample's buyer, who must be the active profile, a fleet of simulated machines. Safe to repeat. */
+  'profile.addSampleFleet': main.task(nothing, done),
   'backup.save': main.task(nothing, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
   /** Restores a profile or a network, depending on the file's content. */
   'backup.restore': main.task(

@@ -78,6 +78,17 @@ export const sampleNetworkName = 'Sample network';
  * The sample's catalogue listing and the request in the app's guide both use these values.
  */
 export const sampleData = { column: 'Temperature', coins: 2n } as const;
+/** The fleet that the sample gains on request. `oilLimit` is in °C. */
+export const sampleFleet = {
+  name: 'Sample presses',
+  source: 'Sample presses (simulated)',
+  customers: [
+    { customer: 'Leeds plant', machines: ['press1', 'press2'] },
+    { customer: 'York plant', machines: ['press3'] },
+  ],
+  hotMachine: 'press2',
+  oilLimit: 90,
+} as const;
 /**
  * A network whose services run on this machine. `proxies` counts its storage nodes. The machine may instead run only one company's key
  * service (authority), or that company's bundle of services (node). Then `groups` is empty and `proxies` is 0.

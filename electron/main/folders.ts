@@ -34,6 +34,7 @@ export function userFolders(userData: string) {
     validator: (id: string) => join(userData, 'validators', id),
     artifacts: join(userData, 'artifacts'),
     sample: join(userData, 'sample'),
+    sampleFleet: (networkId: string) => join(userData, 'sample', networkId),
   };
 }
 export type UserFolders = ReturnType<typeof userFolders>;

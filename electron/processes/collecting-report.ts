@@ -10,6 +10,7 @@ import type { Topic } from '../../core/operations/shapes.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { Call, MemberEvents, MemberHost } from '../../core/services/member/work/member-context.ts';
 import type { CollectingReport, TradeCounts } from '../views.ts';
+import { sampleFleet } from '../views.ts';
 import { name as sampleName } from './delegate/sample-machine.ts';
 import type { Surroundings } from './service-process.ts';
 
@@ -78,7 +79,7 @@ async function countTrades(call: Call): Promise<TradeCounts> {
   };
 }
 
-/** Counts the sources, feeds and subscriptions in the health list. Any source except the sample keeps the computer awake. */
+/** Counts the sources, feeds and subscriptions in the health list. Any source except the sample's keeps the computer awake. */
 export function reportOf(entries: readonly HealthEntryView[]): Omit<CollectingReport, keyof TradeCounts> {
   // Do not count the items that the user has paused.
   const unpaused = entries.filter(({ health }) => health.state !== 'stopped' || health.needsAttention);
@@ -89,6 +90,6 @@ export function reportOf(entries: readonly HealthEntryView[]): Omit<CollectingRe
     subscriptions: ofKind('subscription').length,
     // If a feed is in trouble only because of its source, count the problem once, for the source.
     troubled: unpaused.filter(({ health }) => health.needsAttention && health.cause !== 'source').length,
-    keepsAwake: ofKind('source').some(({ name }) => name !== sampleName),
+    keepsAwake: ofKind('source').some(({ name }) => name !== sampleName && name !== sampleFleet.source),
   };
 }

@@ -18,7 +18,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'share end': ['share.end'],
   'share accept': ['invitation.consent', 'link.openFile', 'link.networkFile', 'link.accept', 'link.handOver'],
   'share leave': ['invitation.remove'],
-  demo: ['profile.trySample'],
+  demo: ['profile.trySample', 'profile.addSampleFleet'],
   'passphrase change': ['lock.changePassphrase'],
   'clock show': ['clock.show'],
   'clock confirm': ['clock.confirm'],

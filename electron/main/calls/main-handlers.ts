@@ -45,6 +45,7 @@ import type { Delegates } from '../profiles/delegates.ts';
 import { addGateway, type GatewayPorts } from '../profiles/gateways.ts';
 import { type Profiles, proverId } from '../profiles/profiles.ts';
 import { trySample } from '../profiles/sample.ts';
+import { addSampleFleet } from '../profiles/sample-fleet.ts';
 import type { Collecting } from '../services/running-work.ts';
 import type { ServiceLogs } from '../services/service-logs.ts';
 import { askOnce } from '../services/short-lived-service.ts';
@@ -252,6 +253,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
     'profile.showPhrase': () => profiles.showPhrase(),
     'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
     'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, appFolders }, context),
+    'profile.addSampleFleet': (_, context) => addSampleFleet(parts, context),
     'backup.save': (_, context) => backups.save(context),
     'backup.restore': ({ file }, context) => backups.restore(files.get(file).path, context),
   };

@@ -6,6 +6,7 @@
  * It never stores the phrase.
  */
 
+import { rm } from 'node:fs/promises';
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
@@ -339,6 +340,7 @@ export class Profiles {
         installation.update({ profiles: installation.state.profiles.filter((known) => known.id !== id) }),
       );
     }
+    await rm(appFolders.sampleFleet(networkId), { recursive: true, force: true, maxRetries: 5 });
     await networks.remove(networkId);
   }
 

@@ -20,7 +20,12 @@ import { collectingReporter } from '../collecting-report.ts';
 import { homeConfig, operationHandlers, prepareHosting } from '../member-service.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { aboutInProfile, copyHandlers, listingNames, withProfileIds } from './copy-handlers.ts';
-import { SampleMachine } from './sample-machine.ts';
+import { addSampleFeed, sampleMachine } from './sample-machine.ts';
+import { samplePresses } from './sample-presses.ts';
+import { SimulatedSource } from './simulated-source.ts';
+
+/** Empty unless the profile is the sample's owner. */
+type SampleSources = Partial<Record<'machine' | 'presses', SimulatedSource>>;
 
 const configShape = homeConfig.extend({
   /** The keys and identity that the profile has granted to a new delegate. If this is set, the process first creates its home from them. */
@@ -56,19 +61,23 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
     main.notify('failed', viewOfError(error));
     setImmediate(() => process.exit(1));
   });
-  const machine = sampleFile === null ? undefined : new SampleMachine(call, sampleFile, log);
+  const sample: SampleSources = {};
+  if (sampleFile !== null) {
+    sample.machine = new SimulatedSource(call, sampleMachine(sampleFile), log);
+    sample.presses = new SimulatedSource(call, samplePresses, log);
+  }
   const cancelCalls = async () => {
     stopping.abort();
-    await machine?.close();
+    await Promise.all(Object.values(sample).map((source) => source.close()));
   };
   const stop = () => reopening.stop(cancelCalls).finally(() => store.close());
   try {
     await reopening.open();
     hasStarted = true;
     await reopening.renew(logError);
-    machine?.begin();
+    for (const source of Object.values(sample)) source.begin();
     reporter.begin(call, stopping.signal);
-    return { handlers: await createHandlers(reopening, call, machine), stop };
+    return { handlers: await createHandlers(reopening, call, sample), stop };
   } catch (error) {
     await stop();
     throw error;
@@ -79,7 +88,7 @@ export async function startDelegate(config: unknown, surroundings: Surroundings)
  * Returns the handlers for the main process's calls. A delegate has only one pseudonym (blockchain account), so that pseudonym is filled
  * into every request that names one. A stretch is a time range of a source's readings.
  */
-async function createHandlers(reopening: ReopeningProgram, call: Call, machine: SampleMachine | undefined): Promise<Handlers> {
+async function createHandlers(reopening: ReopeningProgram, call: Call, sample: SampleSources): Promise<Handlers> {
   const pseudonyms = await reopening.use(async ({ member }) => member.openHome.pseudonyms);
   const { index: pseudonymIndex, address } = pseudonyms[0] as (typeof pseudonyms)[number];
   const cancelTask = (id: string) => reopening.use((program) => program.cancelTask(id));
@@ -119,7 +128,12 @@ async function createHandlers(reopening: ReopeningProgram, call: Call, machine: 
       return reopening.use(async ({ journalOf }) => requireFitInMessage(await tableOfStretch(await journalOf(request.name), request)));
     },
     setUpSample: async (price: unknown, { signal }: CallContext) => {
-      await machine?.setUp({ price: wei.parse(price), pseudonymIndex }, signal);
+      await sample.machine?.setUp();
+      await addSampleFeed(call, { price: wei.parse(price), pseudonymIndex }, signal);
+      return {};
+    },
+    startSamplePresses: async () => {
+      await sample.presses?.setUp();
       return {};
     },
   };

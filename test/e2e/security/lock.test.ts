@@ -296,6 +296,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'profile.showPhrase': {},
   'profile.rehearsePhrase': {},
   'profile.trySample': {},
+  'profile.addSampleFleet': {},
   'backup.save': {},
   'backup.restore': { file },
   'ownNetwork.saveBackup': { networkId },

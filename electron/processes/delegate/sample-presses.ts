@@ -1,0 +1,33 @@
+/** Invents the readings of the presses in the sample's fleet. One press overheats once, a minute after the user has asked for the fleet. */
+import { sampleFleet } from '../../views.ts';
+import type { Simulation } from './simulated-source.ts';
+
+const MINUTE_MS = 60_000;
+const HISTORY_MS = 120 * MINUTE_MS;
+/** The oil takes this long from its limit to its peak, and as long back. */
+const RISE_MINUTES = 15;
+const DEGREES_PER_MINUTE = 1.2;
+const presses = sampleFleet.customers.flatMap(({ machines }) => machines);
+
+/** Returns a value between -1 and 1 that drifts like a sensor's. Each `seed` gives another curve. */
+function drift(minute: number, seed: number): number {
+  return 0.6 * Math.sin(minute / 9 + 2 * seed) + 0.3 * Math.sin(minute / 2.3 + 5 * seed) + 0.1 * Math.sin(7 * minute + seed);
+}
+
+/** `minute` counts from the moment at which the hot press reaches its limit. */
+function describeReadings(press: string, index: number, minute: number): string {
+  const usual = 62 + 4 * index + 3 * drift(minute, index);
+  const overheated = sampleFleet.oilLimit + DEGREES_PER_MINUTE * (RISE_MINUTES - Math.abs(minute - RISE_MINUTES));
+  const oil = press === sampleFleet.hotMachine ? Math.max(usual, overheated) : usual;
+  const pressure = 180 + 8 * drift(minute, index + presses.length);
+  return `${press} oil=${oil.toFixed(1)},pressure=${pressure.toFixed(1)}`;
+}
+
+export const samplePresses: Simulation = {
+  name: sampleFleet.source,
+  historyStartMs: (nowMs) => nowMs - HISTORY_MS,
+  async open(firstMs) {
+    const hotFromMs = firstMs + HISTORY_MS + MINUTE_MS;
+    return (atMs) => presses.map((press, index) => `${describeReadings(press, index, (atMs - hotFromMs) / MINUTE_MS)} ${atMs}`).join('\n');
+  },
+};
