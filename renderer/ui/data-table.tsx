@@ -21,6 +21,8 @@ export interface DataTableProps<Row> {
   readonly columns: readonly DataColumn<Row>[];
   readonly rows: readonly Row[];
   readonly rowKey: (row: Row) => string;
+  /** Gathers the rows under headings. The groups are in the order of their first rows. */
+  readonly groupOf?: ((row: Row) => string) | undefined;
   readonly onOpen?: (row: Row) => void;
   readonly selected?: string | null;
   /** The content to show instead of the table if there are no rows. */
@@ -47,30 +49,29 @@ export function DataTable<Row>({ pager, ...table }: DataTableProps<Row>) {
   );
 }
 
-function Grid<Row>({
-  label,
-  columns,
-  rows,
-  rowKey,
-  onOpen,
-  selected = null,
-  empty,
-  density = 'normal',
-  overscan = 12,
-}: DataTableProps<Row>) {
+type Line<Row> = { readonly key: string } & ({ readonly row: Row } | { readonly heading: string });
+
+function listLines<Row>({ rows, rowKey, groupOf }: Pick<DataTableProps<Row>, 'rows' | 'rowKey' | 'groupOf'>): Line<Row>[] {
+  const lines = rows.map((row) => ({ key: rowKey(row), row }));
+  if (groupOf === undefined) return lines;
+  return [...Map.groupBy(lines, ({ row }) => groupOf(row))].flatMap(([heading, group]) => [{ key: `\n${heading}`, heading }, ...group]);
+}
+
+function Grid<Row>({ label, columns, onOpen, selected = null, empty, density = 'normal', overscan = 12, ...content }: DataTableProps<Row>) {
+  const lines = listLines(content);
   const scroller = useRef<HTMLDivElement>(null);
   const [active, setActive] = useState(0);
   const focusNext = useRef(false);
   const virtual = useVirtualizer({
-    count: rows.length,
+    count: lines.length,
     getScrollElement: () => scroller.current,
     estimateSize: () => rowHeights[density],
     // Key the measured heights by row and not by index. Otherwise inserting a row would assign the heights to the wrong rows.
-    getItemKey: (index) => (rows[index] === undefined ? index : rowKey(rows[index])),
+    getItemKey: (index) => lines[index]?.key ?? index,
     overscan,
     useFlushSync: false,
   });
-  const current = Math.min(active, Math.max(0, rows.length - 1));
+  const current = Math.min(active, Math.max(0, lines.length - 1));
   useEffect(() => {
     if (!focusNext.current) return;
     const row = scroller.current?.querySelector<HTMLElement>(`[aria-rowindex="${current + 2}"]`);
@@ -79,25 +80,25 @@ function Grid<Row>({
       row.focus();
     }
   });
-  if (rows.length === 0 && empty !== undefined) return <>{empty}</>;
+  if (lines.length === 0 && empty !== undefined) return <>{empty}</>;
   const go = (index: number) => {
-    const next = Math.max(0, Math.min(rows.length - 1, index));
+    const next = Math.max(0, Math.min(lines.length - 1, index));
     focusNext.current = true;
     setActive(next);
     virtual.scrollToIndex(next);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const page = Math.max(1, Math.floor((scroller.current?.clientHeight ?? 0) / rowHeights[density]) - 1);
-    const target = rowOfKey(event.key, current, page, rows.length - 1);
+    const target = rowOfKey(event.key, current, page, lines.length - 1);
     if ((event.target as HTMLElement).role !== 'row') return;
     if (target !== undefined) {
       event.preventDefault();
       go(target);
     } else if (event.key === 'Enter' || event.key === ' ') {
-      const row = rows[current];
-      if (row !== undefined && onOpen !== undefined) {
+      const line = lines[current];
+      if (line !== undefined && 'row' in line && onOpen !== undefined) {
         event.preventDefault();
-        onOpen(row);
+        onOpen(line.row);
       }
     }
   };
@@ -108,7 +109,7 @@ function Grid<Row>({
     <div
       role="grid"
       aria-label={label}
-      aria-rowcount={rows.length + 1}
+      aria-rowcount={lines.length + 1}
       className={styles.grid}
       style={template as CSSProperties}
       onKeyDown={onKeyDown}
@@ -119,18 +120,19 @@ function Grid<Row>({
       {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
       <div role="rowgroup" className={styles.body} style={{ height: virtual.getTotalSize() }}>
         {virtual.getVirtualItems().map((item) => {
-          const row = rows[item.index];
-          if (row === undefined) return null;
-          const key = rowKey(row);
+          const line = lines[item.index];
+          if (line === undefined) return null;
+          const { key } = line;
+          const opens = onOpen !== undefined && 'row' in line;
           return (
             // biome-ignore lint/a11y/useSemanticElements lint/a11y/useKeyWithClickEvents: the virtualized grid handles the keys.
             <div
               key={key}
               role="row"
               aria-rowindex={item.index + 2}
-              {...(onOpen === undefined ? {} : { 'aria-selected': key === selected })}
+              {...(opens && { 'aria-selected': key === selected })}
               tabIndex={item.index === current ? 0 : -1}
-              className={classNames(styles.row, styles.tracks, onOpen !== undefined && styles.opens, key === selected && styles.selected)}
+              className={classNames(styles.row, styles.tracks, opens && styles.opens, key === selected && styles.selected)}
               ref={virtual.measureElement}
               data-index={item.index}
               style={{ top: item.start, minHeight: rowHeights[density] }}
@@ -142,21 +144,32 @@ function Grid<Row>({
                 // Ignore clicks on controls, and clicks in a row's open menu.
                 // The menu is outside the row in the DOM, but React still bubbles its events to the row.
                 const target = event.target as HTMLElement;
-                if (event.currentTarget.contains(target) && !target.closest('button, a, input, label')) onOpen?.(row);
+                if (opens && event.currentTarget.contains(target) && !target.closest('button, a, input, label')) onOpen(line.row);
               }}
             >
-              {columns.map((column) => (
-                // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: virtualized grid whose rows take the focus.
-                <div key={column.id} role="gridcell" className={cellClass(column)}>
-                  {column.cell(row)}
-                </div>
-              ))}
+              <Cells line={line} columns={columns} />
             </div>
           );
         })}
       </div>
     </div>
   );
+}
+
+function Cells<Row>({ line, columns }: { readonly line: Line<Row>; readonly columns: readonly DataColumn<Row>[] }) {
+  if ('heading' in line)
+    return (
+      // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: virtualized grid whose rows take the focus.
+      <div role="rowheader" aria-colspan={columns.length} className={classNames(styles.cell, styles.heading)}>
+        {line.heading}
+      </div>
+    );
+  return columns.map((column) => (
+    // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: virtualized grid whose rows take the focus.
+    <div key={column.id} role="gridcell" className={cellClass(column)}>
+      {column.cell(line.row)}
+    </div>
+  ));
 }
 
 /** A cell with a title and a subtitle in a quieter colour. Both texts can wrap onto several lines. */

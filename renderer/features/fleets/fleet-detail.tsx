@@ -14,6 +14,7 @@ import {
   Button,
   ConfirmDialog,
   DetailPane,
+  Dialog,
   ErrorPanel,
   formatCoins,
   KeyValueList,
@@ -33,6 +34,7 @@ import { InviteDialog } from '../customers/invite-dialog.tsx';
 import { useTemplateFacts } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
+import { WebhookSection } from '../network/webhook.tsx';
 import { Destination, DestinationDialog, SavingStatus, ShowFolder } from '../subscriptions/destination.tsx';
 import { ExportDialog, ExportStatus } from '../subscriptions/export-dialog.tsx';
 import { type Exporting, useExporting, useSaving } from '../subscriptions/table-holder.ts';
@@ -40,6 +42,7 @@ import { FleetViewer } from '../viewer/fleet-viewer.tsx';
 import { AddColumnDialog, CheckColumnsDialog } from './add-column.tsx';
 import { useMachineDialogs } from './add-machine.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
+import { LimitsDialog } from './limits-dialog.tsx';
 import { MachineList } from './machine-list.tsx';
 import { RecordedPeriods } from './recorded-periods.tsx';
 import { ReplacedPeriods } from './replaced-periods.tsx';
@@ -114,7 +117,8 @@ export function FleetDetail({ fleet, error, onClose }: FleetProps & { readonly e
 function FleetMenu({ fleet, exporting, onClose }: FleetProps & { readonly exporting: Exporting }) {
   const t = useTexts('fleets');
   const ofSubscriptions = useTexts('subscriptions');
-  const [open, setOpen] = useState<'export' | 'into' | 'dissolve' | null>(null);
+  const ofMachines = useTexts('fleet-machines');
+  const [open, setOpen] = useState<'limits' | 'webhook' | 'export' | 'into' | 'dissolve' | null>(null);
   const close = () => setOpen(null);
   const { name } = fleet;
   const saveTemplate = async () => {
@@ -125,12 +129,18 @@ function FleetMenu({ fleet, exporting, onClose }: FleetProps & { readonly export
       <Menu
         label={t('more')}
         items={[
+          { id: 'limits', label: ofMachines('limits'), isDisabled: fleet.limits.length === 0, onAction: () => setOpen('limits') },
+          { id: 'webhook', label: ofMachines('webhook'), onAction: () => setOpen('webhook') },
           { id: 'template', label: t('template.save'), onAction: () => void saveTemplate().catch(toastError) },
           { id: 'export', label: ofSubscriptions('export'), isDisabled: exporting.running, onAction: () => setOpen('export') },
           { id: 'into', label: ofSubscriptions('into.other'), onAction: () => setOpen('into') },
           { id: 'dissolve', label: t('dissolve'), danger: true, onAction: () => setOpen('dissolve') },
         ]}
       />
+      {open === 'limits' && <LimitsDialog fleet={fleet} onClose={close} />}
+      <Dialog isOpen={open === 'webhook'} title={ofMachines('webhook')} onClose={close}>
+        <WebhookSection />
+      </Dialog>
       {open === 'export' && <ExportDialog holder={fleet} exporting={exporting} onClose={close} />}
       {open === 'into' && <DestinationDialog holder={fleet} onClose={close} />}
       <ConfirmDialog

@@ -16,6 +16,7 @@ import {
 } from 'lucide-react';
 import { useState } from 'react';
 import { Link } from 'wouter';
+import { ALARMS_LISTED_MAX } from '../../../core/operations/alarms.ts';
 import { useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -45,6 +46,7 @@ import { useQueue } from '../queue/use-queue.ts';
 import { ShareData } from '../shares/share-data.tsx';
 import { ShareNotices } from '../shares/share-links.tsx';
 import { TaskRow } from '../tasks/index.tsx';
+import { AlarmCard } from './alarm-card.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
 import { DataFlow } from './data-flow.tsx';
 import styles from './home.module.css';
@@ -73,7 +75,8 @@ export default function Home() {
   const health = useHealth(profile);
   const isTroubled =
     health.entries.some((entry) => entry.health.needsAttention) || health.fleets.some(({ needAttention }) => needAttention > 0);
-  const isCalm = error === null && health.error === null && !isTroubled;
+  const alarms = useCall('alarm.list', { onlyCurrent: true, count: ALARMS_LISTED_MAX }, { enabled: Boolean(profile?.delegate) });
+  const isCalm = error === null && health.error === null && !isTroubled && !alarms.data?.length;
   const trade = useFirstTrade();
   const usesCoins = useUsesCoins();
   const [wantsToTrade, setWantsToTrade] = useState(false);
@@ -98,7 +101,8 @@ export default function Home() {
         }
       />
       {usesCoins && <KeyFigures roles={roles} />}
-      <ErrorPanel error={error ?? health.error} compact />
+      <ErrorPanel error={error ?? health.error ?? alarms.error} compact />
+      <AlarmCard alarms={alarms.data ?? []} />
       <FaultyAuthorities />
       <CeremonyCall />
       <ShareNotices />

@@ -1,16 +1,15 @@
 /**
  * The detail pane of a buyer's subscription, which buys a feed of machine readings period by period. Each bought period is a delivery.
  * The pane shows the readings, the state of each period, the cost, and the table to which the readings are written.
+ * The page of a fleet's machine reuses its parts.
  */
 
 import { useQueryClient } from '@tanstack/react-query';
 import { FolderDown } from 'lucide-react';
 import { useEffect, useState } from 'react';
-import { Link } from 'wouter';
 import type { DeliveryView, SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { call, useCall } from '../../api/client.ts';
-import { fleetRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import {
@@ -58,6 +57,10 @@ interface WithSaving extends SubscriptionProps {
   readonly saving: Saving;
 }
 
+interface WithTasks extends WithSaving {
+  readonly exporting: Exporting;
+}
+
 const isOver = ({ state }: SubscriptionView) => state === 'stopped' || state === 'ended';
 
 /**
@@ -73,45 +76,58 @@ function shownPeriod(period: DeliveryView): Omit<DeliveryView, 'state'> & ShownP
 export function SubscriptionDetail({ subscription, onClose }: SubscriptionProps & { readonly onClose: () => void }) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
-  const ofFleets = useTexts('fleets');
-  const localize = useLocalizedText();
   const [tab, setTab] = useState('overview');
   const saving = useSaving(subscription);
   const exporting = useExporting(subscription);
-  const { title, health, obstacle, fleet } = subscription;
-  const warnings = subscription.warnings.filter(
-    (warning) => health.state === 'working' || !localize(warning).startsWith(localize(health.why)),
+  const { subscriptionId, title, health, obstacle, recent } = subscription;
+  const overview = (
+    <Stack gap={5}>
+      <Viewer subject={{ kind: 'subscription', id: subscriptionId }} name={title} recent={recent.map(shownPeriod)} />
+      <SubscriptionFacts subscription={subscription} saving={saving} />
+    </Stack>
   );
   return (
     <DetailPane
       wide
       title={title}
       badge={<HealthBadge health={health} />}
-      lead={fleet === null ? undefined : <Link to={fleetRoute(fleet.name)}>{ofFleets('machine.of', fleet)}</Link>}
       onClose={onClose}
-      actions={<Actions subscription={subscription} saving={saving} exporting={exporting} />}
+      actions={<SubscriptionActions subscription={subscription} saving={saving} exporting={exporting} />}
     >
       <Stack gap={4}>
         <HealthNotice health={health} error={obstacle} />
-        {!isOver(subscription) && <NewVersion subscription={subscription} />}
-        <SavingStatus saving={saving} />
-        <ExportStatus exporting={exporting} />
-        {warnings.length > 0 && (
-          <Notice kind="warning">
-            <LocalizedLines lines={warnings} />
-          </Notice>
-        )}
+        <SubscriptionNotices subscription={subscription} saving={saving} exporting={exporting} />
         <Tabs
           label={t('detail')}
           selected={tab}
           onSelect={setTab}
           tabs={[
-            { id: 'overview', label: ofListings('overview'), content: <Overview subscription={subscription} saving={saving} /> },
-            { id: 'periods', label: ofListings('periods'), content: <Periods subscription={subscription} /> },
+            { id: 'overview', label: ofListings('overview'), content: overview },
+            { id: 'periods', label: ofListings('periods'), content: <SubscriptionPeriods subscription={subscription} /> },
           ]}
         />
       </Stack>
     </DetailPane>
+  );
+}
+
+export function SubscriptionNotices({ subscription, saving, exporting }: WithTasks) {
+  const localize = useLocalizedText();
+  const { health } = subscription;
+  const warnings = subscription.warnings.filter(
+    (warning) => health.state === 'working' || !localize(warning).startsWith(localize(health.why)),
+  );
+  return (
+    <>
+      {!isOver(subscription) && <NewVersion subscription={subscription} />}
+      <SavingStatus saving={saving} />
+      <ExportStatus exporting={exporting} />
+      {warnings.length > 0 && (
+        <Notice kind="warning">
+          <LocalizedLines lines={warnings} />
+        </Notice>
+      )}
+    </>
   );
 }
 
@@ -146,7 +162,7 @@ function NewVersion({ subscription }: SubscriptionProps) {
   );
 }
 
-function Actions({ subscription, saving, exporting }: WithSaving & { readonly exporting: Exporting }) {
+export function SubscriptionActions({ subscription, saving, exporting }: WithTasks) {
   const t = useTexts('subscriptions');
   const [open, setOpen] = useState<'change' | 'resume' | 'stop' | 'export' | 'into' | null>(null);
   const { subscriptionId, state, into, fleet } = subscription;
@@ -200,7 +216,7 @@ function Actions({ subscription, saving, exporting }: WithSaving & { readonly ex
   );
 }
 
-function Overview({ subscription, saving }: WithSaving) {
+export function SubscriptionFacts({ subscription, saving }: WithSaving) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const ofCatalogue = useTexts('catalogue');
@@ -215,11 +231,6 @@ function Overview({ subscription, saving }: WithSaving) {
   ];
   return (
     <Stack gap={5}>
-      <Viewer
-        subject={{ kind: 'subscription', id: subscription.subscriptionId }}
-        name={subscription.title}
-        recent={subscription.recent.map(shownPeriod)}
-      />
       <Figures
         small
         label={ofListings('overview')}
@@ -256,7 +267,7 @@ function Overview({ subscription, saving }: WithSaving) {
   );
 }
 
-function Periods({ subscription: { subscriptionId } }: SubscriptionProps) {
+export function SubscriptionPeriods({ subscription: { subscriptionId } }: SubscriptionProps) {
   const t = useTexts('subscriptions');
   const ofListings = useTexts('listings');
   const language = useLanguage();

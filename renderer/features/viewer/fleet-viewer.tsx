@@ -1,24 +1,39 @@
 /**
- * The chart viewer for a fleet, which collects many similar machines in one table.
- * It draws one column, with a line for each chosen machine. It reuses the general `Viewer` by passing each machine as data to compare.
+ * The chart viewers for a fleet, which collects many similar machines in one table, and for one of its machines.
+ * The fleet's viewer draws one column, with a line for each chosen machine. It passes each machine to `Viewer` as data to compare.
  */
 import { ChartLine } from 'lucide-react';
 import { useState } from 'react';
-import type { FleetView } from '../../../core/operations/fleets.ts';
+import type { FleetMachineView, FleetView } from '../../../core/operations/fleets.ts';
 import { SERIES_READ_MAX } from '../../../core/operations/viewer.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { Button, formatCount, Select, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { findLimits } from '../fleets/limits.ts';
 import { Checklist } from './checklist.tsx';
-import { FIRST_SERIES_MAX, type Selection } from './lines.ts';
+import { FIRST_SERIES_MAX, machinesOf, type Selection } from './lines.ts';
 import type { View } from './use-view.ts';
 import { Viewer } from './viewer.tsx';
 
 const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 
+const sortedMachines = ({ machines }: FleetView) => machines.toSorted((left, right) => byName(left.displayName, right.displayName));
+
 function selectionsOf(fleet: FleetView, machines: readonly string[], ids: readonly string[]): Selection[] {
-  return machines.toSorted(byName).map((machine) => ({ subject: { kind: 'fleet', id: fleet.name, machine }, name: machine, ids }));
+  return sortedMachines(fleet)
+    .filter(({ name }) => machines.includes(name))
+    .map(({ name, displayName }) => ({ subject: { kind: 'fleet', id: fleet.name, machine: name }, name: displayName, ids }));
+}
+
+export function MachineViewer({ fleet, machine }: { readonly fleet: FleetView; readonly machine: FleetMachineView }) {
+  return (
+    <Viewer
+      subject={{ kind: 'fleet', id: fleet.name, machine: machine.name }}
+      name={machine.displayName}
+      limitsOf={(_, title) => findLimits(fleet.template, machine.limits, title)}
+    />
+  );
 }
 
 export function FleetViewer({ fleet }: { readonly fleet: FleetView }) {
@@ -37,6 +52,9 @@ export function FleetViewer({ fleet }: { readonly fleet: FleetView }) {
       subject={{ kind: 'fleet', id: fleet.name }}
       name={fleet.name}
       firstCompared={selectionsOf(fleet, latest, columnIndex < 0 ? [] : [String(columnIndex + 1)])}
+      limitsOf={(machine, title) =>
+        findLimits(fleet.template, (fleet.machines.find(({ name }) => name === machine) ?? fleet).limits, title)
+      }
       seriesChoice={(view) => <FleetChoice fleet={fleet} view={view} />}
     />
   );
@@ -48,10 +66,11 @@ function FleetChoice({ fleet, view }: { readonly fleet: FleetView; readonly view
   const [ticked, setTicked] = useState<readonly string[] | null>(null);
   const columns = view.own.all.filter(({ kind }) => kind === 'number');
   const ids = view.compared[0]?.ids ?? [];
-  const options = fleet.machines
-    .toSorted((left, right) => byName(left.name, right.name))
-    .map(({ name, lastDeliveryMs }) => ({ id: name, label: lastDeliveryMs === null ? t('machines.empty', { name }) : name }));
-  const shown = view.compared.map(({ name }) => name);
+  const options = sortedMachines(fleet).map(({ name, displayName, lastDeliveryMs }) => ({
+    id: name,
+    label: lastDeliveryMs === null ? t('machines.empty', { name: displayName }) : displayName,
+  }));
+  const shown = machinesOf(view.compared);
   return (
     <>
       {columns.length > 1 && (

@@ -38,6 +38,9 @@ const FIRST_PANELS_MAX = 4;
 
 export const keyOf = (subject: ViewerSubject, series = '') =>
   JSON.stringify([subject.kind, subject.id, subject.kind === 'fleet' && subject.machine, series]);
+/** Returns the names that the selected machines have in their fleet's table. */
+export const machinesOf = (selections: readonly NamedSubject[]) =>
+  selections.flatMap(({ subject }) => (subject.kind === 'fleet' ? (subject.machine ?? []) : []));
 export const isLive = ({ kind }: ViewerSubject) => kind !== 'dataset' && kind !== 'purchase';
 export const strokeOf = (index: number) => ({ colour: `--series-${index % COLOURS}`, isDashed: index >= COLOURS });
 

@@ -50,8 +50,9 @@ export function Panel({ view, lines, gutter, onGutter }: PanelProps) {
       least: format.statistics(line).least,
       greatest: format.statistics(line).greatest,
     });
-  // All machines of a fleet have the same band, so the legend describes it only once.
-  const namesBand = (line: Line) => line.band && (!view.isFleet || line === lines.at(-1));
+  // A fleet's lines usually have the same limits, and the legend then describes them only once.
+  const sharesBand = view.own.subject.kind === 'fleet' && new Set(lines.map(format.band)).size === 1;
+  const namesBand = (line: Line) => line.band && (!sharesBand || line === lines.at(-1));
   return (
     <figure className={styles.panel}>
       <figcaption className={styles.caption}>

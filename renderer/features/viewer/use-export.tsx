@@ -6,7 +6,7 @@ import { call, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Menu, type MenuEntry, toast, toastError } from '../../ui/index.ts';
 import { ExportStatus } from '../subscriptions/export-dialog.tsx';
-import { type Line, panelOf } from './lines.ts';
+import { type Line, machinesOf, panelOf } from './lines.ts';
 import { pictureOf } from './picture.ts';
 import { useViewFormat } from './use-text.ts';
 import { tablesOf, type View } from './use-view.ts';
@@ -40,7 +40,7 @@ export function useExport(view: View, viewer: RefObject<HTMLElement | null>, sub
       onAction: () => start(format),
     }));
   const exportMachines = (format: ExportFormat) => {
-    const machines = view.selections.map(({ name }) => name);
+    const machines = machinesOf(view.selections);
     ofFleet.start({ name: view.own.name, machines, fromMs: Math.ceil(view.range.from), untilMs: Math.ceil(view.range.to), format });
   };
   // Data that is being compared has its own times and terms of use, so it is exported to its own file.

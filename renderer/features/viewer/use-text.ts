@@ -36,9 +36,8 @@ export function useViewFormat({ outline: { axis }, zone }: View) {
       const spread = band[0] === null || band[1] === null ? 0 : band[1] - band[0];
       const [low, high] = band.map((end) => (end === null ? null : withUnit(formatComputed(end, language, spread), unit)));
       const range = t(low === null ? 'band.atMost' : high === null ? 'band.atLeast' : 'band.between', { low, high });
-      // A fleet's band is labelled as requested and not as promised, because it comes from the maker's template, which an invited machine
-      // does not promise to meet.
-      return t(subject.kind === 'dataset' || subject.kind === 'fleet' ? 'band.asked' : 'band.promised', { range });
+      if (subject.kind === 'fleet') return t('band.limits', { range });
+      return t(subject.kind === 'dataset' ? 'band.asked' : 'band.promised', { range });
     },
     statistics({ trace }: Line): Record<(typeof statisticNames)[number], string> {
       const { least = null, mean = null, greatest = null, count = null, coverage = null } = trace?.statistics ?? {};

@@ -30,6 +30,8 @@ export interface ViewOptions extends NamedSubject {
    * The series of feeds and subscriptions already carry such a range.
    */
   readonly bandOf?: (series: ViewerSeries) => AskedRange | undefined;
+  /** Returns the limits for alarms that apply to a series of a fleet's machine. They are drawn instead of the template's range. */
+  readonly limitsOf?: (machine: string | undefined, title: string) => AskedRange | undefined;
   /** The subjects to compare when the viewer opens. A fleet passes its machines here, because it has no readings of its own. */
   readonly firstCompared?: readonly Selection[];
 }
@@ -83,9 +85,13 @@ export const outlineQuery = (subject: ViewerSubject) => ({
 export type View = ReturnType<typeof useView>;
 
 /** `nowMs` is the time at which the outline was loaded. */
-export function useView({ subject, name, recent = [], bandOf, firstCompared = [] }: ViewOptions, outline: ViewerOutline, nowMs: number) {
+export function useView(
+  { subject, name, recent = [], bandOf, limitsOf, firstCompared = [] }: ViewOptions,
+  outline: ViewerOutline,
+  nowMs: number,
+) {
   const t = useTexts('viewer');
-  const isFleet = subject.kind === 'fleet';
+  const isFleet = subject.kind === 'fleet' && subject.machine === undefined;
   const [choices, change] = useChoices(subject, firstCompared);
   const { choice, compared, periodAtMs } = choices;
   const period = useCall('viewer.period', { subject, atMs: periodAtMs ?? 0 }, { enabled: periodAtMs !== null, everyMs: REFRESH_MS });
@@ -127,6 +133,7 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
   const lines = shown.map(({ selection, series }, index): Line => {
     const key = keyOf(selection.subject, series.id);
     const ownBand = selection === own ? bandOf?.(series) : undefined;
+    const promised = series.promised ? ([series.promised.low, series.promised.high] as const) : ownBand;
     const { shift } = selection;
     const label = isFleet ? selection.name : (labels[index] as string);
     const trace = readings.result.data?.traces.find((each) => each.key === key);
@@ -136,7 +143,7 @@ export function useView({ subject, name, recent = [], bandOf, firstCompared = []
       key,
       subject: selection.subject,
       label: shift === 0 ? label : t('compare.shifted', { name: label }),
-      band: series.promised ? [series.promised.low, series.promised.high] : ownBand,
+      band: selection.subject.kind === 'fleet' ? limitsOf?.(selection.subject.machine, series.title) : promised,
       shift,
       trace: trace && shift !== 0 ? { ...trace, at: trace.at.map((at) => at + shift) } : trace,
     };

@@ -37,7 +37,7 @@ export async function launchSample({ environment = {}, separateGroups = false }:
   return { ...running, sample };
 }
 
-async function unlockSample({ window }: RunningApp): Promise<Sample> {
+export async function unlockSample({ window }: RunningApp): Promise<Sample> {
   const { profiles } = await ask(window, 'lock.unlock', {});
   await until(
     'the services',
