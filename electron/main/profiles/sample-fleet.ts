@@ -30,7 +30,7 @@ const template: Template = {
     { title: 'Oil', unit: 'Cel', kind: 'number' },
     { title: 'Pressure', unit: 'bar', kind: 'number' },
   ],
-  cadence: { periodSeconds: 300, zone: null, every: { ms: 10_000, take: 'mean' } },
+  cadence: { periodSeconds: 900, zone: null, every: { ms: 10_000, take: 'mean' } },
   promise: {
     between: [
       { title: 'Oil', low: '20', high: String(oilLimit) },

@@ -3,10 +3,10 @@ import { sampleFleet } from '../../views.ts';
 import type { Simulation } from './simulated-source.ts';
 
 const MINUTE_MS = 60_000;
-const HISTORY_MS = 120 * MINUTE_MS;
+const HISTORY_MS = 360 * MINUTE_MS;
 /** The oil takes this long from its limit to its peak, and as long back. */
-const RISE_MINUTES = 15;
-const DEGREES_PER_MINUTE = 1.2;
+const RISE_MINUTES = 30;
+const DEGREES_PER_MINUTE = 0.5;
 const presses = sampleFleet.customers.flatMap(({ machines }) => machines);
 
 /** Returns a value between -1 and 1 that drifts like a sensor's. Each `seed` gives another curve. */

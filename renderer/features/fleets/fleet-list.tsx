@@ -26,6 +26,7 @@ import { openInvitation, REFRESH_MS, useSupplies } from '../shares/use-shares.ts
 import { SupplyBadge } from '../supplies/supply-detail.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
 import { NewFleetDialog } from './new-fleet.tsx';
+import { SampleFleetButton } from './sample-fleet.tsx';
 
 interface FleetRow {
   readonly route: string;
@@ -57,6 +58,7 @@ export function FleetList({ selected }: { readonly selected: string | undefined 
   ];
   const actions = (
     <Row wrap>
+      <SampleFleetButton />
       <Button icon={<MailOpen />} busy={opening.isPending} onPress={() => opening.mutate()}>
         {ofShares('open')}
       </Button>

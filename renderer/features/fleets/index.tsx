@@ -15,7 +15,7 @@ import { SuppliedMachinePage } from '../supplies/machine-page.tsx';
 import { SupplyDetail } from '../supplies/supply-detail.tsx';
 import { FleetDetail } from './fleet-detail.tsx';
 import { FleetList } from './fleet-list.tsx';
-import { MachinePage } from './machine-page.tsx';
+import { MachineDetail } from './machine-detail.tsx';
 
 /** Routes below `/fleets`: `new`, `own/:name/:machine?` and `supplied/:supply/:listingId?`. */
 export default function Fleets() {
@@ -58,7 +58,7 @@ function OwnFleet({ name, machineName, onClose }: OwnFleetProps) {
       {machine === undefined ? (
         <FleetDetail fleet={fleet} error={result.error} onClose={onClose} />
       ) : (
-        <MachinePage key={machine.name} fleet={fleet} machine={machine} onClose={onClose} />
+        <MachineDetail key={machine.name} fleet={fleet} machine={machine} error={result.error} onClose={onClose} />
       )}
     </UsesCoins>
   );
