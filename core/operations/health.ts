@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { machineStateView } from './machine-state.ts';
+import { isTroubled, machineStateView } from './machine-state.ts';
 import { delegate } from './operation.ts';
 import { aboutView, line, localizedText } from './shapes.ts';
 import { webhookOperations } from './webhook.ts';
@@ -50,6 +50,11 @@ export const healthEntryView = z.strictObject({
   machineState: machineStateView.exactOptional(),
 });
 export type HealthEntryView = z.infer<typeof healthEntryView>;
+
+/** Whether an entry needs the user's attention. For a machine, its state decides. */
+export function isEntryTroubled({ health, machineState }: HealthEntryView): boolean {
+  return machineState === undefined ? health.needsAttention : isTroubled(machineState);
+}
 
 export const healthOperations = {
   /** Lists the health of all sources, feeds and subscriptions that have not ended. Works while the chain is unreachable. */

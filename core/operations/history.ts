@@ -39,6 +39,12 @@ export const activityView = eventView.extend({
   order: z.enum(['purchase', 'subscription']).exactOptional(),
   /** Set if the event belongs to a free trade. */
   isFree: z.literal(true).exactOptional(),
+  /** Set if the event belongs to a trade that delivers a channel's key, and no readings. */
+  isKeyTrade: z.literal(true).exactOptional(),
+  /** The feed whose period or key is traded. */
+  listingId: id32.exactOptional(),
+  /** The start of the traded period. */
+  periodStartMs: z.int().exactOptional(),
   /** The published description of the request that the event concerns. */
   words: requirementDescriptionView.nullable(),
   datasetName: line(200).nullable(),

@@ -189,6 +189,11 @@ export const supplyView = z.strictObject({
 });
 export type SupplyView = z.infer<typeof supplyView>;
 
+/** Returns the name of the supplied machine whose feed has this listing. */
+export function suppliedMachineName(supplies: readonly SupplyView[], listingId: string | undefined): string | undefined {
+  return supplies.flatMap(({ machines }) => machines).find((machine) => machine.listingId === listingId)?.name;
+}
+
 export const takenRemedy = say`Somebody else has also used this invitation, so your machines cannot join the fleet. Call the maker, and ask for a new invitation.`;
 export const recordsAsked = say`The maker now wants each period recorded on the chain. Nothing is sent until you agree.`;
 export const recordsNote = say`Every member of the network can then see when your machines run, also for the periods that are still waiting. The readings stay sealed. Ask the maker first whether it has made this change.`;

@@ -5,7 +5,7 @@
  */
 
 import { createQueue } from '../../core/base/task-queue.ts';
-import type { HealthEntryView } from '../../core/operations/health.ts';
+import { type HealthEntryView, isEntryTroubled } from '../../core/operations/health.ts';
 import type { Topic } from '../../core/operations/shapes.ts';
 import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { Call, MemberEvents, MemberHost } from '../../core/services/member/work/member-context.ts';
@@ -81,15 +81,18 @@ async function countTrades(call: Call): Promise<TradeCounts> {
 
 /** Counts the sources, feeds and subscriptions in the health list. Any source except the sample's keeps the computer awake. */
 export function reportOf(entries: readonly HealthEntryView[]): Omit<CollectingReport, keyof TradeCounts> {
-  // Do not count the items that the user has paused.
-  const unpaused = entries.filter(({ health }) => health.state !== 'stopped' || health.needsAttention);
+  // Do not count the items that the user has paused. A subscription is paused by a customer, who can resume it at any time.
+  const unpaused = entries.filter(
+    ({ about, health }) =>
+      (about.kind === 'subscription' && health.cause === 'paused') || health.state !== 'stopped' || health.needsAttention,
+  );
   const ofKind = (kind: string) => unpaused.filter(({ about }) => about.kind === kind);
   return {
     sources: ofKind('source').length,
     feeds: ofKind('feed').length,
     subscriptions: ofKind('subscription').length,
     // If a feed is in trouble only because of its source, count the problem once, for the source.
-    troubled: unpaused.filter(({ health }) => health.needsAttention && health.cause !== 'source').length,
+    troubled: unpaused.filter((entry) => isEntryTroubled(entry) && entry.health.cause !== 'source').length,
     keepsAwake: ofKind('source').some(({ name }) => name !== sampleName && name !== sampleFleet.source),
   };
 }

@@ -21,7 +21,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   activity: ['activity.'],
   catalogue: ['catalogue.', 'listing.search', 'terms.attached', 'offer.contents'],
   listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits', 'person.usesCoins'],
-  shares: ['share.list', 'invitation.list', 'supply.list', 'supply.sent', 'person.names'],
+  shares: ['share.list', 'invitation.list', 'supply.list', 'supply.sent', 'health.list', 'person.names'],
   orders: ['order.'],
   sources: ['source.list', 'source.get', 'source.series'],
   // The query that plans a feed is left out, because it is expensive: it reads up to 48 periods of the source's readings.

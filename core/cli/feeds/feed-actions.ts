@@ -21,7 +21,7 @@ import { confirms } from '../input/questions.ts';
 import { describeCompleteness, describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { coins, iso } from '../output/formats.ts';
-import { describeHealth } from '../output/health-text.ts';
+import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { describeSum, periodState, sumField } from '../output/price-text.ts';
@@ -153,7 +153,7 @@ export async function list(options: HomeOptions): Promise<void> {
     const active = feed.subscribers.filter(({ isActive, state }) => isActive && state === 'admitted').length;
     const price = `${describePeriodPrice(feed)}${feed.sealed ? ', sealed' : ''}`;
     print(`${feed.name}  ${feed.state}  ${price}  subscribers: ${active}${sumField('earned', feed.earned)}`);
-    if (feed.state !== 'ended') print(`  ${describeHealth(feed.health)}`);
+    if (feed.state !== 'ended') print(`  ${describeFlow(feed)}`);
   }
 }
 
@@ -227,7 +227,7 @@ async function report(call: Call, feed: FeedView, options: HomeOptions): Promise
   addResult('feed change', feedFields(feed, names));
   printFields({
     Feed: `${feed.name} (${feed.state})`,
-    Health: describeHealth(feed.health),
+    Health: describeFlow(feed),
     Source: feed.source,
     ...(feed.template !== null && { Template: feed.template }),
     Columns: feed.columns.map(({ title, unit }) => (unit === '' ? title : `${title} [${unitForPeople(unit)}]`)).join(', '),

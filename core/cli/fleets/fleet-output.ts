@@ -9,9 +9,9 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { FleetMachineView, FleetSummaryView, FleetView } from '../../operations/fleets.ts';
-import { statusLabel, statusNotes } from '../../operations/machine-status.ts';
 import type { TemplateColumn } from '../../sharing/listings/template.ts';
 import { describeCompleteness, describeDeadline, describeRows } from '../listings/listing-text.ts';
+import { machineStateLines, machineStateWord } from '../output/health-text.ts';
 import { addResult, alignedRows, formatMs, print, printFields, warn } from '../output/output.ts';
 import { describeSum } from '../output/price-text.ts';
 import { keepDaysWarning } from '../subscriptions/destination.ts';
@@ -20,21 +20,9 @@ import { alarmLines } from './alarm-text.ts';
 const NAMES_SHOWN = 5;
 const ID_LENGTH_SHOWN = 12;
 const FINDING_LABELS = { outside: 'out of range', incomplete: 'with missing readings', skipped: 'skipped' };
-const STATUS_LABELS = {
-  silent: 'machine silent',
-  'off-hours': 'off hours',
-  'source-broken': 'source broken',
-  paused: 'paused by the customer',
-  waiting: 'not sending yet',
-  unreachable: 'computer not reachable',
-  unknown: 'status unknown',
-  outside: 'out of range now',
-};
 
-export function describeMachineCount({ machineCount, working, needAttention, statusProblems, openAlarms }: FleetSummaryView): string {
-  const problems = statusProblems === 0 ? '' : `, with a problem now: ${statusProblems}`;
-  const alarms = openAlarms === 0 ? '' : `, open alarms: ${openAlarms}`;
-  return `${machineCount} (working: ${working}, needing attention: ${needAttention}${problems}${alarms})`;
+export function describeMachineCount({ machineCount, stateCounts }: FleetSummaryView): string {
+  return `${machineCount} (working: ${stateCounts.working}, needing attention: ${stateCounts.troubled})`;
 }
 
 export function reportFleet(fleet: FleetView): void {
@@ -83,7 +71,7 @@ function describeColumn({ title, unit, optional }: TemplateColumn): string {
 /** Prints a table of the machines, followed by their messages. A message that several machines share is printed once. */
 export function printMachines(machines: readonly FleetMachineView[]): void {
   const hasCosts = machines.some(({ spent, budgetLeft }) => budgetLeft !== null || !roundsToZero(spent));
-  const header = ['machine', 'health', 'last arrival', 'delivered', ...(hasCosts ? ['spent', 'budget left'] : []), 'subscription'];
+  const header = ['machine', 'state', 'last arrival', 'delivered', ...(hasCosts ? ['spent', 'budget left'] : []), 'subscription'];
   const hasShares = machines.some(({ readers }) => readers !== null);
   const hasCodes = machines.some(({ readers, customer }) => readers !== null && customer === null);
   const rows = machines.map((machine) => [
@@ -99,20 +87,11 @@ export function printMachines(machines: readonly FleetMachineView[]): void {
   }
 }
 
-/** Returns a machine's state together with any urgent finding, because a machine that delivers data can still need attention. */
-function describeState({ health, status, findings }: FleetMachineView): string {
-  const ofDeliveries = ['waiting', 'ended'].includes(health.cause) ? health.cause : health.state;
-  const label = status === null ? 'running' : statusLabel(status);
-  const state = label === 'running' ? ofDeliveries : `${health.needsAttention ? `${ofDeliveries}, ` : ''}${STATUS_LABELS[label]}`;
-  const urgent = findings.find(({ needsAttention }) => needsAttention);
-  return urgent === undefined ? state : `${state}, period ${FINDING_LABELS[urgent.kind]}`;
-}
-
 function machineRow(machine: FleetMachineView, hasCosts: boolean): string[] {
   const { name, lastArrivalMs, deliveredPercent, spent, budgetLeft, subscriptionId } = machine;
   return [
     machine.displayName === name ? name : `${name} (${machine.displayName})`,
-    describeState(machine),
+    machineStateWord(machine.machineState),
     lastArrivalMs === null ? 'none' : formatMs(lastArrivalMs),
     deliveredPercent === null ? '-' : `${deliveredPercent} %`,
     ...(hasCosts ? [roundedCoins(spent), budgetLeft === null ? '-' : roundedCoins(budgetLeft)] : []),
@@ -137,23 +116,19 @@ function columnMessages({ absentColumns, conversions }: FleetMachineView): strin
 }
 
 function machineMessages(machine: FleetMachineView): string[] {
-  const { health, warnings, readers, heldUpBy } = machine;
-  const { needsAttention, cause, why, remedy } = health;
+  const { machineState, warnings, readers, heldUpBy } = machine;
   const code = machine.code ?? machine.sealedCode;
-  const trouble = needsAttention || cause === 'waiting' ? [`${english(why)}${remedy === null ? '' : ` ${english(remedy)}`}`] : [];
   const vouched = readers?.level === 'vouched' ? [english(readers.text)] : [];
   const isConfirmed = readers?.level === 'partners';
   const confirmation = code === null || isConfirmed ? [] : [`Tell the owner this code by phone, unless you have done so: ${code}`];
   const heldUp =
     heldUpBy === null ? [] : [`The owner sends no more data until you accept the waiting delivery of ${heldUpBy}, or remove that machine.`];
-  const others = warnings.map(english).filter((warning) => !warning.startsWith(english(why)));
-  const present = statusNotes(machine.status).map(english);
+  const others = warnings.map(english).filter((warning) => !warning.startsWith(english(machineState.why)));
   return [
     ...vouched,
     ...confirmation,
     ...heldUp,
-    ...present,
-    ...trouble,
+    ...machineStateLines(machineState),
     ...periodMessages(machine),
     ...others,
     ...columnMessages(machine),

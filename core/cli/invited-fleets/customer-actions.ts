@@ -3,6 +3,7 @@
  * A machine maker invites its *customers* to send their machines' readings to its *fleet*, one table for all machines.
  * With these commands, the maker lists the invited customers, withdraws an invitation, or lets a removed machine join again.
  */
+
 import { english } from '../../base/sentence.ts';
 import { type CustomerMachineView, type CustomerView, customerName } from '../../operations/invited-fleets.ts';
 import { nodeAdmissions } from '../../services/member/program/customer-files.ts';
@@ -10,6 +11,7 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { command, shellWord } from '../output/command-hints.ts';
+import { machineStateWord } from '../output/health-text.ts';
 import { addEntries, addResult, print, setExitCode, warn } from '../output/output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
 import { explainMembership, offerRevocation, revokeCustomer } from './customer-membership.ts';
@@ -81,11 +83,11 @@ function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions)
   );
 }
 
-function machineLine({ machine, state, refusal, declined, unanswered }: CustomerMachineView): string {
+function machineLine({ machine, state, machineState, refusal, declined, unanswered }: CustomerMachineView): string {
   const notes = [
     ...(refusal === null ? [] : [english(refusal)]),
     ...(declined.length > 0 ? [`without: ${declined.join(', ')}`] : []),
     ...(unanswered.length > 0 ? [`not answered yet: ${unanswered.join(', ')}`] : []),
   ];
-  return ['', machine, state, ...notes].join('  ');
+  return ['', machine, machineState === null ? state : machineStateWord(machineState), ...notes].join('  ');
 }

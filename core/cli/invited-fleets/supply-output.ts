@@ -3,13 +3,15 @@
  * With these commands, a customer sends its machines' readings to their maker's *fleet*, one table for all machines.
  * The output shows what the maker's invitation asks for, the state of each machine, and what to do next.
  */
+
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type SuppliedMachineView, type SupplyView, secondUseNote, supplyProblems } from '../../operations/invited-fleets.ts';
 import type { Template } from '../../sharing/listings/template.ts';
 import { command, shellWord } from '../output/command-hints.ts';
-import { formatSize, print, setExitCode, warn } from '../output/output.ts';
+import { machineStateLines, machineStateWord } from '../output/health-text.ts';
+import { formatMs, formatSize, print, setExitCode, warn } from '../output/output.ts';
 
 type Asked = Pick<SupplyView, 'from' | 'invitee' | 'template' | 'terms' | 'machinesMax'>;
 
@@ -77,17 +79,17 @@ export function printSupply(view: SupplyView, home: string): void {
   setExitCode(1);
 }
 
-function machineLine({ name, state, hasJoined, refusal, delivered, unconfirmed, refused, delivery }: SuppliedMachineView): string {
-  const note = refusal ?? (delivery?.state === 'blocked' ? delivery.why : null);
-  const waits = state === 'running' && !hasJoined && refusal === null;
+function machineLine(machine: SuppliedMachineView): string {
+  const { name, machineState, delivered, lastDeliveryMs, nextDeliveryMs, unconfirmed, refused } = machine;
   return [
     '',
     name,
-    state,
-    `delivered: ${delivered}`,
+    machineStateWord(machineState),
+    `delivered: ${delivered}${lastDeliveryMs === null ? '' : `, up to ${formatMs(lastDeliveryMs)}`}`,
+    ...(nextDeliveryMs === null ? [] : [`next delivery: ${formatMs(nextDeliveryMs)}`]),
     ...(unconfirmed > 0 ? [`unconfirmed: ${unconfirmed}`] : []),
     ...(refused > 0 ? [`refused: ${refused}`] : []),
-    ...(note ? [english(note)] : []),
-    ...(waits ? ["Waiting for the maker's Vouchsafe to add this machine."] : []),
+    // The fleet's last lines explain a restore.
+    ...(machine.state === 'restored' ? [] : machineStateLines(machineState)),
   ].join('  ');
 }

@@ -520,7 +520,8 @@ const declarations = {
   'history list': list(
     {
       ...timedEvent,
-      ...pick(activityView, 'step', 'offerId', 'requestId', 'datasetId'),
+      ...pick(activityView, 'step', 'offerId', 'requestId', 'datasetId', 'periodStartMs', 'isKeyTrade'),
+      machine: textOrNull,
       title: textOrNull,
       other: flat(object({ address: named('other', text) }).nullable()),
       moved: object({ how: text, wei: named('coins', wei) }).nullable(),

@@ -10,6 +10,7 @@ import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { describePrivateName } from '../../operations/confirmed-names.ts';
 import { type ActivityView, activityKind } from '../../operations/history.ts';
+import { suppliedMachineName } from '../../operations/invited-fleets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
@@ -64,9 +65,18 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
     const { items } = await call('activity.list', asked);
     const others = items.flatMap(({ other }) => other?.address ?? []);
     const names = await partyNames(call, others);
-    const entries = items.map((item) => ({ ...item, title: titleOf(item) }));
+    const supplies = items.some(({ listingId }) => listingId !== undefined) ? await call('supply.list', {}) : [];
+    const entries = items.map((item) => ({
+      ...item,
+      title: titleOf(item),
+      machine: suppliedMachineName(supplies, item.listingId) ?? null,
+    }));
     addEntries('history list', entries);
-    for (const item of items) print(historyLine(item, names));
+    for (const item of entries) print(historyLine(item, names));
+    for (const { supplyId, fleet } of supplies)
+      print(
+        `Periods that are sent without a trade are not listed here. For all periods of "${fleet}", run: ${command(`fleet supplied sent ${supplyId}`, options.home)}`,
+      );
     if (items.length === 0) print('No events.');
     await warnIfStale(call);
   });
@@ -74,14 +84,16 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
 
 const titleOf = ({ words, datasetName }: ActivityView) => words?.title || datasetName;
 
-function historyLine(item: ActivityView, names: PartyNames): string {
+function historyLine(item: ActivityView & { readonly machine: string | null }, names: PartyNames): string {
   const { atSeconds, step, offerId, requestId, datasetId, other, moved, isFree } = item;
-  const title = titleOf(item);
+  const title = item.machine ?? titleOf(item);
   const parts = [
     formatSeconds(atSeconds),
     step.padEnd(16),
     offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`,
     title && `"${title}"`,
+    item.periodStartMs !== undefined && `period from ${formatMs(item.periodStartMs)}`,
+    item.isKeyTrade && 'a key, no readings',
     other && names.privateLabel(other.address) && `with ${names.label(other.address)}`,
     isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,
   ];

@@ -10,7 +10,7 @@ import { alarmLines } from '../fleets/alarm-text.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { reconciliationLabels } from '../network/reconcile-action.ts';
 import { command, shellWord } from '../output/command-hints.ts';
-import { describeHealth } from '../output/health-text.ts';
+import { describeFlow } from '../output/health-text.ts';
 import { addResult, formatMs, formatSeconds, print, printFields } from '../output/output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
@@ -98,5 +98,6 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   if (needsAttention(reconciliation))
     print(`${reconciliationLabels[reconciliation.state]} See: ${command('network reconcile', options.home)}`);
   print(...updateLines(updatesNeeded), ...alarmLines(answers.alarms));
-  if (entries.length > 0) print('', ...entries.map(({ about, name, health }) => `${about.kind} "${name}": ${describeHealth(health)}`));
+  if (entries.length > 0)
+    print('', ...entries.map((entry) => `${entry.machineState ? 'machine' : entry.about.kind} "${entry.name}": ${describeFlow(entry)}`));
 }

@@ -13,6 +13,7 @@ import { type InvitationView, limitsOfSealing, type SharePlanView, type ShareVie
 import { describeTime } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { coins } from '../output/formats.ts';
+import { describeMachineState } from '../output/health-text.ts';
 import { print } from '../output/output.ts';
 import { describeTerms } from '../requests/catalogue-actions.ts';
 
@@ -45,6 +46,7 @@ function troubleLines(view: ShareView | InvitationView): string[] {
   const { delivery } = view;
   const blockingError = shownObstacle(view);
   if (blockingError !== null) return [`WARNING  ${english(blockingError.what)} ${english(blockingError.remedy)}`];
+  if (view.machineState !== null) return [`Machine: ${describeMachineState(view.machineState)}`];
   if (delivery === null || delivery.state === 'working' || delivery.cause === 'confirmation') return [];
   const text = [delivery.why, delivery.remedy].flatMap((sentence) => (sentence === null ? [] : english(sentence))).join(' ');
   return [delivery.state === 'blocked' ? `WARNING  ${text}` : text];

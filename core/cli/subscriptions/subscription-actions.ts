@@ -17,7 +17,7 @@ import { argumentInvalid, describeTime, hexArgument, parseCoins, timeArgument } 
 import { describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { command } from '../output/command-hints.ts';
 import { iso } from '../output/formats.ts';
-import { describeHealth } from '../output/health-text.ts';
+import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
 import { periodState, sumField } from '../output/price-text.ts';
@@ -71,7 +71,7 @@ export function list(options: HomeOptions): Promise<void> {
     const names = await partyNames(call, owners);
     for (const view of views) {
       print(`${view.subscriptionId}  ${view.state}  ${describeCost(view)}  ${view.title}`, names.recordedBy(view.owner));
-      if (view.health.cause !== 'ended') print(`  ${describeHealth(view.health)}`);
+      if (view.health.cause !== 'ended') print(`  ${describeFlow(view)}`);
       if (view.newVersion !== null) print(`  See its new version: ${command(`subscription show ${view.subscriptionId}`, options.home)}`);
       for (const message of [...view.warnings, ...(view.obstacle === null ? [] : [view.obstacle.what])]) print(`  ${english(message)}`);
     }
@@ -177,7 +177,7 @@ async function report(
     'recorded by': names.label(view.owner),
     ...(view.readers !== null && { readers: english(view.readers.text) }),
     state,
-    health: describeHealth(view.health),
+    health: describeFlow(view),
     price: describePeriodPrice(price),
     version: view.version,
     rows: describeRows(view.cadence),

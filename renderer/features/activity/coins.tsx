@@ -2,11 +2,13 @@
 
 import { roundedCoins } from '../../../core/base/coins.ts';
 import type { ActivityView } from '../../../core/operations/history.ts';
+import { suppliedMachineName } from '../../../core/operations/invited-fleets.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Amount, Figures, formatCoins, Total, usePersonName } from '../../ui/index.ts';
+import { Amount, Figures, formatCoins, formatTime, Total, usePersonName } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { useRequestTitle } from '../my-requests/request-text.ts';
+import { useSupplies } from '../shares/use-shares.ts';
 
 /** Screens that show a balance must poll it, because a transfer of coins causes no event. */
 export const balancePolling = { everyMs: 15_000 };
@@ -48,8 +50,16 @@ export function useEventDescription(): (event: ActivityView) => readonly [subjec
   const language = useLanguage();
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
-  return ({ words, datasetName, other, moved, isFree }) => [
-    [words && titleOf(words), datasetName, other && nameOf(other.address, other.role)].filter(Boolean).join(' · '),
+  const supplies = useSupplies().all;
+  return ({ words, datasetName, other, moved, isFree, listingId, periodStartMs }) => [
+    [
+      suppliedMachineName(supplies, listingId) ?? (words && titleOf(words)),
+      periodStartMs !== undefined && t('period', { time: formatTime(periodStartMs, language) }),
+      datasetName,
+      other && nameOf(other.address, other.role),
+    ]
+      .filter(Boolean)
+      .join(' · '),
     isFree ? ofListings('price.free') : moved === null ? '' : t(`moved.${moved.how}`, { amount: formatCoins(moved.wei, language) }),
   ];
 }

@@ -11,6 +11,8 @@ export function useEventTitle(): (entry: Omit<ActivityEntry, 'key'>) => string {
   const t = useTexts('activity');
   const language = useLanguage();
   return ({ newest, events }) => {
+    const keyTradeKey = `event.${newest.step}.key`;
+    if (newest.isKeyTrade && hasText('activity', keyTradeKey)) return t(keyTradeKey);
     const freeKey = `event.${newest.step}.free`;
     if (newest.isFree && hasText('activity', freeKey)) return t(freeKey);
     const key = `event.${newest.step}${newest.order ? `.${newest.order}` : ''}`;

@@ -9,6 +9,7 @@ import { hasText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
   Amount,
   Button,
+  Card,
   Copyable,
   Count,
   EmptyState,
@@ -31,6 +32,8 @@ import {
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { OwnStatementButton } from '../settlement/own-statement.tsx';
+import { useSupplies } from '../shares/use-shares.ts';
+import { SentPeriods } from '../supplies/sent-dialog.tsx';
 import styles from './activity.module.css';
 import { accountIn, activityEntries, timeFields, weiFields } from './activity-entries.ts';
 import { Coins, useEventDescription } from './coins.tsx';
@@ -79,12 +82,26 @@ export default function Activity() {
       <Stack gap={5}>
         {usesCoins && <Coins />}
         <TaskProgress task={exporting} />
+        <MachineDeliveries />
         <Query result={activity}>
           {({ total }) => (total === 0 ? <EmptyState icon={<History />} title={t('emptyTitle')} text={t('emptyText')} /> : <Entries />)}
         </Query>
       </Stack>
     </Page>
   );
+}
+
+/** A customer's machines send most periods without a trade, so the chain's events do not show them. */
+function MachineDeliveries() {
+  const t = useTexts('activity');
+  const supplies = useSupplies().all.filter(({ machines }) => machines.length > 0);
+  // One list covers all invitations to the same fleet.
+  const fleets = new Map(supplies.map((supply) => [`${supply.maker} ${supply.fleet}`, supply]));
+  return [...fleets.values()].map(({ supplyId, fleet }) => (
+    <Card key={supplyId} title={t('sentTo', { fleet })}>
+      <SentPeriods selection={{ supply: supplyId, machines: undefined }} />
+    </Card>
+  ));
 }
 
 function Entries() {

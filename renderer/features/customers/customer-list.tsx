@@ -2,9 +2,11 @@
  * Lists the customers that a machine maker has invited to its fleet, the table that collects their machines' readings. Each row shows the
  * invitation's state, the customer's machines, and a menu of actions. Customers who need the maker's attention come first.
  */
+
 import { Users } from 'lucide-react';
 import { useState } from 'react';
 import type { CustomerMachineView, CustomerView } from '../../../core/operations/invited-fleets.ts';
+import { machineStateLabels } from '../../../core/operations/machine-state.ts';
 import { call } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
@@ -116,11 +118,11 @@ function CustomerState({ customer: { state, secondUses } }: { readonly customer:
   );
 }
 
-function Machine({ machine: { name, state, refusal, declined, unanswered } }: { readonly machine: CustomerMachineView }) {
+function Machine({ machine: { name, state, machineState, refusal, declined, unanswered } }: { readonly machine: CustomerMachineView }) {
   const t = useTexts('customers');
   const localize = useLocalizedText();
   const notes = [
-    t(`machine.${state}`),
+    machineState === null ? t(`machine.${state}`) : localize(machineStateLabels[machineState.state]),
     ...(refusal === null ? [] : [localize(refusal)]),
     ...(declined.length === 0 ? [] : [t('declined', { columns: declined.join(', ') })]),
     ...(unanswered.length === 0 ? [] : [t('unanswered', { columns: unanswered.join(', ') })]),

@@ -257,7 +257,7 @@ function Overview({ feed }: Shown) {
   );
 }
 
-function Periods({ feed: { listingId } }: Shown) {
+export function Periods({ feed: { listingId } }: Shown) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
   const language = useLanguage();

@@ -1,22 +1,21 @@
-/**
- * A badge that sums up a fleet, the group of machines whose readings a buyer collects in one table.
- * It shows how many machines need attention, or otherwise how many are working.
- */
+/** Badges that sum up the states of a fleet's machines: how many need attention, or otherwise how many are working. */
 import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
+import type { StateCountsView } from '../../../core/operations/machine-state.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge } from '../../ui/index.ts';
 import { useIsDelegateDown } from '../listings/health.tsx';
 
-export function FleetBadge({ fleet: { machineCount, needAttention, statusProblems, working } }: { readonly fleet: FleetSummaryView }) {
+export function FleetBadge({ fleet }: { readonly fleet: FleetSummaryView }) {
+  const t = useTexts('fleets');
+  return fleet.machineCount === 0 ? <Badge>{t('empty')}</Badge> : <StateCountsBadge counts={fleet.stateCounts} />;
+}
+
+export function StateCountsBadge({ counts: { all, working, troubled } }: { readonly counts: StateCountsView }) {
   const t = useTexts('fleets');
   const ofHome = useTexts('home');
+  const ofStates = useTexts('states');
   const confirmed = useIsDelegateDown() ? 0 : working;
-  if (machineCount === 0) return <Badge>{t('empty')}</Badge>;
-  if (needAttention > 0) return <Badge tone="warning">{t('attention', { count: needAttention })}</Badge>;
-  if (statusProblems > 0) return <Badge tone="warning">{t('attention', { count: statusProblems })}</Badge>;
-  return (
-    <Badge tone={confirmed === machineCount ? 'success' : 'neutral'}>
-      {ofHome('flow.working', { working: confirmed, all: machineCount })}
-    </Badge>
-  );
+  if (all === 0) return <Badge>{ofStates('ended')}</Badge>;
+  if (troubled > 0) return <Badge tone="warning">{t('attention', { count: troubled })}</Badge>;
+  return <Badge tone={confirmed === all ? 'success' : 'neutral'}>{ofHome('flow.working', { working: confirmed, all })}</Badge>;
 }

@@ -2,14 +2,17 @@
  * The card on the Home screen that shows whether data is flowing through the profile's sources, feeds, subscriptions and fleets.
  * Entries that need the user's attention come first.
  */
+
 import { useState } from 'react';
 import type { FleetSummaryView } from '../../../core/operations/fleets.ts';
-import type { HealthEntryView } from '../../../core/operations/health.ts';
+import { type HealthEntryView, isEntryTroubled } from '../../../core/operations/health.ts';
+import { isWorking } from '../../../core/operations/machine-state.ts';
 import { fleetRoute, routeOf } from '../../app/item-routes.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, LinkButton, Notice, Row, Time } from '../../ui/index.ts';
 import { FleetBadge } from '../fleets/fleet-badge.tsx';
+import { MachineBadge } from '../fleets/machine-state.tsx';
 import { HealthBadge, useHealthReason, useIsDelegateDown } from '../listings/health.tsx';
 import { setKeepRunning } from '../listings/keep-running.tsx';
 import { FlowChart } from './flow-chart.tsx';
@@ -18,17 +21,15 @@ import styles from './home.module.css';
 const SHOWN_MAX = 5;
 
 function rankOf(entry: HealthEntryView | FleetSummaryView): number {
-  if (!('health' in entry)) return entry.needAttention > 0 ? 0 : 2;
-  const { about, health } = entry;
-  if (health.needsAttention) return 0;
-  if (health.state !== 'working') return 1;
-  return about.kind === 'source' ? 3 : 2;
+  if (!('health' in entry)) return entry.stateCounts.troubled > 0 ? 0 : 2;
+  if (isEntryTroubled(entry)) return 0;
+  if (!countsAsWorking(entry)) return 1;
+  return entry.about.kind === 'source' ? 3 : 2;
 }
 
 function countsAsWorking(entry: HealthEntryView | FleetSummaryView): boolean {
-  return 'health' in entry
-    ? entry.health.state === 'working'
-    : entry.working > 0 && entry.working === entry.machineCount && entry.needAttention === 0;
+  if (!('health' in entry)) return entry.stateCounts.all > 0 && entry.stateCounts.working === entry.stateCounts.all;
+  return entry.machineState === undefined ? entry.health.state === 'working' : isWorking(entry.machineState);
 }
 
 export function DataFlow({
@@ -93,25 +94,28 @@ function Fleet({ fleet }: { readonly fleet: FleetSummaryView }) {
   );
 }
 
-function Entry({ about, name, health }: HealthEntryView) {
-  const { why, remedy } = useHealthReason(health);
+function Entry(entry: HealthEntryView) {
+  const { about, name, health, machineState } = entry;
+  const reason = useHealthReason(health);
+  const { why, remedy } = machineState ?? reason;
+  const ofFleets = useTexts('fleets');
   const t = useTexts('home');
   const translate = useLocalizedText();
-  const isWorking = health.state === 'working';
+  const works = countsAsWorking(entry);
   return (
     <li className={styles.item}>
       <div className={styles.words}>
         <Row wrap>
           <span className={styles.what}>{name}</span>
-          <span className={styles.sentence}>{t(`flow.${about.kind}`)}</span>
-          <HealthBadge health={health} />
-          {!isWorking && health.sinceMs !== null && (
+          <span className={styles.sentence}>{machineState ? ofFleets('machine') : t(`flow.${about.kind}`)}</span>
+          {machineState ? <MachineBadge state={machineState} /> : <HealthBadge health={health} />}
+          {health.state !== 'working' && health.sinceMs !== null && (
             <span className={styles.due}>
               {t('flow.since')} <Time ms={health.sinceMs} />
             </span>
           )}
         </Row>
-        {!isWorking && <span>{translate(why)}</span>}
+        {!works && <span>{translate(why)}</span>}
         {remedy !== null && <span className={styles.sentence}>{translate(remedy)}</span>}
       </div>
       {about.kind !== 'source' && <FlowChart subject={{ kind: about.kind, id: about.id }} />}

@@ -17,6 +17,7 @@ import {
 import { useState } from 'react';
 import { Link } from 'wouter';
 import { ALARMS_LISTED_MAX } from '../../../core/operations/alarms.ts';
+import { isEntryTroubled } from '../../../core/operations/health.ts';
 import { useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -73,8 +74,7 @@ export default function Home() {
   const { world, isLoading, error } = useUnderWay();
   const { forMe, forOthers } = waitingItems(world);
   const health = useHealth(profile);
-  const isTroubled =
-    health.entries.some((entry) => entry.health.needsAttention) || health.fleets.some(({ needAttention }) => needAttention > 0);
+  const isTroubled = health.entries.some(isEntryTroubled) || health.fleets.some(({ stateCounts }) => stateCounts.troubled > 0);
   const alarms = useCall('alarm.list', { onlyCurrent: true, count: ALARMS_LISTED_MAX }, { enabled: Boolean(profile?.delegate) });
   const isCalm = error === null && health.error === null && !isTroubled && !alarms.data?.length;
   const trade = useFirstTrade();

@@ -3,9 +3,9 @@
  * These are buyers who wait for approval, and sources, feeds, subscriptions and fleets that have a problem.
  */
 import type { ListingBuyerView } from '../../../core/operations/listings.ts';
+import { isTroubled } from '../../../core/operations/machine-state.ts';
 import type { ProfileView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
-import { supplyOfFeed, useSupplies } from '../shares/use-shares.ts';
 
 const asking = (buyers: readonly ListingBuyerView[]) => buyers.filter(({ state }) => state === 'asking').length;
 
@@ -24,19 +24,18 @@ export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<str
   const feeds = useCall('feed.list', {}, ofDelegate).data ?? [];
   const { entries, fleets } = useHealth(trader);
   // If a feed is in trouble only because of its source, count the problem once, for the source.
-  const troubled = entries.filter(({ health }) => health.needsAttention && health.cause !== 'source');
+  const troubled = entries.filter(
+    ({ health, machineState }) => machineState === undefined && health.needsAttention && health.cause !== 'source',
+  );
   const subscriptions = troubled.filter(({ about }) => about.kind === 'subscription').length;
-  const supplies = useSupplies().all;
-  const machineIds = feeds.filter((feed) => supplyOfFeed(supplies, feed)).flatMap(({ name, listingId }) => [name, listingId]);
-  const machines = troubled.filter(({ about }) => about.kind === 'feed' && machineIds.includes(about.id)).length;
+  // A missing consent already counts as a question of its fleet.
+  const machines = entries.filter(
+    ({ machineState }) => machineState && isTroubled(machineState) && machineState.state !== 'needs-consent',
+  ).length;
   return {
     datasets: asking(listings.flatMap(({ buyers }) => buyers)),
-    feeds:
-      troubled.length -
-      subscriptions -
-      machines +
-      asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
+    feeds: troubled.length - subscriptions + asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
     received: subscriptions,
-    fleets: machines + fleets.filter(({ needAttention }) => needAttention > 0).length,
+    fleets: machines + fleets.filter(({ stateCounts }) => stateCounts.troubled > 0).length,
   };
 }

@@ -2,11 +2,13 @@
  * The badges, notices and texts that both sides of a share use. In a share, an owner gives data to one invited partner.
  * The owner sees it as a `ShareView`, which has the field `with`, and the partner sees it as an `InvitationView`.
  */
+
 import { shownObstacle } from '../../../core/operations/share-obstacle.ts';
 import type { InvitationView, ShareView } from '../../../core/operations/shares.ts';
 import { shareRoute } from '../../app/item-routes.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Badge, formatTime, Notice, type Tone, usePersonName } from '../../ui/index.ts';
+import { MachineBadge, MachineNotice } from '../fleets/machine-state.tsx';
 import { usePriceText } from '../listings/facts.tsx';
 import { Obstacle } from '../queue/notices.tsx';
 
@@ -29,8 +31,9 @@ const tones: Partial<Record<AnyShare['state'], Tone>> = {
 };
 
 /** Shows the state of a share. The badge is green only once data has arrived, and not as soon as the partner is confirmed. */
-export function ShareBadge({ share: { state, obstacle, delivery } }: { readonly share: AnyShare }) {
+export function ShareBadge({ share: { state, obstacle, delivery, machineState } }: { readonly share: AnyShare }) {
   const t = useTexts('shares');
+  if (machineState !== null) return <MachineBadge state={machineState} />;
   if (delivery?.state === 'blocked') return <Badge tone="warning">{t('state.blocked')}</Badge>;
   const tone = delivery?.state === 'working' ? 'success' : (tones[state] ?? 'neutral');
   return <Badge tone={obstacle === null ? tone : 'warning'}>{t(`state.${delivery?.state === 'waiting' ? 'waiting' : state}`)}</Badge>;
@@ -42,6 +45,7 @@ export function DeliveryNotice({ share }: { readonly share: AnyShare }) {
   const { delivery } = share;
   const obstacle = shownObstacle(share);
   if (obstacle !== null) return <Obstacle error={obstacle} />;
+  if (share.machineState !== null) return <MachineNotice state={share.machineState} />;
   if (delivery === null || delivery.state === 'working' || delivery.cause === 'confirmation') return null;
   return (
     <Notice kind={delivery.state === 'blocked' ? 'warning' : 'info'}>

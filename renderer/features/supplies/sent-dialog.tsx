@@ -79,7 +79,7 @@ export function SentDialog({ onClose, ...chosen }: Selection & { readonly onClos
   );
 }
 
-function SentPeriods({ selection }: { readonly selection: Selection }) {
+export function SentPeriods({ selection }: { readonly selection: Selection }) {
   const t = useTexts('supplies');
   const ofFleets = useTexts('fleets');
   const { result, pager } = usePage('supply.sent', selection, { limit: 48 });

@@ -2,18 +2,18 @@
  * The table of a customer's machines that send readings to their maker's fleet.
  * It shows whether each machine delivers, and has menus to pause, resume or end the sending, and to choose or correct columns.
  */
+
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { isWorking } from '../../../core/operations/machine-state.ts';
 import { call } from '../../api/client.ts';
 import { suppliedMachineRoute } from '../../app/item-routes.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
-  Badge,
   Checkbox,
   ConfirmDialog,
-  Count,
   type DataColumn,
   DataTable,
   EmptyState,
@@ -22,11 +22,12 @@ import {
   matches,
   SearchField,
   Text,
+  Time,
   TitleCell,
-  type Tone,
   toastError,
 } from '../../ui/index.ts';
 import styles from '../fleets/machine-list.module.css';
+import { MachineBadge } from '../fleets/machine-state.tsx';
 import { takesMachines } from '../shares/use-shares.ts';
 import { CorrectionDialog } from './correction-dialog.tsx';
 import { ColumnsDialog } from './machine-dialogs.tsx';
@@ -57,7 +58,15 @@ export function useMachineActions(supply: SupplyView) {
   const { supplyId } = supply;
   const MachineDialog = open?.step === 'correct' ? CorrectionDialog : ColumnsDialog;
   return {
-    correct: (machine: SuppliedMachineView) => setOpen({ step: 'correct', machine }),
+    /** Returns the menu of one machine. */
+    machineEntries(machine: SuppliedMachineView): MenuEntry[] {
+      const common = this.entries([machine], 'one');
+      if (machine.state === 'ended' || !takesMachines(supply)) return common;
+      const canAnswer = machine.unanswered.length > 0 || machine.columns.some(({ series }) => series === null);
+      const answer = { id: 'answer', label: t('columns'), onAction: () => setOpen({ step: 'answer', machine }) };
+      const correct = { id: 'correct', label: t('correct'), onAction: () => setOpen({ step: 'correct', machine }) };
+      return [...(canAnswer ? [answer] : []), correct, ...common];
+    },
     answer: (machine: SuppliedMachineView) => setOpen({ step: 'answer', machine }),
     /**
      * Returns the menu entries that apply to at least one of the chosen machines.
@@ -132,34 +141,20 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
   const ofFleets = useTexts('fleets');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
-  const menu = (machine: SuppliedMachineView) => {
-    const { name, state, columns, unanswered } = machine;
-    const label = ofFleets('machine.more', { machine: name });
-    if (state === 'ended') return <Menu label={label} items={steering.entries([machine], 'one')} />;
-    const canAnswer = takesMachines(supply) && (unanswered.length > 0 || columns.some(({ series }) => series === null));
-    const answer = { id: 'answer', label: t('columns'), onAction: () => steering.answer(machine) };
-    const correct = { id: 'correct', label: t('correct'), onAction: () => steering.correct(machine) };
-    const items = [...(canAnswer ? [answer] : []), ...(takesMachines(supply) ? [correct] : []), ...steering.entries([machine], 'one')];
-    return <Menu label={label} items={items} />;
-  };
+  const menu = (machine: SuppliedMachineView) => (
+    <Menu label={ofFleets('machine.more', { machine: machine.name })} items={steering.machineEntries(machine)} />
+  );
   const columns: DataColumn<SuppliedMachineView>[] = [
     { id: 'machine', header: ofFleets('machine'), cell: ({ name, source }) => <TitleCell title={name}>{source}</TitleCell> },
-    { id: 'state', header: t('state'), width: '1.5fr', cell: (machine) => <MachineState machine={machine} /> },
+    { id: 'state', header: t('state'), width: '2fr', cell: (machine) => <MachineState machine={machine} /> },
     {
       id: 'series',
       header: t('series'),
-      width: '1.5fr',
       secondary: true,
       cell: (machine) => machine.columns.flatMap(({ series }) => series ?? []).join(', '),
     },
-    {
-      id: 'delivered',
-      header: t('delivered'),
-      width: '6rem',
-      align: 'end',
-      secondary: true,
-      cell: ({ delivered }) => <Count value={delivered} />,
-    },
+    { id: 'last', header: t('last'), cell: ({ lastDeliveryMs }) => <DeliveryTime ms={lastDeliveryMs} /> },
+    { id: 'next', header: t('next'), secondary: true, cell: ({ nextDeliveryMs }) => <DeliveryTime ms={nextDeliveryMs} /> },
     { id: 'more', header: ofFleets('more.column'), width: '2.25rem', align: 'end', cell: menu },
   ];
   return (
@@ -181,22 +176,20 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
   );
 }
 
-const tones: Readonly<Record<string, Tone>> = { working: 'success', waiting: 'neutral', ended: 'neutral' };
+export function DeliveryTime({ ms }: { readonly ms: number | null }) {
+  return ms === null ? '–' : <Time ms={ms} />;
+}
 
-function MachineState({
-  machine: { state, hasJoined, refusal, refused, delivery, uncorrected },
-}: {
-  readonly machine: SuppliedMachineView;
-}) {
+function MachineState({ machine: { machineState, refused, uncorrected } }: { readonly machine: SuppliedMachineView }) {
   const t = useTexts('supplies');
   const localize = useLocalizedText();
-  const shown = state !== 'running' ? state : refusal === null ? (delivery?.state ?? 'waiting') : 'refused';
-  const notes = [refusal, ...uncorrected, ...(delivery === null || delivery.state === 'working' ? [] : [delivery.why, delivery.remedy])];
-  const lines = shown === 'waiting' && !hasJoined ? [t('machine.joining')] : notes.flatMap((note) => (note === null ? [] : localize(note)));
+  // A notice above the list asks for a missing consent.
+  const isClear = isWorking(machineState) || ['paused', 'ended', 'needs-consent'].includes(machineState.state);
+  const lines = [...(isClear ? [] : [machineState.why]), ...uncorrected].map(localize);
   if (refused > 0) lines.push(t('refusedPeriods', { count: refused }));
   return (
     <>
-      <Badge tone={tones[shown] ?? 'warning'}>{t(`machine.${shown}`)}</Badge>
+      <MachineBadge state={machineState} />
       {lines.length > 0 && (
         <Text size="small" tone="quiet">
           {lines.join(' ')}

@@ -2,13 +2,16 @@
  * The detail pane of a supply, in which a customer sends its machines' readings to their maker's fleet.
  * It shows the customer's next step, the machines, and what the maker asks for.
  */
+
 import { Cable, Factory, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { type SupplyView, secondUseNote, supplyProblems } from '../../../core/operations/invited-fleets.ts';
+import { countStates } from '../../../core/operations/machine-state.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Badge, Button, DetailPane, EmptyState, ErrorPanel, KeyValueList, LinkButton, Menu, Notice, Stack, Tabs } from '../../ui/index.ts';
 import { SERIES_REFRESH_MS } from '../feeds/series-picker.tsx';
+import { StateCountsBadge } from '../fleets/fleet-badge.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { MissingRole } from '../roles/add-role.tsx';
 import { Joining } from '../shares/invitation-detail.tsx';
@@ -19,6 +22,7 @@ import { useGatewayEntries } from './gateway-entries.ts';
 import { KeyDownload } from './key-download.tsx';
 import { AddMachineDialog } from './machine-dialogs.tsx';
 import { RecordsQuestion } from './records-question.tsx';
+import { SentPeriods } from './sent-dialog.tsx';
 import { StatusQuestion, StatusSwitch } from './status-consent.tsx';
 import { type Steering, SuppliedMachines, useMachineActions } from './supplied-machines.tsx';
 
@@ -26,19 +30,14 @@ interface SupplyProps {
   readonly supply: SupplyView;
 }
 
-/** Shows the state of a supply. The badge is green only if every machine delivers, apart from those that were ended. */
+/** Shows the state of a supply. The badge is green only if every machine works, apart from those that were ended. */
 export function SupplyBadge({ supply }: SupplyProps) {
   const t = useTexts('supplies');
-  const ofHome = useTexts('home');
   const { state, machines, obstacle } = supply;
   if (!takesMachines(supply))
     return <Badge tone={state === 'taken' || state === 'needs-role' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;
-  const isBlocked = obstacle !== null || machines.some(({ refusal, delivery }) => refusal !== null || delivery?.state === 'blocked');
-  if (isBlocked || isSupplyDue(supply)) return <Badge tone="warning">{t(isBlocked ? 'state.blocked' : 'state.due')}</Badge>;
-  const all = machines.filter((each) => each.state !== 'ended').length;
-  const working = machines.filter(({ delivery }) => delivery?.state === 'working').length;
-  if (all === 0) return <Badge>{t('machine.ended')}</Badge>;
-  return <Badge tone={working === all ? 'success' : 'neutral'}>{ofHome('flow.working', { working, all })}</Badge>;
+  if (obstacle !== null || isSupplyDue(supply)) return <Badge tone="warning">{t(obstacle === null ? 'state.due' : 'state.blocked')}</Badge>;
+  return <StateCountsBadge counts={countStates(machines)} />;
 }
 
 export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClose: () => void }) {
@@ -79,6 +78,7 @@ export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClo
         onSelect={setTab}
         tabs={[
           { id: 'machines', label: t('machines'), count: machines.length, fills: true, content: list },
+          { id: 'history', label: t('history'), content: <SentPeriods selection={{ supply: supply.supplyId, machines: undefined }} /> },
           { id: 'details', label: t('details'), content: <Details supply={supply} /> },
         ]}
       />
@@ -120,7 +120,7 @@ function StateNotice({ supply: { state, hasSecondUse } }: SupplyProps) {
 /**
  * Asks for a pending decision of the customer: confirming the machines after a restore, or responding to columns that the maker has added.
  */
-function Questions({ supply: { supplyId, machines }, steering }: SupplyProps & { readonly steering: Steering }) {
+export function Questions({ supply: { supplyId, machines }, steering }: SupplyProps & { readonly steering: Steering }) {
   const t = useTexts('supplies');
   const confirming = useAction('supply.confirm');
   const { sinceBackup, field } = useSinceBackup(machines);

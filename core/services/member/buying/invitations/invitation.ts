@@ -171,7 +171,8 @@ export class Invitation {
       isConfirmed,
       isVouched: isVouched(this.record),
       delivery: isTaken ? takenByOther : await readDelivery(),
-      machineState: isInFleet && !isEnded ? await this.#member.machines.receivedState(share.listingId) : null,
+      // Until the owner has confirmed this partner, the invitation's own state says what to do.
+      machineState: isInFleet && isConfirmed && !isEnded ? await this.#member.machines.receivedState(share.listingId) : null,
       obstacle,
     };
   }

@@ -3,6 +3,7 @@
  * The events come from the local index of the chain.
  * Each event is completed with what a user needs to understand it, such as the other party and the coins that moved.
  */
+
 import { writeFileAtomically } from '../../../../adapters/system/atomic-file.ts';
 import { type Hex, utf8 } from '../../../../base/bytes.ts';
 import { isFree } from '../../../../base/coins.ts';
@@ -15,6 +16,7 @@ import { requestTexts } from '../../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../../operations/table.ts';
 import type { EventFilter, IndexedEvent } from '../../../../sharing/chain/chain-index.ts';
 import { datasetDocument } from '../../../../sharing/datasets/dataset-record.ts';
+import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { orderIn } from '../../../../sharing/listings/order.ts';
 import { depositOf } from '../../../../sharing/trade/market.ts';
 import { clipped } from '../../../data/column-view.ts';
@@ -65,11 +67,23 @@ async function activityList(member: MemberContext, query: RequestOf<'activity.li
   }
 
   const names = await searchedNames(member);
-  const isMatch = ({ step, order, transactionHash, blockNumber, fields, words, datasetName, other, moved, isFree: free }: ActivityView) =>
+  const isMatch = ({
+    step,
+    order,
+    transactionHash,
+    blockNumber,
+    fields,
+    words,
+    datasetName,
+    other,
+    moved,
+    isFree: free,
+    isKeyTrade,
+  }: ActivityView) =>
     (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
     matches(
       search,
-      (free && labels[`${step}.free`]) || labels[order ? `${step}.${order}` : step],
+      (isKeyTrade && labels[`${step}.key`]) || (free && labels[`${step}.free`]) || labels[order ? `${step}.${order}` : step],
       ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
       ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
     );
@@ -109,6 +123,7 @@ async function activityView(member: MemberContext, event: EventView, older: read
     return {
       ...view,
       ...(isFree(trade.price) && { isFree: true }),
+      ...(!isOlder && (await describeFeedTrade(member, offerId))),
       words: trade.words,
       other: { address: trade[role], role },
       moved: moved ? { ...moved, wei: String(moved.wei) } : null,
@@ -128,6 +143,19 @@ async function activityView(member: MemberContext, event: EventView, older: read
   const dataset = (await documents.load(datasetDocument(ownId))) ?? (await loadDeletion(documents, ownId));
   if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
   return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
+}
+
+/** Says what a trade of a feed delivers: a period, or the key of a channel. */
+function describeFeedTrade({ openHome }: MemberContext, offerId: string) {
+  return openHome.index.read((tables): Pick<ActivityView, 'listingId' | 'periodStartMs' | 'isKeyTrade'> => {
+    const offer = tables.offer(BigInt(offerId));
+    const order = offer && orderIn(tables.request(offer.requestId)?.words ?? '');
+    if (offer === undefined || !order?.subscription) return {};
+    const delivery = deliveryIn(offer.words);
+    if (delivery === null) return order.channel === undefined ? {} : { listingId: order.listing, isKeyTrade: true };
+    // Another member may have written the offer, so its time need not be a date.
+    return Number.isNaN(new Date(delivery.from).getTime()) ? {} : { listingId: order.listing, periodStartMs: delivery.from };
+  });
 }
 
 async function tradeOf(member: MemberContext, offerId: string): Promise<Trade | undefined> {

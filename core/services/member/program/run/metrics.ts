@@ -27,6 +27,7 @@ const helpTexts = {
   member_health: 'Whether the source, feed or subscription is in this state.',
   member_health_since_timestamp_seconds: 'Since when it is in its state.',
   member_health_needs_attention: 'Whether it needs a person. A feed whose source is the cause has 0.',
+  member_machine_state: "1 for the state of a fleet's machine.",
   member_source_readings: 'Readings in the journal.',
   member_source_last_reading_timestamp_seconds: 'The time of the newest reading.',
   member_source_last_arrival_timestamp_seconds: 'When the last reading arrived.',
@@ -78,11 +79,13 @@ const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge, withV
     for (const [name, , read] of verificationGauges) setGauge(name, read(view));
   },
   async health(call, setGauge) {
-    for (const { about, health } of await call('health.list', {})) {
+    for (const { about, name, health, machineState } of await call('health.list', {})) {
       const labels = { kind: about.kind, name: about.kind === 'subscription' ? about.id.slice(0, 10) : about.id };
       for (const state of healthView.shape.state.options) setGauge('member_health', state === health.state, { ...labels, state });
       if (health.sinceMs !== null) setGauge('member_health_since_timestamp_seconds', health.sinceMs / 1000, labels);
       setGauge('member_health_needs_attention', health.needsAttention && health.cause !== 'source', labels);
+      if (machineState)
+        setGauge('member_machine_state', true, { ...labels, machine: name, state: machineState.state, tone: machineState.tone });
     }
   },
   async sources(call, setGauge) {
