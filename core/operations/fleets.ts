@@ -105,8 +105,6 @@ export const fleetSummaryView = z.strictObject({
   needAttention: z.int(),
   /** The machines whose health is `working`. */
   working: z.int(),
-  /** The machines whose status has a problem. */
-  statusProblems: z.int(),
   openAlarms: z.int(),
   paid: z.int(),
   spent: wei,

@@ -31,13 +31,3 @@ export const machineStatusView = z.strictObject({
   ),
 });
 export type MachineStatusView = z.infer<typeof machineStatusView>;
-
-/** Returns the sentences to show beside a machine. A running machine whose values are in range has none. */
-export function statusNotes(status: MachineStatusView | null): MachineStatusView['why'][] {
-  if (status === null) return [];
-  return [...(status.state === 'running' ? [] : [status.why]), ...status.values.flatMap(({ outside }) => outside ?? [])];
-}
-
-/** Sums a status up in one word. */
-export const statusLabel = ({ state, hasProblem }: MachineStatusView) =>
-  hasProblem && (state === 'running' || state === 'off-hours') ? 'outside' : state;

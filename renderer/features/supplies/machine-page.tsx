@@ -1,12 +1,13 @@
 /** The detail pane of one machine whose readings a customer sends to its maker: its state, its deliveries and its readings. */
 import { useState } from 'react';
+import { Link } from 'wouter';
 import type { FeedView } from '../../../core/operations/feeds.ts';
 import type { SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
 import { useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Count, DetailPane, Figures, KeyValueList, Link, Menu, Notice, Stack, Tabs } from '../../ui/index.ts';
+import { Count, DetailPane, Figures, KeyValueList, Menu, Notice, Stack, Tabs } from '../../ui/index.ts';
 import { ChangeFeed } from '../feeds/change-feed.tsx';
 import { Periods } from '../feeds/feed-detail.tsx';
 import { useSettingFacts } from '../feeds/feed-settings.tsx';

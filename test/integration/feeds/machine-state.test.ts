@@ -48,11 +48,11 @@ beforeAll(async () => {
   mkdirSync(fleet.scene.at('exports'));
   writeReadings('past.csv', 20.5, [hourStart(0), hourStart(1), new Date(Date.now() - 5000)]);
   await fleet.customer.cli('source', 'add', 'files', fleet.scene.at('exports'));
-  await expect.poll(() => fleet.customer.cli('source', 'list'), patiently).toContainEqual(expect.objectContaining({ readings: 3 }));
 });
 afterAll(() => fleet.scene.end());
 
 test('a machine is joining until its maker has added it', async () => {
+  await expect.poll(() => fleet.customer.cli('source', 'list'), patiently).toContainEqual(expect.objectContaining({ readings: 3 }));
   await fleet.maker.stop();
   const choice = ['--source', 'files', '--machine', 'press1', '--columns', 'heat=heat', '--unit', 'heat=°C'];
   const { machines } = await fleet.customer.cli('fleet', 'supply', 'presses', ...choice, '--past', '--yes');

@@ -30,7 +30,7 @@ test('a value outside its range is reported early, even if it is back in range',
   await sendAgo(21, 151.25);
   await sendAgo(20, 71);
   await expect.poll(status, patiently).toMatchObject({ hasProblem: true, values: [{ highest: { value: 151.25 } }] });
-  expect((await fleet.maker.run('fleet', 'show', 'presses')).output).toMatch(/out of range now.*"heat" was 151.25 °C/s);
+  expect((await fleet.maker.run('fleet', 'show', 'presses')).output).toMatch(/out of range.*"heat".*151.25 °C/s);
 });
 
 test('a source that cannot listen is reported as broken', async () => {

@@ -128,7 +128,7 @@ function heldUpMachines({ member }: FleetContext, machines: readonly MachineFact
   });
 }
 
-type MachineTotals = Pick<FleetMachineView, 'machineState' | 'health' | 'status' | 'needsAttention' | 'paid' | 'spent'>;
+type MachineTotals = Pick<FleetMachineView, 'machineState' | 'health' | 'needsAttention' | 'paid' | 'spent'>;
 
 function summaryOf({ subscriptions }: FleetContext, fleet: FleetRecord, machines: readonly MachineTotals[]): FleetSummaryView {
   const { name, sinceMs, into, compact = false, keepDays = null, bucket } = fleet;
@@ -143,7 +143,6 @@ function summaryOf({ subscriptions }: FleetContext, fleet: FleetRecord, machines
     stateCounts: countStates(machines),
     needAttention: machines.filter(({ needsAttention }) => needsAttention).length,
     working: machines.filter(({ health }) => health.state === 'working').length,
-    statusProblems: machines.filter(({ status }) => status?.hasProblem).length,
     openAlarms: sum(fleet.machines.map((machine) => openAlarmsOf(subscriptions.alarms, { ...fleet, machine: machine.name }).length)),
     paid: sum(machines.map(({ paid }) => paid)),
     spent: sumWei(machines.map(({ spent }) => BigInt(spent))),
@@ -180,14 +179,11 @@ async function readMachine(context: FleetContext, machine: Machine) {
   };
   const status = watched ? describeStatus(statuses, watched, member.openHome.clock.nowMs()) : null;
   const skipped = month.findings.find((finding) => finding.kind === 'skipped' && finding.needsAttention);
-  const outside =
-    status?.values.find((value) => value.outside)?.outside ??
-    month.findings.find((each) => each.kind === 'outside' && each.needsAttention)?.why;
   const machineState = receivedMachineState({
     health,
     hasSubscription: current !== undefined,
     status,
-    alarms: outside ? [{ kind: 'high', endMs: null, text: outside }] : [],
+    alarms: current?.subscription.alarms.current() ?? [],
     missingPeriod: lostPeriod ?? skipped?.why ?? null,
   });
   return {

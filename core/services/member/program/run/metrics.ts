@@ -58,7 +58,7 @@ type SetGauge = (
   labels?: Readonly<Record<string, string>>,
 ) => void;
 
-const machineLabels = ['fleet', 'machine', 'customer', 'model', 'serial', 'column', 'unit'];
+const machineLabels = ['fleet', 'machine', 'customer', 'model', 'serial', 'column', 'unit', 'title', 'tone'];
 
 const coins = (wei: string | bigint) => Number(wei) / 1e18;
 
@@ -85,7 +85,7 @@ const collectors: Readonly<Record<string, (call: Call, setGauge: SetGauge, withV
       if (health.sinceMs !== null) setGauge('member_health_since_timestamp_seconds', health.sinceMs / 1000, labels);
       setGauge('member_health_needs_attention', health.needsAttention && health.cause !== 'source', labels);
       if (machineState)
-        setGauge('member_machine_state', true, { ...labels, machine: name, state: machineState.state, tone: machineState.tone });
+        setGauge('member_machine_state', true, { ...labels, title: name, state: machineState.state, tone: machineState.tone });
     }
   },
   async sources(call, setGauge) {

@@ -2,7 +2,9 @@
  * Decides the one state that all views show for a fleet's machine (docs/spec/health.md#machines).
  * There is one pure function for the maker and one for the customer. In each, the first rule that applies wins.
  */
+
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
+import type { AlarmView } from '../../../../operations/alarms.ts';
 import type { HealthView } from '../../../../operations/health.ts';
 import { recordsAsked, type SuppliedMachineView } from '../../../../operations/invited-fleets.ts';
 import type { MachineStateView } from '../../../../operations/machine-state.ts';
@@ -53,7 +55,7 @@ export interface ReceivedMachineFacts {
   readonly hasSubscription: boolean;
   readonly status: Pick<MachineStatusView, 'state' | 'why'> | null;
   /** The alarms that are open or not acknowledged. */
-  readonly alarms: readonly { readonly kind: 'high' | 'low' | 'contact'; readonly endMs: number | null; readonly text: LocalizedText }[];
+  readonly alarms: readonly Pick<AlarmView, 'kind' | 'endMs' | 'text'>[];
   /** Why a recent period was skipped, or why a delivered one cannot reach the table. */
   readonly missingPeriod: LocalizedText | null;
 }
