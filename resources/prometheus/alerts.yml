@@ -175,6 +175,10 @@ groups:
         for: 15m
         annotations:
           summary: "The {{ $labels.kind }} {{ $labels.name }} has an open question. `vouchsafe status` says why, and what to do."
+      - alert: VouchsafeMachineAlarm
+        expr: vouchsafe_member_machine_alarms_unacknowledged > 0
+        annotations:
+          summary: "{{ $labels.name }} in the fleet {{ $labels.fleet }} has an alarm. Run `vouchsafe fleet alarms`."
       - alert: VouchsafeBalanceLow
         expr: vouchsafe_member_balance_coins < 1
         for: 30m

@@ -168,6 +168,7 @@ function mergeHistories(alarms: readonly Excursion[]): Excursion | undefined {
   const values = [kept, ...announced].map(({ knownValue }) => knownValue);
   return {
     ...kept,
+    isAcknowledged: [kept, ...announced].every(({ isAcknowledged }) => isAcknowledged),
     knownValue: kept.kind === 'high' ? Math.max(...values) : Math.min(...values),
     announced: announced.some((alarm) => alarm.announced === 'open') ? 'open' : kept.announced,
   };
@@ -190,8 +191,17 @@ export function endAll(log: AlarmLog, nowMs: number): AlarmLog {
   return { ...log, alarms: trimmed(log.alarms.map((alarm) => (alarm.state === 'open' ? end(alarm) : alarm))) };
 }
 
-/** Drops the oldest alarms. Open ones stay, because the next message would raise them again. The template bounds their number. */
-const trimmed = (alarms: Alarm[]) => alarms.sort(compareAlarms).filter(({ state }, index) => state === 'open' || index < ALARMS_KEPT);
+/**
+ * Drops the oldest alarms. Open ones stay, because the next message would raise them again, and the template bounds their number.
+ * The one that was announced last stays too, because it holds back the announcement of similar ones.
+ */
+function trimmed(alarms: Alarm[]): Alarm[] {
+  alarms.sort(compareAlarms);
+  const lastMs = alarms.reduce((latest, { announcedMs }) => Math.max(latest, announcedMs ?? 0), 0);
+  const last = alarms.findIndex(({ announcedMs }) => announcedMs === lastMs);
+  const count = last < ALARMS_KEPT ? ALARMS_KEPT : ALARMS_KEPT - 1;
+  return alarms.filter(({ state }, index) => state === 'open' || index < count || index === last);
+}
 
 /** If there are too many gaps between the scanned periods, the oldest gaps count as scanned. */
 export function markScanned(log: AlarmLog, periods: readonly number[]): AlarmLog {

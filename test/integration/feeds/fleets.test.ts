@@ -288,3 +288,14 @@ test('the table, page, export and view mark a period as out of range, even if it
   buying = await run(buyer);
   await expect.poll(() => rowsInTable(at('ovens')), patiently).toMatchObject(rows);
 });
+
+test('bought periods raise alarms, and a new limit applies to the latest one', async () => {
+  const alarms = () => buyer.cli('fleet', 'alarms', 'ovens');
+  expect(await alarms()).toMatchObject([{ machine: 'O-1', kind: 'high', worst: { value: 131 }, end: null }]);
+  await buyer.cli('fleet', 'limits', 'ovens', '--set', 'heat=200..');
+  const after = [
+    { kind: 'low', limit: 200, end: null },
+    { kind: 'high', end: expect.any(String) },
+  ];
+  await expect.poll(alarms, patiently).toMatchObject(after);
+});

@@ -47,8 +47,8 @@ export async function startShareScene() {
       /** Returns the JSON of a command that may fail. */
       tries: async (...args: string[]) => JSON.parse((await run(...args, '--json')).output),
       share: async (id: string) => (await cli('share', 'list')).find(({ shareId }: { shareId: string }) => shareId === id),
-      async start() {
-        running.set(name, await serve(['run', '--home', home], 1, { passphrase }));
+      async start(...options: string[]) {
+        running.set(name, await serve(['run', '--home', home, ...options], 1, { passphrase }));
       },
       async stop() {
         await running.get(name)?.stop();

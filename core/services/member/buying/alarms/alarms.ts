@@ -25,12 +25,12 @@ import { periodRange } from '../../../../sharing/listings/periods.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import type { Feature } from '../../work/feature.ts';
 import type { Handlers, MemberContext } from '../../work/member-context.ts';
-import { customerDocument } from '../customers/record.ts';
 import { requireFleet, requireMachine } from '../fleets/machines.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import type { ReceivedStatus } from '../status/record.ts';
 import type { Statuses } from '../status/statuses.ts';
 import { describeStatus } from '../status/views.ts';
+import { subscriptionSubject } from '../subscriptions/health.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { type ContactFacts, ContactWatch } from './contact.ts';
@@ -161,26 +161,20 @@ export class Alarms implements Feature<'alarm.'> {
 
   async #round(): Promise<NextRun> {
     if (this.#subscriptions.fleets.all.length === 0) return null;
-    const customers = await this.#member.openHome.records(customerDocument);
-    const letters = customers.flatMap((customer) => customer.letters);
-    const paused = new Set<string>();
-    for (const { author, machines } of letters)
-      for (const { state, share } of machines) if (state !== 'running') paused.add(author + share.listingId);
-
     const nowMs = Math.floor(this.#member.openHome.clock.nowMs());
     const machines = this.#machines();
-    for (const machine of machines) this.#checkContact(machine, paused, nowMs);
+    for (const machine of machines) await this.#checkContact(machine, nowMs);
     const waitMs = ROUND_MS - Math.abs(nowMs - this.#announcedMs);
     if (waitMs <= 0) await this.#announce(machines, nowMs);
     await this.#store.flush();
     return waitMs > 0 ? waitMs : ROUND_MS;
   }
 
-  #checkContact(machine: Watched, paused: ReadonlySet<string>, nowMs: number): void {
+  async #checkContact(machine: Watched, nowMs: number): Promise<void> {
     const { subscription } = machine;
     if (subscription === undefined) return;
-    const facts = this.#contactFacts(machine, subscription, paused, nowMs);
-    if (isRemoved(machine) || facts.health?.cause === 'ended' || facts.health?.cause === 'feed-ended') {
+    const facts = await this.#contactFacts(machine, subscription, nowMs);
+    if (isRemoved(machine) || facts.health.cause === 'ended' || facts.health.cause === 'feed-ended') {
       this.#store.update(machine, (log) => endAll(log, nowMs));
       return;
     }
@@ -188,18 +182,18 @@ export class Alarms implements Feature<'alarm.'> {
     if (verdict !== 'unknown') this.#store.update(machine, (log) => applyContact(log, verdict, nowMs, this.#store.newId));
   }
 
-  #contactFacts({ listingId, template }: Watched, subscription: Subscription, paused: ReadonlySet<string>, nowMs: number): ContactFacts {
-    const { subscriptionId, lastSnapshot, keys, record, task, versions } = subscription;
+  async #contactFacts({ listingId, template }: Watched, subscription: Subscription, nowMs: number): Promise<ContactFacts> {
+    const { subscriptionId, lastSnapshot, keys, task, versions } = subscription;
     const lastPeriod = lastSnapshot?.books.lastDelivered ?? -1;
     const lastDeliveryMs = lastPeriod < 0 ? null : periodRange(template.cadence, lastPeriod).toMs;
     const status = keys.isActive ? describeStatus(this.#statuses, { listingId, template, lastDeliveryMs, limits: [] }, nowMs) : null;
     return {
       // A status has its own evidence that the maker's connection works.
       isMakerConnected: status !== null || (this.#member.openHome.connection.view().state === 'working' && task.blockingError === null),
-      isPaused: paused.has(record.owner + listingId),
       isOffHours: isOffAt(versions.calendar, nowMs),
       status,
-      health: this.#member.health.lastOf(subscriptionId, 0),
+      health:
+        this.#member.health.lastOf(subscriptionId, 0) ?? (await this.#member.health.of(subscriptionSubject(this.#member, subscription))),
     };
   }
 

@@ -12,25 +12,24 @@ const BREAK_MS = 3 * 60_000;
 
 export interface ContactFacts {
   readonly isMakerConnected: boolean;
-  readonly isPaused: boolean;
   readonly isOffHours: boolean;
   readonly status: Pick<MachineStatusView, 'state' | 'atMs'> | null;
-  readonly health: Pick<HealthView, 'cause' | 'sinceMs'> | undefined;
+  readonly health: Pick<HealthView, 'cause' | 'sinceMs'>;
 }
 
 /** Null ends an open alarm, and `unknown` changes nothing. */
 type Verdict = ContactLoss | null | 'unknown';
 
-function judge({ isMakerConnected, isPaused, isOffHours, status, health }: ContactFacts, nowMs: number): Verdict {
-  if (isPaused) return null;
+function judge({ isMakerConnected, isOffHours, status, health }: ContactFacts, nowMs: number): Verdict {
+  if (health.cause === 'paused') return null;
   const ifDue = (loss: ContactLoss) => (isMakerConnected && !isOffHours ? loss : 'unknown');
   if (status === null) {
-    if (health?.cause === 'overdue') return ifDue({ cause: 'overdue', startMs: health.sinceMs ?? nowMs });
-    return health?.cause === 'flowing' ? null : 'unknown';
+    if (health.cause === 'overdue') return ifDue({ cause: 'overdue', startMs: health.sinceMs ?? nowMs });
+    return health.cause === 'flowing' ? null : 'unknown';
   }
   const { state, atMs } = status;
   if (state === 'unreachable' || state === 'silent' || state === 'source-broken') return ifDue({ cause: state, startMs: atMs });
-  return state === 'unknown' || state === 'off-hours' ? 'unknown' : null;
+  return state === 'unknown' ? 'unknown' : null;
 }
 
 export class ContactWatch {
