@@ -321,7 +321,7 @@ export const contract = {
   'file.readNetwork': mainAtFirstStart.query(z.strictObject({ file: fileToken }), networkFileView),
   /** Contacts the hosts in a network file. It sends no name, token or key. */
   'file.testNetwork': mainAtFirstStart.action(z.strictObject({ file: fileToken }), connectionTestView),
-  'file.readTemplate': main.query(z.strictObject({ file: fileToken }), templateSchema),
+  'file.readTemplate': main.query(z.strictObject({ file: fileToken, isOwn: z.boolean().optional() }), templateSchema),
   /** Returns the names in a list of companies. */
   'file.readInvitees': data.query(z.strictObject({ file: fileToken }), z.array(statedName)),
   'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView),

@@ -10,7 +10,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { freePorts } from '../adapters/system/free-ports.ts';
 import { poll } from '../adapters/system/polling.ts';
-import { type Template, templateText } from '../sharing/listings/template.ts';
 import type { NodeStory } from './nodes.ts';
 import { demoPolling, HOUR_MS, readParquetFiles, writeLines } from './other-programs.ts';
 
@@ -19,17 +18,9 @@ const HOURS = 3;
 const HOT_HOUR = 1;
 const MAKER_COMMANDS_MAX = 6;
 
-export const pressTemplate: Template = {
-  name: 'presses',
-  columns: [
-    { title: 'temperature', unit: 'Cel', kind: 'number', intervalMs: MINUTE_MS },
-    { title: 'pressure', unit: 'bar', kind: 'number', optional: true },
-  ],
-  cadence: { periodSeconds: 3600, zone: null, every: { ms: MINUTE_MS, take: 'mean' } },
-  promise: { between: [{ title: 'temperature', low: '0', high: '110' }], minRows: 1, coverage: 95, maxGapSeconds: null },
-  everyReading: false,
-  recordWithinSeconds: null,
-};
+const FLEET = 'presses';
+export const templateOptions =
+  '--columns temperature pressure --unit temperature=°C pressure=bar --between temperature=0..110 --optional pressure';
 
 interface Reading {
   readonly temperature: number;
@@ -89,7 +80,7 @@ export async function playFleet(story: NodeStory): Promise<void> {
   listener.done('an hour leaves once no reading has arrived for it for a minute');
   const table = resolve(folder, 'table');
   const rows = await awaitRows(story, table);
-  await operators.show('maker', ['fleet', 'show', pressTemplate.name]);
+  await operators.show('maker', ['fleet', 'show', FLEET]);
 
   listener.stage(5, "Read the maker's table");
   checkRows(story, rows, fromMs);
@@ -102,19 +93,17 @@ export async function playFleet(story: NodeStory): Promise<void> {
  */
 async function inviteCustomers({ folder, operators }: NodeStory): Promise<string> {
   const pathTo = (name: string) => resolve(folder, name);
-  const { name } = pressTemplate;
-  await writeFile(pathTo('presses.json'), templateText(pressTemplate));
   await writeFile(pathTo('customers.csv'), ['name', ...customers.map((customer) => customer.name), ''].join('\n'));
 
   await operators.foundAlone('Maker');
   const ownFile = pathTo('maker.vouchsafe-invitation');
   const { networkCode } = networkInvitation.parse(await operators.run('server', ['node', 'invite', '--for', 'Maker', '--out', ownFile]));
   await operators.run('maker', ['join', '--network', ownFile, '--network-code', networkCode]);
-  await operators.show('maker', ['fleet', 'create', name, '--template', pathTo('presses.json'), '--into', pathTo('table')]);
+  await operators.show('maker', ['fleet', 'create', FLEET, ...templateOptions.split(' '), '--yes', '--into', pathTo('table')]);
   const inviteArgs = [
     'fleet',
     'invite',
-    name,
+    FLEET,
     '--list',
     pathTo('customers.csv'),
     '--network-home',
@@ -140,7 +129,7 @@ async function supplyPress(story: NodeStory, customer: Customer, code: string, p
   const count = Math.floor((past.untilMs - past.fromMs) / MINUTE_MS) + 1;
   const lines = minutes(count).map((minute) => `press1 ${fieldsOf(readingAt(minute))} ${past.fromMs + minute * MINUTE_MS}\n`);
   listener.check(`the press of ${name} has written the last ${HOURS} hours`, await writeLines(address, token, lines.join('')));
-  await operators.show(name, `fleet supply ${pressTemplate.name} --source hall --machine press1 ${answers} --past --yes`.split(' '));
+  await operators.show(name, `fleet supply ${FLEET} --source hall --machine press1 ${answers} --past --yes`.split(' '));
 }
 
 type Row = Record<string, unknown>;

@@ -12,6 +12,7 @@ import { type Sentence, say } from '../base/sentence.ts';
 import { COLUMNS_MAX } from '../dataset/table/constants.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../sharing/fleets/limits.ts';
 import { INVITATION_LENGTH_MAX } from '../sharing/listings/invitation.ts';
+import { type Cadence, periodAt, periodRange } from '../sharing/listings/periods.ts';
 import { templateSchema } from '../sharing/listings/template.ts';
 import { invitationExtrasSchema, statedName } from '../sharing/membership/admission.ts';
 import { machineStateView } from './machine-state.ts';
@@ -216,6 +217,12 @@ export const supplyProblems: Readonly<Partial<Record<SupplyView['state'], { read
     remedy: say`To send data to the fleet again, ask the maker for a new invitation.`,
   },
 };
+
+/** Says which readings a pause that begins now would drop. A pause covers whole periods, so it reaches back before its start. */
+export function pauseNote(cadence: Cadence, nowMs: number): Sentence {
+  const { fromMs } = periodRange(cadence, periodAt(cadence, nowMs));
+  return say`The pause drops all readings from ${new Date(fromMs)}, when the current period began, until the end of the period in which you resume. When you resume, you can still choose to send them.`;
+}
 
 /** Identifies an accepted invitation. A command may give a prefix of its id, or the fleet's name. */
 const supplyRef = z.strictObject({ supply: z.string().min(1).max(80) });

@@ -7,6 +7,7 @@
  */
 
 import { z } from 'zod';
+import { type Sentence, say } from '../base/sentence.ts';
 import { healthView } from './health.ts';
 import { keyPairTokens, machineAccess, machineChoice, machineView, rule, sourceUrl, timeFieldChange } from './machines.ts';
 import { delegate } from './operation.ts';
@@ -90,6 +91,11 @@ export const sourceSeriesView = z.strictObject({
   last: line(300),
 });
 export type SourceSeriesView = z.infer<typeof sourceSeriesView>;
+
+/** Says which readings a series will lack if it is continued with those of `from`. */
+export function continuationNote({ name, lastMs }: SourceSeriesView, from: string): Sentence {
+  return say`Only new readings of "${from}" are taken over. So "${name}" stays empty from ${new Date(lastMs)} until now, and its feeds send no values for that time.`;
+}
 
 /** A machine needs this token to write to a source. It gives no right to read. */
 const withToken = sourceView.extend({ token: line(200).nullable() });

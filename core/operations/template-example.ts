@@ -1,5 +1,6 @@
 /** Drafts the columns of a fleet's template from an example file of one machine's readings, which the import has inspected. */
 import { say } from '../base/sentence.ts';
+import { readUnit } from '../dataset/units/spelling.ts';
 import { invalidTemplate } from '../sharing/listings/template.ts';
 import { type DraftColumn, guessKind } from '../sharing/listings/template-draft.ts';
 import type { ContentView } from './tables.ts';
@@ -13,5 +14,8 @@ export function columnsOfExample({ columns }: Pick<ContentView, 'columns'>): Dra
 
 function draftColumn({ name, unit, type }: ContentView['columns'][number]): DraftColumn {
   if (type === 'text') return { title: name, unit: '', kind: 'text' };
-  return { title: name, unit, kind: guessKind(name, unit), guessed: ['kind'] };
+  // A spelling such as `g` has several meanings, and the column's name only suggests one.
+  const { meanings, recorded } = readUnit(unit, name);
+  const isStated = meanings.length <= 1 && recorded === readUnit(unit).recorded;
+  return { title: name, unit, kind: guessKind(name, unit), guessed: isStated ? ['kind'] : ['kind', 'unit'] };
 }

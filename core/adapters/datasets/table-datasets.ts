@@ -387,8 +387,14 @@ export class TableDatasets extends HomeFolders {
     return withTable(this.receivedFiles(offerId), isRoundedToFit);
   }
 
-  checkTemplate(offerId: string, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {
-    return withTable(this.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent));
+  checkTemplate(
+    offerId: string,
+    template: Template,
+    period: number,
+    absent: readonly string[],
+    extremes: readonly string[],
+  ): Promise<Miss | null> {
+    return withTable(this.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent, extremes));
   }
 
   periodEvidence(offerId: string, period: number, template: Template, limits: readonly Limit[]): Promise<Evidence> {

@@ -169,7 +169,7 @@ export function durationArgument(text: string, option: string): number {
   throw argumentInvalid(`${option} takes a length of at most 30d, such as 30s, 15min or 1h, not "${text}"`);
 }
 
-function parseRange(text: string): FeedChoice['between'][number] {
+export function parseRange(text: string): FeedChoice['between'][number] {
   const [, title, low, high] = /^(.+)=([^=]+?)(?<!\.)\.\.(?!\.)([^=]+)$/s.exec(text) ?? [];
   if (title === undefined || low === undefined || high === undefined)
     throw argumentInvalid(`--between takes TITLE=LOW..HIGH, such as temperature=-10..80, not "${text}"`);

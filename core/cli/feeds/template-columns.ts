@@ -11,7 +11,9 @@ import type { ColumnChoice, FeedChoice } from '../../operations/feeds.ts';
 import { matches } from '../../operations/page.ts';
 import type { SourceSeriesView } from '../../operations/sources.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
+import { type AskedColumns, likelyUnit } from '../../sharing/listings/likely-unit.ts';
 import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
+import { extremesOf, isExtreme } from '../../sharing/listings/template-extremes.ts';
 import {
   differenceQuestion,
   matchSeries,
@@ -38,7 +40,7 @@ type Suggest = (open: readonly TemplateColumn[], unused: readonly SourceSeriesVi
 /** Returns one choice for each of the template's columns. `suggest` gives the series that the questions offer. */
 export async function templateColumns(
   call: Call,
-  template: Pick<Template, 'columns'>,
+  template: AskedColumns,
   options: MatchOptions,
   suggest: Suggest = suggestedSeries,
 ): Promise<FeedChoice['columns']> {
@@ -55,35 +57,62 @@ export async function templateColumns(
 
   const mayAsk = canAsk() && !options.yes;
   const unused = () => all.filter(({ name }) => ![...chosen.values()].includes(name));
-  const open = template.columns.filter((column) => !chosen.has(column));
+  const open = template.columns.filter((column) => !chosen.has(column) && !isExtreme(template, column));
   if (open.length > 0 && all.length === 0)
     throw answerNeeded(`The source "${options.source}" has no readings yet.`, 'Try again when its first readings have arrived.');
   const suggested = suggest(open, unused());
   if (open.length > 0 && !mayAsk) throw unmatched(open, suggested);
-  for (const [index, column] of open.entries()) chosen.set(column, await askForSeries(column, unused(), suggested[index]));
+  const openExtremes = (column: TemplateColumn) => extremesOf(template, column).filter((extreme) => !chosen.has(extreme));
+  for (const [index, column] of open.entries()) {
+    const series = await askForSeries(column, unused(), suggested[index]);
+    chosen.set(column, series);
+    const extremes = openExtremes(column);
+    if (series !== null && extremes.length > 0 && !(await askForExtremes(series, extremes)))
+      for (const extreme of extremes) chosen.set(extreme, null);
+  }
+  for (const column of template.columns) for (const extreme of openExtremes(column)) chosen.set(extreme, chosen.get(column) ?? null);
 
-  const answersOf = (column: TemplateColumn) => ({ unit: units.get(column), isDifference: differences.get(column) });
+  // The first column of a series answers for all its columns.
+  const firstOf = (column: TemplateColumn) =>
+    template.columns.find((each) => chosen.get(each) && chosen.get(each) === chosen.get(column)) ?? column;
+  const answersOf = (column: TemplateColumn) => ({
+    unit: units.get(column) ?? units.get(firstOf(column)),
+    isDifference: differences.get(column) ?? differences.get(firstOf(column)),
+  });
   const having = (fit: SeriesMatch['fit']) =>
     template.columns.flatMap((column) => {
       const series = all.find(({ name }) => name === chosen.get(column));
-      return series !== undefined && seriesFit(column, series, answersOf(column)) === fit ? { column, series } : [];
+      return series !== undefined && firstOf(column) === column && seriesFit(column, series, answersOf(column)) === fit
+        ? { column, series }
+        : [];
     });
   for (const { column, series } of mayAsk ? having('unsure') : []) {
-    const unit = await askForUnit(column, series);
+    const unit = await askForUnit(template, column, series);
     if (unit !== null) units.set(column, unit);
   }
-  requireUnits(having('unsure'));
+  requireUnits(template, having('unsure'));
   for (const { column, series } of having('difference')) differences.set(column, await askForDifference(column, series, mayAsk));
   return template.columns.map((column) => ({ series: chosen.get(column) ?? null, title: column.title, ...answersOf(column) }));
 }
 
+async function askForExtremes(series: string, extremes: readonly TemplateColumn[]): Promise<boolean> {
+  const titles = extremes.map(({ title }) => `"${title}"`).join(' and ');
+  for (;;) {
+    const answer = await ask(`Also send the peaks of ${series} within each row, as ${titles}? Press Enter for yes, or type no.`);
+    if (answer === null || /^(no?|-)$/i.test(answer)) return false;
+    if (/^(y|yes)?$/i.test(answer)) return true;
+  }
+}
+
 /** Asks for the unit of a series. Returns null if the user names none. */
-async function askForUnit(column: TemplateColumn, series: SourceSeriesView): Promise<string | null> {
+async function askForUnit(template: AskedColumns, column: TemplateColumn, series: SourceSeriesView): Promise<string | null> {
   const question = `${english(unitStatement(column, series.name))} Is that right? Its last value is ${lastValue(series)}.`;
   warn(`The source does not show the unit of "${series.name}".`);
-  if (await confirms(`${question} Press Enter to name another unit.`)) return column.unit;
+  const likely = likelyUnit(template, column, series);
+  if (likely !== null) warn(english(likely.why));
+  else if (await confirms(`${question} Press Enter to name another unit.`)) return column.unit;
   for (;;) {
-    const unit = await ask(`Which unit does "${series.name}" have? Press Enter to stop.`);
+    const unit = await ask(`Which unit does "${series.name}" have? Type the unit, or press Enter to stop.`);
     if (!unit) return null;
     const match = matchSeries(column, series, { unit });
     if (match.fit !== 'differs') return unit;
@@ -91,11 +120,16 @@ async function askForUnit(column: TemplateColumn, series: SourceSeriesView): Pro
   }
 }
 
-function requireUnits(unsure: readonly { readonly column: TemplateColumn; readonly series: SourceSeriesView }[]): void {
+function requireUnits(
+  template: AskedColumns,
+  unsure: readonly { readonly column: TemplateColumn; readonly series: SourceSeriesView }[],
+): void {
   if (unsure.length === 0) return;
-  const pairs = unsure.map(({ column: { title, unit } }) => `${title}=${unambiguousSpelling(unit, title)}`);
+  const likely = unsure.map(({ column, series }) => likelyUnit(template, column, series));
+  const pairs = unsure.map(({ column: { title, unit } }, index) => `${title}=${likely[index]?.unit ?? unambiguousSpelling(unit, title)}`);
+  const reasons = likely.map((each) => (each === null ? '' : ` ${english(each.why)}`)).join('');
   throw answerNeeded(
-    `The source does not show the unit of ${unsure.map(({ series }) => `"${series.name}"`).join(', ')}.`,
+    `The source does not show the unit of ${unsure.map(({ series }) => `"${series.name}"`).join(', ')}.${reasons}`,
     `If the machine sends these units, add: ${flags('--unit', pairs)}  If it sends others, name those, and they are converted.`,
   );
 }
@@ -153,6 +187,15 @@ async function askForSeries(
     else if (match?.fit === 'differs') warn(english(match.why));
     else return found.name;
   }
+}
+
+/** Prints the first series of a source, with their last values. */
+export function showSeries(source: string, all: readonly SourceSeriesView[]): void {
+  warn(
+    `The source "${source}" has these series, one for each sensor:`,
+    ...all.slice(0, SERIES_SHOWN).map((series) => `  ${seriesLine(series)}`),
+  );
+  if (all.length > SERIES_SHOWN) warn(`  and ${all.length - SERIES_SHOWN} more, which \`vouchsafe source show\` lists`);
 }
 
 function listSeries(typed: string, all: readonly SourceSeriesView[]): void {

@@ -13,26 +13,33 @@ import { takes } from '../../dataset/table/cut-choice.ts';
 import { requireLocalPath } from '../../operations/destination.ts';
 import { type AddedColumn, fleetOnChain, recordedPeriodsNote, replacedPeriodsNote } from '../../operations/fleets.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
-import { isTemplateFormat, readTemplate, templateText } from '../../sharing/listings/template.ts';
+import { readOwnTemplate } from '../../sharing/listings/own-template.ts';
+import { isTemplateFormat, templateText } from '../../sharing/listings/template.ts';
+import { templateOfDraft } from '../../sharing/listings/template-draft.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
+import { answerNeeded } from '../feeds/template-columns.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
+import { confirms } from '../input/questions.ts';
 import { command, shellWord } from '../output/command-hints.ts';
-import { addEntries, addResult, print, printMessage } from '../output/output.ts';
+import { addEntries, addResult, print, printMessage, warn } from '../output/output.ts';
 import { sumField } from '../output/price-text.ts';
 import { printProgress } from '../output/progress.ts';
 import { type DestinationOptions, parseDestination } from '../subscriptions/destination.ts';
 import { type ExportOptions, parseExport, reportExport } from '../subscriptions/period-export.ts';
 import { feedArgument } from './adding.ts';
 import { describeMachineCount, reportFleet } from './fleet-output.ts';
+import { type DraftOptions, parseDraft, parseKind, templateLines } from './template-options.ts';
 
 type TableOptions = HomeOptions & DestinationOptions & { checkColumns?: true; recordPeriods?: boolean; replacePeriods?: boolean };
-type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: string };
-type CreateOptions = TableOptions & { into: string; like?: string; template?: string; out?: string };
+type ChangeOptions = TableOptions & { addColumn?: string; unit?: string; text?: true; take?: string; kind?: string; extremes?: true };
+type CreateOptions = TableOptions &
+  DraftOptions & { yes?: true; dryRun?: true; into: string; like?: string; template?: string; out?: string };
 
 export async function create(typed: string, options: CreateOptions): Promise<void> {
   const name = nameArgument(typed);
-  const shape = await readFleetShape(options);
+  const shape = await readFleetShape(name, options);
+  if (options.dryRun) return;
   const out = options.out === undefined ? undefined : await templatePath(options.out, name);
   await withMember(options, async (call) => {
     reportFleet(
@@ -53,10 +60,22 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
   });
 }
 
-async function readFleetShape({ like, template }: CreateOptions) {
+/** Returns what defines the fleet's columns. The user must agree to a template that was made from options. */
+async function readFleetShape(name: string, options: CreateOptions) {
+  const { like, template: file, dryRun, yes } = options;
   if (like !== undefined) return { like: (await feedArgument(like)).listing };
-  if (template === undefined) throw argumentInvalid('give --like with the link of a feed, or --template with a file');
-  return { template: templateText(readTemplate(await textFile(template, verbatim('the template')))) };
+  const draft = file === undefined ? await parseDraft(name, options) : undefined;
+  const template = draft ? templateOfDraft(draft) : readOwnTemplate(await textFile(file ?? '', verbatim('the template')));
+  const lines = templateLines(template, draft?.columns);
+  if (dryRun) {
+    addResult('fleet create', { name, template: { ...template, name } });
+    print(...lines);
+  } else if (draft !== undefined) {
+    warn(...lines, '');
+    if (!yes && !(await confirms(`Create the fleet "${name}" with these columns?`)))
+      throw answerNeeded('You have not agreed to these columns.', 'Change the options, or add --yes to agree without a question.');
+  }
+  return { template: templateText(template) };
 }
 
 /** Resolves `--out`. It refuses to overwrite a file that is not a template of this fleet. */
@@ -112,11 +131,13 @@ export function change(typed: string, options: ChangeOptions): Promise<void> {
   });
 }
 
-function parseColumn({ addColumn: title, unit, text, take: typed }: ChangeOptions): AddedColumn | undefined {
+function parseColumn({ addColumn: title, unit, text, take: typed, kind, extremes }: ChangeOptions): AddedColumn | undefined {
   const take = takes.find((each) => each === typed);
   if (take !== typed) throw argumentInvalid(`--take takes mean, min, max or last, not "${typed}"`);
-  if (title !== undefined) return { title, unit: unit ?? '', kind: text ? 'text' : 'number', take };
-  if ((unit ?? text ?? take) !== undefined) throw argumentInvalid('--unit, --text and --take need --add-column');
+  if (title !== undefined)
+    return { title, unit: unit ?? '', kind: parseKind(kind) ?? (text ? 'text' : 'number'), take, withExtremes: extremes };
+  if ((unit ?? text ?? take ?? kind ?? extremes) !== undefined)
+    throw argumentInvalid('--unit, --kind, --extremes, --text and --take need --add-column');
   return undefined;
 }
 

@@ -24,12 +24,25 @@ const recordPeriods = [
   'record each period of an invited machine on the chain; this is much more work, and shows every member when the machine runs',
 ] as const;
 
+const kinds = 'measurement (each row has the mean), counter (the last value), state or code (the maximum), or text (the last text)';
+const draftOptions = {
+  '--example <file>': "a CSV file with one machine's readings, from which the columns and units are taken",
+  '--columns <titles...>': 'the titles of the columns; with --example, the columns to keep',
+  '--kind <title=kind...>': `what a column holds: ${kinds} (default: guessed from its title and unit)`,
+  '--unit <title=unit...>': 'the unit of a column, such as temperature=°C',
+  '--between <title=low..high...>': 'the limits of a column, such as temperature=0..110',
+  '--optional <titles...>': 'the columns that a machine may leave empty',
+  '--no-extremes': 'do not add columns for the maximum and minimum of each measurement that has limits',
+  '--every <length>': 'the time between two rows, or 0 for a row for each reading (default: 1min)',
+  '--period <length>': 'how often the rows are delivered (default: 1h)',
+};
+
 export function fleetCommand(): Command {
   const fleet = new Command('fleet').description('collect the feeds of many machines in one table');
   const about = (name: string, description: string) => homeCommand(fleet, name, description).argument('<name>', 'name of the fleet');
   const create = about(
     'create',
-    "create a fleet, which collects many machines' readings in one table; its columns, units, period and conditions are copied from a feed or a template file",
+    "create a fleet, which collects many machines' readings in one table; its columns come from an example CSV file, from options, from a template file or from a feed",
   )
     .addOption(
       new Option('--like <listing>', 'the feed to copy the settings from: its id, its link or its invitation file').conflicts('template'),
@@ -40,6 +53,10 @@ export function fleetCommand(): Command {
     .option(...checkColumns)
     .option(...recordPeriods)
     .action(async (name, options) => (await actions()).create(name, options));
+  for (const [flags, help] of Object.entries(draftOptions)) create.addOption(new Option(flags, help).conflicts(['like', 'template']));
+  create
+    .addOption(new Option('--dry-run', 'only show the columns that the fleet would get').conflicts(['like', 'out']))
+    .option('--yes', 'agree to the columns from --example or --columns without being asked');
   const add = about(
     'add',
     'add a machine to the fleet, with a new or existing subscription to its feed; `vouchsafe run` then fills the table',
@@ -68,6 +85,8 @@ export function fleetCommand(): Command {
     .option(...into)
     .option('--add-column <title>', 'append an optional column to the template and the table; old rows have no value in it')
     .option('--unit <unit>', 'unit of the added column, such as °C')
+    .addOption(new Option('--kind <kind>', `what the added column holds: ${kinds}`).conflicts(['text', 'take']))
+    .option('--extremes', "also add columns for the measurement's maximum and minimum; the fleet may have that measurement already")
     .option('--text', 'the added column holds texts instead of numbers')
     .option(
       '--take <which>',

@@ -4,6 +4,7 @@
  */
 import { stdin } from 'node:process';
 import { createInterface } from 'node:readline';
+import { AppError } from '../../base/app-error.ts';
 import { warn } from '../output/output.ts';
 
 export const canAsk = (): boolean => stdin.isTTY === true;
@@ -23,4 +24,15 @@ export async function ask(question: string): Promise<string | null> {
 
 export async function confirms(question: string): Promise<boolean> {
   return /^y(es)?$/i.test((await ask(`${question} Type yes to confirm.`)) ?? '');
+}
+
+/** Says what a step will drop. At a terminal, the user can still stop it. A script continues. @throws AppError `ANSWER_NEEDED` */
+export async function announce(effect: string, question: string): Promise<void> {
+  warn(effect);
+  if (/^(y|yes)?$/i.test((await ask(`${question} Press Enter for yes, or type no.`)) ?? '')) return;
+  throw new AppError('ANSWER_NEEDED', {
+    what: 'You have not agreed to this step.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Repeat the command to decide again.',
+  });
 }

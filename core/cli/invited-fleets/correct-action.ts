@@ -64,7 +64,11 @@ async function namedColumns(call: Call, template: Template, machine: SuppliedMac
     columns: [...columns, ...kept.map(({ series, title }) => `${series}=${title}`)],
     unit: [...unit, ...kept.flatMap((column) => (column.unit && !withUnit.includes(column.title) ? `${column.title}=${column.unit}` : []))],
   };
-  const chosen = await templateColumns(call, { columns: template.columns.filter(({ title }) => titles.includes(title)) }, options);
+  const chosen = await templateColumns(
+    call,
+    { ...template, columns: template.columns.filter(({ title }) => titles.includes(title)) },
+    options,
+  );
   return chosen.map(({ title = '', series, unit, isDifference }) => ({ title, series, unit, isDifference }));
 }
 

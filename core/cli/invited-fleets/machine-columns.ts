@@ -5,12 +5,13 @@
  */
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
-import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { MatchedColumn } from '../../operations/invited-fleets.ts';
 import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
-import { contentOf, type Template, type TemplateColumn, takeOf } from '../../sharing/listings/template.ts';
+import { describeRule } from '../../sharing/fleets/consent.ts';
+import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
+import { measurementOf } from '../../sharing/listings/template-extremes.ts';
 import { parseColumns } from '../feeds/feed-options.ts';
 import { type MatchOptions, templateColumns } from '../feeds/template-columns.ts';
 import { canAsk, confirms } from '../input/questions.ts';
@@ -30,6 +31,7 @@ export const flagsFor = (index: number, options: MatchFlags): MatchFlags => (ind
  */
 export async function matchMachine(
   call: Call,
+  template: Template,
   columns: readonly TemplateColumn[],
   machine: RequestOf<'supply.suggest'>,
   flags: MatchFlags,
@@ -37,11 +39,26 @@ export async function matchMachine(
   const { source } = machine;
   const given = await parseColumns(call, source, flags.columns ?? [], {});
   const isGiven = (title: string) => flags.without?.includes(title) || given.some((column) => (column.title ?? column.series) === title);
-  const suggested = (await call('supply.suggest', machine)).filter(
-    ({ title, series }) =>
-      columns.some((column) => column.title === title) && !isGiven(title) && !given.some((column) => column.series === series),
-  );
+  const all = await call('supply.suggest', machine);
+  const suggestionFor = ({ title }: TemplateColumn) => all.find((each) => each.title === title);
+  const suggested: typeof all = [];
+  /** The extremes that `--columns` adds to a measurement which the machine sends already. They take its unit. */
+  const inherited: typeof all = [];
+  for (const column of columns) {
+    const own = suggestionFor(column);
+    const measurement = measurementOf(template, column);
+    const ofMeasurement = measurement === column ? undefined : suggestionFor(measurement);
+    const isAskedTogether = columns.includes(measurement);
+    if (isGiven(column.title)) {
+      const hasItsSeries = given.some(({ title, series }) => title === column.title && series === ofMeasurement?.series);
+      if (ofMeasurement && hasItsSeries && !isAskedTogether) inherited.push({ ...ofMeasurement, title: column.title });
+    } else if (own?.series && own.series === ofMeasurement?.series) {
+      // If the measurement is still to be chosen, its extremes follow that choice instead of the suggestion.
+      if (!isAskedTogether) suggested.push(own);
+    } else if (own && !given.some(({ series }) => series === own.series)) suggested.push(own);
+  }
   const carried = suggested.filter(({ origin }) => origin === 'earlier');
+  const answered = [...carried, ...inherited];
   const unless = (texts: readonly string[] = [], title: string, value: string | undefined) =>
     value === undefined || texts.some((text) => text.startsWith(`${title}=`)) ? [] : `${title}=${value}`;
   const yesOrNo = (answer: boolean | undefined) => (answer === undefined ? undefined : answer ? 'yes' : 'no');
@@ -50,13 +67,13 @@ export async function matchMachine(
     yes: flags.yes === true,
     columns: [...(flags.columns ?? []), ...carried.flatMap(({ title, series }) => (series === null ? [] : `${series}=${title}`))],
     without: [...(flags.without ?? []), ...carried.flatMap(({ title, series }) => (series === null ? title : []))],
-    unit: [...(flags.unit ?? []), ...carried.flatMap(({ title, unit }) => unless(flags.unit, title, unit || undefined))],
+    unit: [...(flags.unit ?? []), ...answered.flatMap(({ title, unit }) => unless(flags.unit, title, unit || undefined))],
     difference: [
       ...(flags.difference ?? []),
-      ...carried.flatMap((each) => unless(flags.difference, each.title, yesOrNo(each.isDifference))),
+      ...answered.flatMap((each) => unless(flags.difference, each.title, yesOrNo(each.isDifference))),
     ],
   };
-  const chosen = await templateColumns(call, { columns: [...columns] }, options, (open, unused) =>
+  const chosen = await templateColumns(call, { ...template, columns: [...columns] }, options, (open, unused) =>
     open.map(({ title }) => unused.find(({ name }) => name === suggested.find((each) => each.title === title)?.series)),
   );
   return chosen.map(({ title = '', series, unit, isDifference }) => ({ title, series, unit, isDifference }));
@@ -67,7 +84,7 @@ export function describeSentColumns({ columns, cadence }: Template, machine: str
     const match = matched.find(({ title }) => title === column.title);
     if (match === undefined) return [];
     if (match.series === null) return `  "${column.title}" stays empty`;
-    const rule = cadence.every === null ? 'every reading' : `${takeOf(column, cadence)} of each ${intervalText(cadence.every.ms)}`;
+    const rule = english(describeRule(column, cadence));
     return `  ${match.series}${match.unit ? ` (in ${unitForPeople(match.unit)})` : ''} as "${column.title}": ${english(contentOf(column))}, ${rule}`;
   });
   return [`What is sent from the machine ${machine}:`, ...lines];

@@ -6,13 +6,14 @@
 
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
-import { recordsAsked, recordsNote, type SupplyView } from '../../operations/invited-fleets.ts';
+import { pauseNote, recordsAsked, recordsNote, type SupplyView } from '../../operations/invited-fleets.ts';
 import { statusNote } from '../../operations/machine-status.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
+import { extremesOf } from '../../sharing/listings/template-extremes.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
-import { ask, confirms } from '../input/questions.ts';
+import { announce, ask, confirms } from '../input/questions.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, print, printMessage, warn } from '../output/output.ts';
 import { confirmWithDecision, type SinceBackupOption } from '../shares/since-backup.ts';
@@ -35,6 +36,14 @@ function parseMachines(fleet: string, names: readonly string[], { all = false }:
   return { supply: nameArgument(fleet), machines: all ? undefined : names.map((name) => nameArgument(name)) };
 }
 
+/** Returns the fleets that a command names, each with only the named machines. */
+function matchingSupplies(all: readonly SupplyView[], { supply, machines }: ReturnType<typeof parseMachines>): SupplyView[] {
+  const names = machines?.map(nameKey);
+  return all
+    .filter(({ fleet, supplyId }) => nameKey(fleet) === nameKey(supply) || supplyId.startsWith(supply.toLowerCase()))
+    .map((view) => ({ ...view, machines: view.machines.filter(({ name }) => names?.includes(nameKey(name)) ?? true) }));
+}
+
 function report(view: SupplyView, { home }: HomeOptions): void {
   addResult('fleet supplied end', view);
   printSupply(view, home);
@@ -42,7 +51,14 @@ function report(view: SupplyView, { home }: HomeOptions): void {
 
 export async function pause(fleet: string, names: readonly string[], options: MachineOptions): Promise<void> {
   const chosen = parseMachines(fleet, names, options);
-  report(await withMember(options, (call) => call('supply.pause', chosen)), options);
+  const view = await withMember(options, async (call) => {
+    const running = matchingSupplies(await call('supply.list', {}), chosen).find(({ machines }) =>
+      machines.some(({ state }) => state === 'running'),
+    );
+    if (running !== undefined) await announce(english(pauseNote(running.template.cadence, Date.now())), 'Pause now?');
+    return call('supply.pause', chosen);
+  });
+  report(view, options);
 }
 
 export async function resume(fleet: string, names: readonly string[], options: MachineOptions & { withPaused?: boolean }): Promise<void> {
@@ -68,12 +84,9 @@ export async function end(fleet: string, names: readonly string[], options: Mach
 
 /** Says how many periods an end would keep from the maker. At a terminal, the user can then keep the machines running. */
 async function warnOfUnconfirmed(all: readonly SupplyView[], chosen: ReturnType<typeof parseMachines>): Promise<void> {
-  const { supply } = chosen;
-  const names = chosen.machines?.map(nameKey);
-  const count = all
-    .filter(({ fleet, supplyId }) => nameKey(fleet) === nameKey(supply) || supplyId.startsWith(supply.toLowerCase()))
+  const count = matchingSupplies(all, chosen)
     .flatMap(({ machines }) => machines)
-    .filter(({ name, state }) => state !== 'ended' && (names?.includes(nameKey(name)) ?? true))
+    .filter(({ state }) => state !== 'ended')
     .reduce((sum, { unconfirmed }) => sum + unconfirmed, 0);
   if (count === 0) return;
   warn(`Periods that the maker has not confirmed: ${count}. After the end, they may never arrive.`);
@@ -158,15 +171,20 @@ export function answer(fleet: string, names: readonly string[], options: HomeOpt
       const isOpen = (title: string) => unanswered.includes(title) || (isNamed(title) && present.some((each) => each.title === title));
       const open = template.columns.filter(({ title }) => isOpen(title));
       if (open.length === 0) continue;
-      const columns = await matchMachine(call, open, { supply, machine, source }, flags);
+      const columns = await matchMachine(call, template, open, { supply, machine, source }, flags);
       const lines = describeSentColumns(template, machine, columns);
       const consentLines = [
         ...lines,
         "Those who can read this machine's other columns can read these too.",
         stopLine(view, machine, options.home),
       ];
-      const unnamed = columns.filter(({ title, series }) => series !== null && !isNamed(title));
-      const changes = unnamed.map(({ series }) => `The series "${series}" would be sent too.`);
+      const isWithMeasurement = (title: string) =>
+        open.some(
+          (each) =>
+            unanswered.includes(each.title) && isNamed(each.title) && extremesOf(template, each).some((extreme) => extreme.title === title),
+        );
+      const unnamed = columns.filter(({ title, series }) => series !== null && !isNamed(title) && !isWithMeasurement(title));
+      const changes = unnamed.map(({ series, title }) => `The series "${series}" would be sent too, as "${title}".`);
       if (columns.every(({ series }) => series === null)) printMessage(...lines);
       else await requireAgreement(machine, consentLines, changes, `Send these columns of ${machine} from ${start} on?`, options);
       view = await call('supply.answer', { supply, machine, columns, fromMs });

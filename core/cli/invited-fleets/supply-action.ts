@@ -20,7 +20,7 @@ import { MACHINE_NAME_MAX } from '../../sharing/fleets/limits.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../sharing/membership/admission.ts';
 import { isSameCode } from '../../sharing/network/signer-code.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
-import { answerNeeded } from '../feeds/template-columns.ts';
+import { answerNeeded, showSeries } from '../feeds/template-columns.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
 import { ask, canAsk, confirms } from '../input/questions.ts';
@@ -140,7 +140,7 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
   const { source, dryRun, yes } = options;
   let view = accepted;
   await requireReadings(call, view, options);
-  const names = options.machine ?? (yes ? [] : await askForMachines());
+  const names = options.machine ?? (yes ? [] : await askForMachines(call, source));
   if (names.length === 0)
     throw answerNeeded('You have not said which machines should send data.', 'Add --machine with your name for each machine.');
   const asksPast = canAsk() && !yes && !dryRun && options.fromMs === undefined && !options.past;
@@ -157,7 +157,7 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
       printMessage(`You have already added the machine ${machine}.`);
       continue;
     }
-    const columns = await matchMachine(call, view.template.columns, { ...named, ...unaccepted, machine }, flags);
+    const columns = await matchMachine(call, view.template, view.template.columns, { ...named, ...unaccepted, machine }, flags);
     const choice = { ...named, machine, columns, fromMs };
     const plan = await call('supply.plan', { ...choice, ...unaccepted });
     if (isSupplied) continue;
@@ -190,7 +190,12 @@ async function requireReadings(call: Call, view: SupplyView, { source, home, dry
   });
 }
 
-async function askForMachines(): Promise<string[]> {
+async function askForMachines(call: Call, source: string): Promise<string[]> {
+  if (!canAsk()) return [];
+  const { items } = await call('source.series', { name: source });
+  if (items.length === 0)
+    throw answerNeeded(`The source "${source}" has no readings yet.`, 'Try again when its first readings have arrived.');
+  showSeries(source, items);
   for (;;) {
     const answer = await ask(
       'Which machines should send data? Type your names for them, with commas between them. The maker sees these names.',
@@ -215,11 +220,23 @@ function commonLines({ terms }: SupplyView, plan: SharePlanView): string[] {
   return [english(plan.readers.text), ...termsLines(terms), 'What becomes public:', ...becomesPublic, ...limitLines(plan)];
 }
 
-function nextSteps({ supplyId, machines }: SupplyView, { home }: HomeOptions): string[] {
-  const adding = command(`fleet supply ${supplyId} --source SOURCE --machine NAME`, home);
-  if (machines.length > 0) return [`The machines deliver while this runs: ${command('run', home)}`, `Add another machine with: ${adding}`];
+function nextSteps({ supplyId, fleet, machines, state, obstacle }: SupplyView, { home }: HomeOptions): string[] {
+  const adding = command(`fleet supply ${supplyId} --source SOURCE`, home);
+  const names = machines.flatMap((machine) => (machine.state === 'ended' || machine.refusal !== null ? [] : machine.name));
+  const hasJoined = supplyProblems[state] === undefined && obstacle === null;
+  const success = hasJoined ? ['', `You have joined the fleet "${fleet}"${names.length > 0 ? ` with ${names.join(', ')}` : ''}.`] : [];
+  if (names.length > 0)
+    return [
+      ...success,
+      `The machines deliver while this runs: ${command('run', home)}`,
+      `See their deliveries with: ${command('fleet supplied list', home)}`,
+      `Add another machine with: ${adding}`,
+    ];
   return [
-    `Connect your machines with ${command('source add SOURCE ADDRESS', home)}, and start: ${command('run', home)}`,
-    `Then add them with: ${adding}`,
+    ...success,
+    'No readings are sent until you add a machine. Next:',
+    `  1. Connect your machines: ${command('source add SOURCE ADDRESS', home)}`,
+    `  2. Collect their readings, and leave this running: ${command('run', home)}`,
+    `  3. Choose what to send: ${adding}`,
   ];
 }

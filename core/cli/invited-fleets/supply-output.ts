@@ -8,6 +8,7 @@ import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import { type SuppliedMachineView, type SupplyView, secondUseNote, supplyProblems } from '../../operations/invited-fleets.ts';
+import { describeRule } from '../../sharing/fleets/consent.ts';
 import type { Template } from '../../sharing/listings/template.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { machineStateLines, machineStateWord } from '../output/health-text.ts';
@@ -22,7 +23,7 @@ export function invitationLines({ from, invitee, template, terms, machinesMax }:
   return [
     `${from === null ? 'A maker' : JSON.stringify(from)} invites ${invitee === null ? 'you' : JSON.stringify(invitee)} to the fleet "${template.name}".`,
     `It asks for these columns of at most ${machinesMax} machines, free of charge, in periods of ${intervalText(1000 * template.cadence.periodSeconds)}:`,
-    ...template.columns.map((column) => `  ${describe(column)}`),
+    ...template.columns.map((column) => `  ${describe(column)}: ${english(describeRule(column, template.cadence))}`),
     ...termsLines(terms),
   ];
 }

@@ -818,7 +818,10 @@ const declarations = {
   'subscription resume': subscription,
   'subscription stop': subscription,
 
-  'fleet create': object({ ...fleetView.shape, file: file.optional() }, '`file` comes with `--out`.'),
+  'fleet create': object(
+    { ...optional(fleetView.shape), ...pick(fleetView, 'name', 'template'), file: file.optional() },
+    '`file` comes with `--out`. `--dry-run` gives only `name` and `template`.',
+  ),
   'fleet add': object(
     fleetMachineView.shape,
     '`code` comes with an invitation. Tell it to the owner by phone. For a sealed share, `sealedCode` keeps it after the confirmation.',

@@ -4,6 +4,7 @@
  * The member then *enrols* pseudonyms, which registers the accounts under which it trades on the chain.
  */
 
+import { HomeStore } from '../../adapters/home/home-store.ts';
 import { readPhrase } from '../../adapters/home/passphrase-input.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
@@ -30,6 +31,7 @@ import { command as commandLine } from '../output/command-hints.ts';
 import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output/output.ts';
 import { type Ask, askingOthers } from '../output/partial-results.ts';
 import { testBeforeJoining } from './connection-test.ts';
+import { warnIfUsed } from './used-invitation.ts';
 
 interface ApplicantOptions {
   readonly name: string;
@@ -59,6 +61,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const named = typed ?? (invitee === undefined || restored ? undefined : parseApplicant({ ...options, name: invitee }));
   if (named === undefined && !restored) throw argumentInvalid('this file does not contain your name; add --name with your real name');
   await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
+  if (admission !== undefined && !restored && !(await HomeStore.exists(options.home))) await warnIfUsed(networkFile, admission, options);
 
   const applicant = named && { ...named, admission };
   const lock = await newLockOf(options, 'New passphrase for this home: ');

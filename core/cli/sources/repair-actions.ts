@@ -3,9 +3,12 @@
  * `vouchsafe source answer` decides an open question, such as whether a series mixes two sensors.
  * `source reset` starts a series again, and `source continue` fills a series from another after its sensor has moved.
  */
-import type { SourceView } from '../../operations/sources.ts';
+
+import { english } from '../../base/sentence.ts';
+import { continuationNote, type SourceView } from '../../operations/sources.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
+import { announce } from '../input/questions.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
 import { printTrouble, sourceFields } from './source-output.ts';
@@ -42,7 +45,12 @@ export async function reset(name: string, options: SeriesOptions): Promise<void>
 export async function continueSeries(name: string, options: SeriesOptions): Promise<void> {
   const { series, from = null, undo = false } = options;
   if (undo !== (from === null)) throw argumentInvalid('give either --from or --undo');
-  const source = await withMember(options, (call) => call('source.continueSeries', { name, series, from }));
+  const source = await withMember(options, async (call) => {
+    const { items } = await call('source.series', { name });
+    const known = items.find((each) => each.name === series);
+    if (known !== undefined && from !== null) await announce(english(continuationNote(known, from)), 'Continue the series?');
+    return call('source.continueSeries', { name, series, from });
+  });
   const readings = from === null ? 'its own readings' : `the readings of ${shellWord(from)}`;
   report(source, `The series ${shellWord(series)} goes on with ${readings}.`, options);
 }

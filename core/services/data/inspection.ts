@@ -28,18 +28,21 @@ const OPTION_LENGTH_MAX = 1000;
 /** The main process adds the file's token, the id by which a window refers to the file. */
 type Inspection = ContentView & { readonly file: { name: string; path: string; bytes: number } };
 
+export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
+  return { file: { name: basename(path), path, bytes: (await stat(path)).size }, ...(await contentView(reading)) };
+}
+
 /**
  * Converts `reading`, the result of `inspectTable`, for the import screen. In it, `recipe` says how the file will be parsed, and `losses`
  * are warnings about rounding. `series` lists the sensors if the file has one row for each sensor and time. If a faulty row lies far from
  * the start of the file, this function reads the file again to show that row in the preview.
  */
-export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
+export async function contentView(reading: Reading): Promise<ContentView> {
   const { rows, header, columns, series, time, decisions, questions, losses, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
   const recipes = series.length > 0 ? [...recipe.series.values()] : recipe.columns;
   const found = series.length > 0 ? series : columns;
   return {
-    file: { name: basename(path), path, bytes: (await stat(path)).size },
     header: header.map((name) => clipped(name, titleLengthMax)),
     rows,
     badValues: recipe.badValues,

@@ -151,7 +151,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   checkPeriod: { takes: [id, periodPromise, periodNumber] },
   receivedCoverage: { takes: [offerIdText, periodPromise, periodNumber] },
   isRoundedToFit: { takes: [offerIdText] },
-  checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names] },
+  checkTemplate: { takes: [offerIdText, templateSchema, periodNumber, names, names] },
   periodEvidence: { takes: [offerIdText, periodNumber, templateSchema, z.array(limitSchema)] },
   firstReceivedText: { takes: [offerIdText, z.int().min(0)] },
   matchesDelivery: { takes: [offerIdText, deliverySchema] },

@@ -63,13 +63,19 @@ export async function testConnection(network: Network, options: TestOptions = {}
 }
 
 /** Runs the test under a home's rules for addresses. Without `record`, these are the rules of a new home. */
-export async function testAsMember(
+export function testAsMember(network: Network, record?: ReturnType<typeof firstRecord>): Promise<ConnectionTestView> {
+  return withAddressRules(network, () => testConnection(network), record);
+}
+
+/** Runs `work` under a home's rules for addresses, although no home is open. */
+export async function withAddressRules<Result>(
   network: Network,
+  work: () => Promise<Result>,
   record = firstRecord(network, { needsCertificate: true }),
-): Promise<ConnectionTestView> {
-  const key = Symbol('connection test');
+): Promise<Result> {
+  const key = Symbol('no open home');
   addressGuards.set(key, new AddressRules(network, record));
-  return testConnection(network).finally(() => addressGuards.delete(key));
+  return work().finally(() => addressGuards.delete(key));
 }
 
 function originOf({ url }: Destination): string {

@@ -7,6 +7,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
 import type { Cadence } from '../listings/periods.ts';
+import { type TemplateColumn, takeOf } from '../listings/template.ts';
 
 export interface AgreedSeries {
   readonly series: string;
@@ -27,7 +28,8 @@ export interface Consent {
 /** Lists how `asked` goes beyond the consent for the same machine. */
 export function changesOfMachine(agreed: Consent, asked: Consent): Sentence[] {
   const changes = asked.sent.flatMap((next) => {
-    const before = agreed.sent.find(({ series }) => series === next.series);
+    const ofSeries = agreed.sent.filter(({ series }) => series === next.series);
+    const before = ofSeries.find(({ every }) => every?.take === next.every?.take) ?? ofSeries[0];
     if (before === undefined || agreed.source !== asked.source)
       return say`The series "${next.series}" would be sent. You did not choose it for this machine before.`;
     return [...rateChanges(before, next), ...startChanges(before, next)];
@@ -41,7 +43,16 @@ export function changesFromModel(model: Consent, asked: Consent): Sentence[] {
     const before = model.sent.find(({ title }) => title === next.title);
     return before === undefined ? [] : rateChanges(before, next);
   });
-  return [...changes, ...sharedChanges(model, asked)];
+  return [...changes, ...addedRules(model, asked), ...sharedChanges(model, asked)];
+}
+
+/** Lists what a further machine would send of a series beyond its model's columns, such as the maximum beside the mean. */
+export function addedRules(model: Consent, asked: Consent): Sentence[] {
+  const inModel = ({ title }: AgreedSeries) => model.sent.find((each) => each.title === title);
+  return asked.sent.flatMap((next) => {
+    const [before] = asked.sent.filter(({ series }) => series === next.series).flatMap((each) => inModel(each) ?? []);
+    return before === undefined || inModel(next) ? [] : rateChanges(before, next);
+  });
 }
 
 /** A rate is covered if its rows only combine whole rows of the agreed rate, by the same rule. */
@@ -67,6 +78,11 @@ function sharedChanges(agreed: Consent, asked: Consent): Sentence[] {
 function describePeriod({ cadence: { periodSeconds, zone } }: Consent): string {
   const length = intervalText(1000 * periodSeconds);
   return zone === null ? length : `${length} (${zone})`;
+}
+
+/** Says what a column gets of its series, such as "the mean of each 1min". */
+export function describeRule(column: TemplateColumn, cadence: Cadence): Sentence {
+  return describeRate(cadence.every && { ms: cadence.every.ms, take: takeOf(column, cadence) ?? cadence.every.take });
 }
 
 function describeRate(every: Cadence['every']): Sentence {

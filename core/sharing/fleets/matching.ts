@@ -3,7 +3,8 @@
  * This file suggests these series, from the customer's choices for earlier machines and from similar names.
  * A suggestion alone never causes data to be sent (docs/spec/invited-fleets.md).
  */
-import type { TemplateColumn } from '../listings/template.ts';
+import type { Template, TemplateColumn } from '../listings/template.ts';
+import { extremesOf, isExtreme, measurementOf } from '../listings/template-extremes.ts';
 import { type SeriesAnswers, seriesFit, seriesLike, suggestedSeries } from '../listings/template-series.ts';
 import { nameKey } from './invitation.ts';
 
@@ -31,6 +32,47 @@ export interface Suggestion extends Match {
  * A suggestion with the origin `earlier` follows only the customer's own earlier choice, and never the maker's column titles.
  */
 export function suggestMatching(
+  columns: readonly TemplateColumn[],
+  all: readonly Series[],
+  machine: Omit<MatchedMachine, 'columns'>,
+  earlier: readonly MatchedMachine[],
+): Suggestion[] {
+  const seriesIn = (each: MatchedMachine | undefined, { title }: TemplateColumn) =>
+    each?.columns.find((match) => match.title === title)?.series;
+  const hasOwnSensor = (column: TemplateColumn) =>
+    earlier.some((each) => seriesIn(each, column) && seriesIn(each, column) !== seriesIn(each, measurementOf({ columns }, column)));
+  const extremes = columns.filter((column) => isExtreme({ columns }, column) && !hasOwnSensor(column));
+  const others = columns.filter((column) => !extremes.includes(column));
+  const suggested = suggestDistinctSeries(others, all, machine, earlier);
+
+  // An extreme gets the series of its measurement, unless this machine or its model has declined it.
+  const deciders = [...earlier.filter(({ name }) => nameKey(name) === nameKey(machine.name)), modelMachine(columns, earlier)];
+  const following = extremes.flatMap((column): Suggestion[] => {
+    const { title } = column;
+    const decision = deciders.map((each) => seriesIn(each, column)).find((series) => series !== undefined);
+    if (decision === null) return [{ title, series: null, origin: 'earlier' }];
+    const measurement = measurementOf({ columns }, column);
+    return suggested.filter((each) => each.title === measurement.title).map((each) => ({ ...each, title }));
+  });
+  return [...suggested, ...following];
+}
+
+/** Extends the correction of a measurement to the extremes that have its series at present. A declined extreme stays empty. */
+export function withFollowingExtremes(
+  template: Pick<Template, 'columns'>,
+  present: readonly Match[],
+  corrected: readonly Match[],
+): Match[] {
+  const seriesOf = (title: string) => present.find((match) => match.title === title)?.series;
+  const following = corrected.flatMap((match) =>
+    extremesOf(template, match)
+      .filter(({ title }) => seriesOf(title) && seriesOf(title) === seriesOf(match.title))
+      .map(({ title }) => ({ ...match, title })),
+  );
+  return [...corrected, ...following.filter(({ title }) => !corrected.some((match) => match.title === title))];
+}
+
+function suggestDistinctSeries(
   columns: readonly TemplateColumn[],
   all: readonly Series[],
   machine: Omit<MatchedMachine, 'columns'>,

@@ -13,6 +13,7 @@ import { neededValues, rowTimes } from './coverage.ts';
 import { type PeriodRange, periodRange } from './periods.ts';
 import { deliveryBound, tooManyRows } from './size-bound.ts';
 import type { Template, TemplateColumn } from './template.ts';
+import { rangeOf } from './template-extremes.ts';
 
 /** The first expectation that a period violates. We store the figures and not a message, so that the wording can change later. */
 export const missSchema = z.discriminatedUnion('kind', [
@@ -53,23 +54,34 @@ interface Measured {
  * Returns the period's first violation of the template, or null if there is none.
  * Too many rows are reported first, and then a value outside its range, because it matters more than missing readings.
  * Optional columns need no values if the machine has no sensor for them (`absent`), or if they were added after this period.
+ * The columns in `checkedExtremes` must stay within the range of their measurement.
  */
-export async function checkTemplate(table: Table, template: Template, period: number, absent: readonly string[]): Promise<Miss | null> {
+export async function checkTemplate(
+  table: Table,
+  template: Template,
+  period: number,
+  absent: readonly string[],
+  checkedExtremes: readonly string[] = [],
+): Promise<Miss | null> {
   const { rowsMax } = deliveryBound(template, period);
   if (table.rows > rowsMax) return { kind: 'excess', found: table.rows, allowed: rowsMax };
 
   const { between, minRows, coverage, maxGapSeconds } = template.promise;
   const range = periodRange(template.cadence, period);
   const times = await rowTimes(table, range.fromMs);
+  const boundsOf = (column: TemplateColumn) =>
+    checkedExtremes.includes(column.title) ? rangeOf(template, column) : between.find(({ title }) => title === column.title);
   const measured: Measured[] = [];
   for (const [index, column] of template.columns.entries()) {
-    const isPromised = column.intervalMs !== undefined || between.some(({ title }) => title === column.title);
+    const isPromised = column.intervalMs !== undefined || boundsOf(column) !== undefined;
     if (isPromised && !(column.optional && index + 1 >= table.columns.length)) measured.push(await measure(table, index + 1, column));
   }
 
-  for (const { column, decimals, extremes } of measured) {
+  // Extremes come first, because they show how far the measurement has really gone.
+  const rank = ({ column }: Measured) => (checkedExtremes.includes(column.title) ? 0 : 1);
+  for (const { column, decimals, extremes } of measured.toSorted((left, right) => rank(left) - rank(right))) {
     const { title, unit } = column;
-    const bounds = between.find((each) => each.title === title);
+    const bounds = boundsOf(column);
     if (bounds === undefined) continue;
     const { low, high } = bounds;
     const outside = extremes.find(({ cell }) => !isBetween({ digits: cell, exponent: -decimals }, low, high));

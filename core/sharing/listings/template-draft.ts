@@ -53,7 +53,8 @@ export const hasExtremes = ({ kind, limits, withExtremes }: DraftColumn): boolea
 /** @throws AppError `TEMPLATE_INVALID` */
 export function templateOfDraft({ name, periodSeconds, rowMs, columns: drafted }: TemplateDraft): Template {
   const cadence: Cadence = { periodSeconds, zone: null, every: rowMs === null ? null : { ms: rowMs, take: 'mean' } };
-  if (!cadenceSchema.safeParse(cadence).success) throw invalid(say`A day must consist of whole periods, and a period of whole rows.`);
+  if (!cadenceSchema.safeParse(cadence).success)
+    throw invalid(say`A period must last at least 15 minutes and divide a day, and the time between two rows must divide the period.`);
   if (drafted.length === 0) throw invalid(say`A template needs at least one column.`);
 
   const columns: TemplateColumn[] = [];
@@ -95,7 +96,7 @@ export function columnOfDraft({ title: typed, unit, kind, optional }: DraftColum
 }
 
 /** Returns the recorded code of a unit in everyday spelling. @throws AppError `TEMPLATE_INVALID` if it has several meanings */
-export function unitCode(spelling: string, title: string): string {
+function unitCode(spelling: string, title: string): string {
   if (spelling.trim() === '') return '';
   const { recorded, meanings } = readUnit(spelling, title);
   if (meanings.length <= 1) return recorded;

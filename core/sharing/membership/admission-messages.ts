@@ -49,6 +49,10 @@ export const admissionCoinsSchema = z.object({ paysCoins: z.boolean() });
 /** `POST /v3/admission-withdrawals`, signed by the operator. */
 export const admissionWithdrawalSchema = z.strictObject({ version, admissionId: hexOfLength(8) });
 
+/** `POST /v3/admission-checks`. It needs no signature, because only the operator and the holders of the file know the key. */
+export const admissionCheckSchema = z.strictObject({ version, key: hexOfLength(32) });
+export const admissionCheckResultSchema = z.object({ version, isUsed: z.boolean() });
+
 /** `POST /v3/admission-uses`, signed by the applicant's key. */
 export const admissionUseRequestSchema = z.strictObject({
   version,

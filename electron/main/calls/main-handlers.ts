@@ -17,6 +17,7 @@ import { statementPage } from '../../../core/operations/statement-page.ts';
 import type { SubscriptionView } from '../../../core/operations/subscriptions.ts';
 import { endSchedule, scheduleView } from '../../../core/services/company/backup-schedule.ts';
 import { INVITATION_EXTENSION } from '../../../core/sharing/listings/invitation.ts';
+import { readOwnTemplate } from '../../../core/sharing/listings/own-template.ts';
 import { readTemplate } from '../../../core/sharing/listings/template.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../../core/sharing/membership/admission.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
@@ -303,7 +304,7 @@ function fileHandlers(parts: HandlerParts): MainHandlers {
     },
     'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
     'file.testNetwork': async ({ file }) => askOnce('connection-test', 'test', await networkText(file)),
-    'file.readTemplate': async ({ file }) => readTemplate(await networkText(file)),
+    'file.readTemplate': async ({ file, isOwn }) => (isOwn ? readOwnTemplate : readTemplate)(await networkText(file)),
     'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),
   };
 }

@@ -4,10 +4,10 @@
  * with the readings of another one.
  */
 import { useState } from 'react';
-import type { ProblemView, SourceView } from '../../../core/operations/sources.ts';
-import { call } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, ConfirmDialog, Pager, Query, RadioCards, SearchField, Text, usePage } from '../../ui/index.ts';
+import { continuationNote, type ProblemView, type SourceView } from '../../../core/operations/sources.ts';
+import { call, useCall } from '../../api/client.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Checkbox, ConfirmDialog, Notice, Pager, Query, RadioCards, SearchField, Text, usePage } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { ListenerRuleDialog, RuleDialog } from '../machines/rule-dialog.tsx';
 import styles from './feeds.module.css';
@@ -103,6 +103,8 @@ function ContinueDialog({ source: { name, machine }, series, onClose }: RepairPr
     .filter((each) => each.name !== series)
     .map((each) => ({ id: each.name, title: each.name, detail: lastValueText(each, language) }));
   const from = options.some(({ id }) => id === chosen) ? chosen : null;
+  const localize = useLocalizedText();
+  const known = useCall('source.series', { name }).data?.items.find((each) => each.name === series);
   const store = () => call('source.continueSeries', { name, series, from });
   return (
     <DecisionDialog title={t('continue')} confirmLabel={t('continue')} onConfirm={from === null ? null : store} onClose={onClose}>
@@ -112,6 +114,7 @@ function ContinueDialog({ source: { name, machine }, series, onClose }: RepairPr
         <SearchField label={ofFeeds('series.search')} value={search} onChange={setSearch} />
         <Query result={result}>{() => <RadioCards label={t('continue.from')} value={from} onChange={setChosen} options={options} />}</Query>
         <Pager {...pager} />
+        {known && from !== null && <Notice>{localize(continuationNote(known, from))}</Notice>}
         <Text tone="quiet">{t(machine?.picks.length ? 'continue.tick' : 'continue.wait')}</Text>
       </div>
     </DecisionDialog>

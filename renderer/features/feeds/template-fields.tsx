@@ -6,8 +6,11 @@ import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { SourceSeriesView } from '../../../core/operations/sources.ts';
+import { describeRule } from '../../../core/sharing/fleets/consent.ts';
 import { conversionExample } from '../../../core/sharing/listings/conversion-notes.ts';
+import { type AskedColumns, likelyUnit } from '../../../core/sharing/listings/likely-unit.ts';
 import { type Template, type TemplateColumn, takeOf } from '../../../core/sharing/listings/template.ts';
+import { extremesOf, isExtreme, measurementOf } from '../../../core/sharing/listings/template-extremes.ts';
 import {
   differenceQuestion,
   matchSeries,
@@ -29,12 +32,12 @@ import { lastValueText, SERIES_REFRESH_MS } from './series-picker.tsx';
 /** The maximum number of series in each column's dropdown. A source with more series gets a search field. */
 const SERIES_LISTED = 100;
 
-/** Returns a mutation that lets the user choose a template file, and passes the parsed template to `onRead`. */
-export function useTemplateFile(onRead: (template: Template) => void) {
+/** Returns a mutation that lets the user choose a template file, and passes the parsed template to `onRead`. `isOwn` reads leniently. */
+export function useTemplateFile(onRead: (template: Template) => void, isOwn = false) {
   return useMutation({
     mutationFn: async () => {
       const [file] = await call('file.choose', { kind: 'template' });
-      if (file !== undefined) onRead(await call('file.readTemplate', { file: file.token }));
+      if (file !== undefined) onRead(await call('file.readTemplate', { file: file.token, isOwn }));
     },
   });
 }
@@ -59,13 +62,16 @@ export function useCadenceFacts(): (template: Template) => KeyValue[] {
 }
 
 interface MatchesProps extends Pick<FeedDraft, 'source' | 'matches'> {
-  readonly template: Pick<Template, 'columns'>;
+  readonly template: AskedColumns;
+  /** The measurements that have their series already. Only their extremes are asked for. */
+  readonly fixed?: readonly string[];
   readonly onChange: (matches: FeedDraft['matches']) => void;
   /** False if the caller suggests series itself. */
   readonly suggests?: boolean;
 }
 
-export function TemplateMatches({ source, template: { columns }, matches, onChange, suggests = true }: MatchesProps) {
+export function TemplateMatches({ source, template, fixed = [], matches, onChange, suggests = true }: MatchesProps) {
+  const { columns } = template;
   const t = useTexts('feeds');
   const [search, setSearch] = useState('');
   const result = useCall(
@@ -74,9 +80,38 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
     { everyMs: SERIES_REFRESH_MS, keepPrevious: true },
   );
   const unused = result.data?.items.filter(({ name }) => !matches.some((match) => match?.series?.name === name)) ?? [];
-  const open = columns.filter((_, index) => matches[index] === undefined);
+  const matchFor = (column: TemplateColumn) => matches[columns.indexOf(column)];
+  /** Whether a column is an extreme without a sensor of its own. It then needs only a checkbox. */
+  const follows = (column: TemplateColumn) => {
+    const series = matchFor(column)?.series;
+    return isExtreme(template, column) && (!series || series.name === matchFor(measurementOf(template, column))?.series?.name);
+  };
+  const asked = columns.filter((column) => !follows(column));
+  const open = asked.filter((column) => matchFor(column) === undefined);
   const suggested = suggestedSeries(open, unused);
-  const suggest = () => onChange(columns.map((column, index) => matches[index] ?? matchOf(suggested[open.indexOf(column)])));
+  const change = (changes: ReadonlyMap<TemplateColumn, Match | undefined>) => {
+    const next = columns.map((column) => {
+      const measurement = measurementOf(template, column);
+      const isDeclined = matchFor(column)?.series === null && matchFor(measurement)?.series !== null;
+      const inherited = follows(column) && !isDeclined ? changes.get(measurement) : undefined;
+      return changes.get(column) ?? inherited ?? matchFor(column);
+    });
+    onChange(next);
+  };
+  const suggest = () => change(new Map(open.map((column, index) => [column, matchOf(suggested[index])])));
+  const extremeField = (extreme: TemplateColumn) => {
+    const measurement = measurementOf(template, extreme);
+    const match = matchFor(measurement);
+    if (!match?.series) return null;
+    // The copy makes a suggested series the user's own choice, so a later suggestion cannot separate the two columns.
+    const tick = (isOn: boolean) =>
+      change(isOn ? new Map([measurement, extreme].map((each) => [each, { ...match }])) : new Map([[extreme, { series: null }]]));
+    return (
+      <Checkbox key={extreme.title} isSelected={Boolean(matchFor(extreme)?.series)} onChange={tick}>
+        {t(`template.extreme.${extreme.take}`, { column: extreme.title })}
+      </Checkbox>
+    );
+  };
   return (
     <Query result={result}>
       {({ items, total }) => (
@@ -85,14 +120,19 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
           {total > SERIES_LISTED && <Text tone="quiet">{t('template.more', { shown: SERIES_LISTED })}</Text>}
           {search === '' && total === 0 && <Text tone="quiet">{t('chart.none')}</Text>}
           <Fields>
-            {columns.map((column, index) => (
-              <MatchField
-                key={column.title}
-                column={column}
-                listed={items}
-                match={matches[index]}
-                onChange={(match) => onChange(columns.map((_, each) => (each === index ? match : matches[each])))}
-              />
+            {asked.map((column) => (
+              <Stack key={column.title} gap={2}>
+                {!fixed.includes(column.title) && (
+                  <MatchField
+                    template={template}
+                    column={column}
+                    listed={items}
+                    match={matchFor(column)}
+                    onChange={(match) => change(new Map([[column, match]]))}
+                  />
+                )}
+                {extremesOf(template, column).filter(follows).map(extremeField)}
+              </Stack>
             ))}
           </Fields>
           {suggests && suggested.some((series) => series !== undefined) && (
@@ -111,13 +151,22 @@ export function TemplateMatches({ source, template: { columns }, matches, onChan
 type Matching = Pick<MatchesProps, 'template' | 'matches'>;
 
 /** Returns a function that builds the summary row which lists each series that is sent, with the column that it fills. */
-export function useSentSeriesFact(): (matching: Matching) => KeyValue {
+export function useSentSeriesFact(): (matching: Matching & { readonly template: Template }) => KeyValue {
+  const localize = useLocalizedText();
   const t = useTexts('feeds');
   return ({ template, matches }) => ({
     label: t('template.leaves'),
     value: template.columns.map((column, index) => {
       const series = matches[index]?.series;
-      return series && <div key={column.title}>{t('template.as', { series: series.name, column: columnName(column) })}</div>;
+      const rule = localize(describeRule(column, template.cadence));
+      return (
+        series && (
+          <div key={column.title}>
+            {t('template.as', { series: series.name, column: columnName(column) })}
+            {template.cadence.every && `: ${rule}`}
+          </div>
+        )
+      );
     }),
   });
 }
@@ -142,13 +191,14 @@ const matchOf = (series: SourceSeriesView | undefined): Match | undefined => ser
 const NO_SERIES = '\u0000';
 
 interface MatchProps {
+  readonly template: AskedColumns;
   readonly column: TemplateColumn;
   readonly listed: readonly SourceSeriesView[];
   readonly match: Match | undefined;
   readonly onChange: (match: Match | undefined) => void;
 }
 
-function MatchField({ column, listed, match, onChange }: MatchProps) {
+function MatchField({ template, column, listed, match, onChange }: MatchProps) {
   const t = useTexts('feeds');
   const language = useLanguage();
   const localize = useLocalizedText();
@@ -169,12 +219,21 @@ function MatchField({ column, listed, match, onChange }: MatchProps) {
         help={series ? last(series) : column.optional && t('template.optional')}
         problem={found?.fit === 'differs' ? localize(found.why) : null}
       />
-      {series && <UnitAnswers column={column} series={series} answers={match} onChange={(answers) => onChange({ ...answers, series })} />}
+      {series && (
+        <UnitAnswers
+          template={template}
+          column={column}
+          series={series}
+          answers={match}
+          onChange={(answers) => onChange({ ...answers, series })}
+        />
+      )}
     </Stack>
   );
 }
 
 interface AnswersProps {
+  readonly template: AskedColumns;
   readonly column: TemplateColumn;
   readonly series: SourceSeriesView;
   readonly answers: SeriesAnswers;
@@ -182,10 +241,11 @@ interface AnswersProps {
 }
 
 /** Asks the owner for what the source does not state: the series' unit, and whether a temperature is a difference or an absolute value. */
-function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange }: AnswersProps) {
+function UnitAnswers({ template, column, series, answers: { unit, isDifference }, onChange }: AnswersProps) {
   const t = useTexts('feeds');
   const localize = useLocalizedText();
   const [isTyping, setTyping] = useState(false);
+  const likely = likelyUnit(template, column, series);
   const isConfirmed = unit === column.unit && !isTyping;
   const confirm = (isTicked: boolean) => {
     setTyping(false);
@@ -199,12 +259,15 @@ function UnitAnswers({ column, series, answers: { unit, isDifference }, onChange
     <>
       {seriesFit(column, series) === 'unsure' && (
         <>
-          <Checkbox isSelected={isConfirmed} onChange={confirm} help={t('template.unit')}>
-            {localize(unitStatement(column, series.name))}
-          </Checkbox>
-          {!isConfirmed && column.unit !== '' && (
+          {likely !== null && <Notice>{localize(likely.why)}</Notice>}
+          {likely === null && (
+            <Checkbox isSelected={isConfirmed} onChange={confirm} help={t('template.unit')}>
+              {localize(unitStatement(column, series.name))}
+            </Checkbox>
+          )}
+          {(likely !== null || !isConfirmed) && column.unit !== '' && (
             <TextField
-              label={t('template.otherUnit')}
+              label={t(likely === null ? 'template.otherUnit' : 'template.realUnit')}
               value={isTyping ? (unit ?? '') : unitForPeople(unit ?? '')}
               maxLength={100}
               onChange={type}

@@ -65,7 +65,7 @@ function useCorrectedColumns({ template }: SupplyView, { source, columns: stored
   const matched = matchedColumns(all.filter(isNamed), matches.filter(isNamed));
   const fields = (
     <>
-      <TemplateMatches source={source} template={{ columns: all }} matches={matches} onChange={change} suggests={false} />
+      <TemplateMatches source={source} template={{ ...template, columns: all }} matches={matches} onChange={change} suggests={false} />
       <ErrorPanel error={present.error} compact />
     </>
   );

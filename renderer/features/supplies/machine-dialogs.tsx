@@ -8,7 +8,8 @@ import { useState } from 'react';
 import type { MachineChoice, MatchedColumn, SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
 import type { SharePlanView } from '../../../core/operations/shares.ts';
 import { MACHINE_NAME_MAX } from '../../../core/sharing/fleets/limits.ts';
-import type { TemplateColumn } from '../../../core/sharing/listings/template.ts';
+import type { Template, TemplateColumn } from '../../../core/sharing/listings/template.ts';
+import { extremesOf } from '../../../core/sharing/listings/template-extremes.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Checkbox, ErrorPanel, KeyValueList, Notice, RadioCards, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
@@ -45,7 +46,8 @@ export async function loadMatches(source: string, columns: readonly MatchedColum
  * Holds which series is matched to each column. A column uses the suggested series until the user chooses another.
  * `matched` is null while the suggestions load, or while any column's match is incomplete.
  */
-function useMatching(machine: MachineRef, columns: TemplateColumn[], declined: readonly string[] = []) {
+function useMatching(machine: MachineRef, template: Template, declined: readonly string[] = [], fixed: readonly string[] = []) {
+  const { columns } = template;
   const settled = useSettled(machine);
   const suggesting = useQuery({
     queryKey: ['supply.suggest', settled],
@@ -67,7 +69,15 @@ function useMatching(machine: MachineRef, columns: TemplateColumn[], declined: r
   const { source } = machine;
   const fields = (
     <>
-      <TemplateMatches key={source} source={source} template={{ columns }} matches={matches} onChange={change} suggests={false} />
+      <TemplateMatches
+        key={source}
+        source={source}
+        template={template}
+        fixed={fixed}
+        matches={matches}
+        onChange={change}
+        suggests={false}
+      />
       <ErrorPanel error={suggesting.error} compact />
     </>
   );
@@ -91,7 +101,7 @@ export function AddMachineDialog({ supply, sources, onClose }: DialogProps & { r
   const [taken] = useState(() => machines.flatMap((each) => (each.state === 'ended' ? [] : each.name.toLowerCase())));
   const machine = { supply: supplyId, machine: name.trim(), source };
   const isTaken = taken.includes(machine.machine.toLowerCase());
-  const { fields, matches, matched, reset } = useMatching(machine, template.columns);
+  const { fields, matches, matched, reset } = useMatching(machine, template);
   const isComplete = machine.machine !== '' && !isTaken && matched !== null;
   const choice = { ...machine, columns: matched ?? [], ...(sendsPast && { fromMs: 0 }) };
   const plan = useCall('supply.plan', choice, { enabled: isComplete });
@@ -196,10 +206,13 @@ export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { read
   const describeSentData = useSentSeriesFact();
   const { readers, stop } = useSupplyFacts();
   const declined = machine.columns.flatMap(({ title, series }) => (series === null ? title : []));
-  const columns = supply.template.columns.filter(({ title }) => [...declined, ...machine.unanswered].includes(title));
+  const isOpen = ({ title }: TemplateColumn) => declined.includes(title) || machine.unanswered.includes(title);
+  const columns = supply.template.columns.filter((column) => isOpen(column) || extremesOf(supply.template, column).some(isOpen));
+  const fixed = columns.filter((column) => !isOpen(column)).map(({ title }) => title);
+  const template = { ...supply.template, columns };
   const ref = { supply: supply.supplyId, machine: machine.name };
-  const { fields, matches, matched } = useMatching({ ...ref, source: machine.source }, columns, declined);
-  const answers = matched?.filter(({ title, series }) => series !== null || !declined.includes(title)) ?? [];
+  const { fields, matches, matched } = useMatching({ ...ref, source: machine.source }, template, declined, fixed);
+  const answers = matched?.filter(({ title, series }) => !fixed.includes(title) && (series !== null || !declined.includes(title))) ?? [];
   const sends = answers.some(({ series }) => series !== null);
   return (
     <DecisionDialog
@@ -209,10 +222,8 @@ export function ColumnsDialog({ supply, machine, onClose }: DialogProps & { read
       onClose={onClose}
     >
       {fields}
-      <Conversions template={{ columns }} matches={matches} />
-      {sends && (
-        <KeyValueList items={[{ ...describeSentData({ template: { columns }, matches }), help: ofFeeds('supply.text') }, readers, stop]} />
-      )}
+      <Conversions template={template} matches={matches} />
+      {sends && <KeyValueList items={[{ ...describeSentData({ template, matches }), help: ofFeeds('supply.text') }, readers, stop]} />}
     </DecisionDialog>
   );
 }

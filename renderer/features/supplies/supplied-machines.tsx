@@ -6,7 +6,7 @@
 import { Factory } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
-import type { SuppliedMachineView, SupplyView } from '../../../core/operations/invited-fleets.ts';
+import { pauseNote, type SuppliedMachineView, type SupplyView } from '../../../core/operations/invited-fleets.ts';
 import { isWorking } from '../../../core/operations/machine-state.ts';
 import { call } from '../../api/client.ts';
 import { suppliedMachineRoute } from '../../app/item-routes.ts';
@@ -24,7 +24,6 @@ import {
   Text,
   Time,
   TitleCell,
-  toastError,
 } from '../../ui/index.ts';
 import styles from '../fleets/machine-list.module.css';
 import { MachineBadge } from '../fleets/machine-state.tsx';
@@ -44,7 +43,7 @@ const steps = {
 type Step = keyof typeof steps;
 
 type Open =
-  | { readonly step: Exclude<Step, 'pause'>; readonly machines: string[]; readonly unconfirmed: number }
+  | { readonly step: Step; readonly machines: string[]; readonly unconfirmed: number }
   | { readonly step: 'sent'; readonly machines: string[] | undefined }
   | { readonly step: 'answer' | 'correct'; readonly machine: SuppliedMachineView };
 
@@ -78,10 +77,7 @@ export function useMachineActions(supply: SupplyView) {
       const unconfirmed = chosen.filter(steps.end).reduce((sum, machine) => sum + machine.unconfirmed, 0);
       const actions = (Object.keys(steps) as Step[]).flatMap((step) => {
         const machines = chosen.filter(steps[step]).map(({ name }) => name);
-        const onAction = () =>
-          step === 'pause'
-            ? void call('supply.pause', { supply: supplyId, machines }).catch(toastError)
-            : setOpen({ step, machines, unconfirmed });
+        const onAction = () => setOpen({ step, machines, unconfirmed });
         return machines.length === 0 ? [] : { id: step, label: t(`${step}.${scope}`), danger: step === 'end', onAction };
       });
       return chosen.length === 0 ? [] : [sent, ...actions];
@@ -92,25 +88,28 @@ export function useMachineActions(supply: SupplyView) {
       ) : open?.step === 'sent' ? (
         <SentDialog supply={supplyId} machines={open.machines} onClose={close} />
       ) : (
-        open && <StepDialog supply={supplyId} {...open} onClose={close} />
+        open && <StepDialog supply={supplyId} cadence={supply.template.cadence} {...open} onClose={close} />
       ),
   };
 }
 
 interface StepProps {
   readonly supply: string;
-  readonly step: Exclude<Step, 'pause'>;
+  readonly step: Step;
+  readonly cadence: SupplyView['template']['cadence'];
   readonly machines: string[];
   /** How many periods of these machines the maker has not confirmed. */
   readonly unconfirmed: number;
   readonly onClose: () => void;
 }
 
-function StepDialog({ step, unconfirmed, onClose, ...request }: StepProps) {
+function StepDialog({ step, cadence, unconfirmed, onClose, ...request }: StepProps) {
+  const localize = useLocalizedText();
   const t = useTexts('supplies');
   const [withPaused, setWithPaused] = useState(false);
   const { machines } = request;
   const confirm = () => {
+    if (step === 'pause') return call('supply.pause', request);
     if (step === 'end') return call('supply.end', request);
     if (step === 'resume') return call('supply.resume', { ...request, withPaused });
     return call('supply.revise', { ...request, isOn: step === 'revise' });
@@ -125,7 +124,11 @@ function StepDialog({ step, unconfirmed, onClose, ...request }: StepProps) {
       onClose={onClose}
     >
       {step !== 'resume' ? (
-        t(`${step}.text`)
+        step === 'pause' ? (
+          localize(pauseNote(cadence, Date.now()))
+        ) : (
+          t(`${step}.text`)
+        )
       ) : (
         <Checkbox isSelected={withPaused} onChange={setWithPaused} help={t('resume.paused.help')}>
           {t('resume.paused')}
@@ -151,7 +154,7 @@ export function SuppliedMachines({ supply, steering }: { readonly supply: Supply
       id: 'series',
       header: t('series'),
       secondary: true,
-      cell: (machine) => machine.columns.flatMap(({ series }) => series ?? []).join(', '),
+      cell: (machine) => [...new Set(machine.columns.flatMap(({ series }) => series ?? []))].join(', '),
     },
     { id: 'last', header: t('last'), cell: ({ lastDeliveryMs }) => <DeliveryTime ms={lastDeliveryMs} /> },
     { id: 'next', header: t('next'), secondary: true, cell: ({ nextDeliveryMs }) => <DeliveryTime ms={nextDeliveryMs} /> },

@@ -183,7 +183,7 @@ test('the first machine is matched by hand, and a further one takes at most 4 cl
   await press('Add a machine');
   await type({ 'Name of the machine': 'press1' });
   await window.getByText('The series "press1.pressure" has numbers in bar.').click();
-  await type({ 'Or its real unit': '°F' });
+  await type({ 'The sensor’s unit': '°F' });
   await match('Vibration', 'Leave empty');
   await window.getByText(PAST).click();
   await sees(customer, /For example, 152 °F becomes 66\.\d+ °C/);
@@ -254,9 +254,9 @@ test('the customer sees the effect of a correction before it agrees, and stops l
   const { pick, type, agree } = handsAt(customer.window);
   await pick('More for press2', 'Correct a unit or series');
   await sees(customer, 'Choose another series or unit');
-  await type({ 'Or its real unit': '°C' });
+  await type({ 'The sensor’s unit': '°C' });
   await sees(customer, /^Check the series and the unit of "Oil"/);
-  await type({ 'Or its real unit': '°F' });
+  await type({ 'The sensor’s unit': '°F' });
   await customer.window.getByText('The series "press2.pressure" has numbers in bar.').click();
   await customer.window.getByLabel('Or its real unit').last().fill('psi');
   await match('Correct from', 'As far back as possible');
@@ -302,6 +302,9 @@ test('the customer accepts or declines the new column for each machine, pauses, 
   await agree('Decline');
   await dialogGone(customer);
   await pick('More for all machines', 'Pause all machines');
+  await sees(customer, /^The pause drops all readings from/);
+  await agree('Pause');
+  await dialogGone(customer);
   await row(/press2.*Paused/).waitFor();
   await pick('More for press1', 'Resume');
   await picture(customer, 'invited-resume');
@@ -349,7 +352,7 @@ test('a feed offers to fill an empty column and resumes without its paused perio
   await press('Use a template');
   await match('Oil', 'press1.oil');
   await match('Vibration', 'Leave empty');
-  await handsAt(window).type({ 'Or its real unit': 'K' });
+  await handsAt(window).type({ 'The sensor’s unit': 'K' });
   await sees(customer, 'What the series measures');
   await picture(customer, 'invited-new-feed');
 });

@@ -1,11 +1,9 @@
 /** An owner follows a buyer's template, in a script and at a terminal. `script` from util-linux provides the terminal. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { shellWord } from '../../../core/cli/output/command-hints.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
-import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
+import { atTerminal } from '../../kit/commands/terminal-dialogue.ts';
+import { type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { presses, pressLines } from '../../kit/feeds/templates.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
@@ -16,22 +14,6 @@ const add = (name: string) => ['feed', 'add', name, '--template', scene.at('pres
 
 let scene: ShareScene;
 let plant: Person;
-
-/** Runs a command in the plant's home, and types the next answer at each question. It must ask for them all. */
-async function atTerminal(command: readonly string[], answers: readonly string[]) {
-  writeFileSync(scene.at('passphrase'), lock.passphrase, { mode: 0o600 });
-  const args = [process.execPath, 'build/cli/main.js', ...command, '--home', plant.home, '--passphrase-file', scene.at('passphrase')];
-  const terminal = spawn('script', ['--quiet', '--return', '--command', args.map(shellWord).join(' '), '/dev/null']);
-  let screen = '';
-  let answered = 0;
-  terminal.stdout.setEncoding('utf8').on('data', (text: string) => {
-    screen += text;
-    if ((screen.match(/\?.*\r\n/g)?.length ?? 0) > answered) terminal.stdin.write(`${answers[answered++] ?? '\u0004'}\n`);
-  });
-  const [code] = await once(terminal, 'close');
-  expect(answered, screen).toBe(answers.length);
-  return { screen, code };
-}
 
 beforeAll(async () => {
   scene = await startShareScene();
@@ -93,6 +75,7 @@ test('warns if a change means that the feed does not fit its template', async ()
 
 test('at a terminal, the owner answers questions and sees what will be sent before agreeing', async () => {
   const { screen, code } = await atTerminal(
+    plant,
     [...add('asked'), '--accept-unsealed'],
     ['', '', 'press.state', 'press.count', '', 'yes', 'yes'],
   );
@@ -123,14 +106,14 @@ test('at a terminal, an invited customer can correct typing errors, and nothing 
   const supply = ['fleet', 'supply', invitations[0].file, '--source', 'hall'];
   const machines = async () => (await plant.cli('fleet', 'supplied', 'list'))[0].machines;
 
-  const refused = await atTerminal(supply, ['1234', '']);
+  const refused = await atTerminal(plant, supply, ['1234', '']);
   expect(refused).toMatchObject({ code: 1, screen: expect.stringContaining('INVITATION_CODE_DIFFERS') });
   expect(await plant.cli('fleet', 'supplied', 'list')).toEqual([]);
 
   const names = ['hall/oven1', 'oven1, oven2'];
   const series = ['oven1.tt', 'oven1.t', '-'];
   const units = ['no', 'Kelwin', 'K', 'temprature', 'temperature'];
-  const first = await atTerminal(supply, ['1234', code.toLowerCase(), ...names, '', ...series, ...units, 'yes', 'no']);
+  const first = await atTerminal(plant, supply, ['1234', code.toLowerCase(), ...names, '', ...series, ...units, 'yes', 'no']);
   expect(first.screen).toMatch(
     /does not match this invitation.*no slash.*Nearest names: "oven1.t".*needs numbers in °C.*oven1.t \(in K\) as "heat".*"oil" stays empty/s,
   );
@@ -146,8 +129,8 @@ test('at a terminal, an invited customer can correct typing errors, and nothing 
   expect(shown.output).toContain('Plant/oven1');
   expect(shown.output).not.toMatch(/\b(?:paid|spent|budgets?)\b/);
   const answer = ['fleet', 'supplied', 'answer', 'ovens'];
-  expect(await atTerminal(answer, ['', 'no'])).toMatchObject({ code: 1 });
+  expect(await atTerminal(plant, answer, ['', 'no'])).toMatchObject({ code: 1 });
   expect(await machines()).toMatchObject([{ unanswered: ['fan'] }]);
-  expect(await atTerminal(answer, ['', 'yes'])).toMatchObject({ code: 0 });
+  expect(await atTerminal(plant, answer, ['', 'yes'])).toMatchObject({ code: 0 });
   expect(await machines()).toMatchObject([{ unanswered: [], columns: [{}, {}, { series: 'oven1.fan' }] }]);
 });

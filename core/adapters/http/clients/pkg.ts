@@ -23,7 +23,11 @@ import { signerOf } from '../../../sharing/authorities/calls.ts';
 import { type KeyPartRequest, type KeyPartResponse, keyPartResponseSchema } from '../../../sharing/authorities/key-part-messages.ts';
 import { entityRolesAll } from '../../../sharing/chain/chain-reader.ts';
 import { AccountKey } from '../../../sharing/chain/signatures.ts';
-import { type AdmissionOutcome, admissionOutcomeSchema } from '../../../sharing/membership/admission-messages.ts';
+import {
+  type AdmissionOutcome,
+  admissionCheckResultSchema,
+  admissionOutcomeSchema,
+} from '../../../sharing/membership/admission-messages.ts';
 import type { AdmissionProof } from '../../../sharing/membership/admission-proof.ts';
 import { namesUnsupported } from '../../../sharing/membership/confirmed-name.ts';
 import {
@@ -146,6 +150,12 @@ export class PkgClient {
       if (isAppError(error, 'NOT_FOUND')) return 'unknown';
       throw error;
     }
+  }
+
+  /** Asks whether somebody has joined with the admission that has this public key. */
+  async isAdmissionUsed(key: Hex): Promise<boolean> {
+    const request = { method: 'POST', path: '/v3/admission-checks', value: { version: 3, key } };
+    return (await this.#connection.requestJson(request, admissionCheckResultSchema)).isUsed;
   }
 
   async application(applicant: RequestSigner, applicationId: Hex, signal?: AbortSignal): Promise<ApplicationStatus> {

@@ -13,6 +13,7 @@ import { say } from '../../../base/sentence.ts';
 import { entityRoles } from '../../../sharing/chain/chain-reader.ts';
 import {
   type AdmissionOutcome,
+  admissionCheckSchema,
   admissionUseRequestSchema,
   admissionWithdrawalSchema,
   type IssuedAdmission,
@@ -67,6 +68,11 @@ export class PkgAdmissions {
       await requireOperator(request);
       const { admissionId } = readJsonBody(bodyBytes(request), admissionWithdrawalSchema);
       return { version: 3, ...(await applications.exclusively(() => this.#withdraw(admissionId))) };
+    });
+    app.post('/v3/admission-checks', async (request) => {
+      const { key } = readJsonBody(bodyBytes(request), admissionCheckSchema);
+      const record = this.#store.byId(admissionIdOf(key));
+      return { version: 3, isUsed: record?.key === key && record.state === 'used' };
     });
     app.post('/v3/admission-uses', async (request) => {
       const applicantKey = await applicantOf(this.#context, request);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { pressTemplate } from '../../../../core/demo/fleet.ts';
 import { extremeColumns } from '../../../../core/sharing/listings/template-extremes.ts';
 import { findCrossedLimit, findLimits } from '../../../../renderer/features/fleets/limits.ts';
 import { readBounds, readChanges, typeBounds } from '../../../../renderer/features/fleets/limits-draft.ts';
+import { presses } from '../../../kit/feeds/templates.ts';
 
 test('an extreme has the limits of its measurement, and a value at a limit has not crossed it', () => {
   const oil = { title: 'Oil', unit: 'Cel', kind: 'number' } as const;
-  const template = { ...pressTemplate, columns: [oil, ...extremeColumns(oil)] };
+  const template = { ...presses, columns: [oil, ...extremeColumns(oil)] };
   const limit = { column: 'Oil', unit: 'Cel', low: 0, high: 90, origin: 'machine' } as const;
   const found = findLimits(template, [limit], 'Oil max');
   expect([-1, 0, 90, 91].map((value) => findCrossedLimit(value, found))).toEqual(['low', null, null, 'high']);

@@ -9,7 +9,7 @@ import { say, sentenceOf } from '../../../../base/sentence.ts';
 import type { AddedColumn } from '../../../../operations/fleets.ts';
 import { readTemplate, type Template, type TemplateColumn, takeOf, templateText } from '../../../../sharing/listings/template.ts';
 import { columnOfDraft } from '../../../../sharing/listings/template-draft.ts';
-import { extremeColumns } from '../../../../sharing/listings/template-extremes.ts';
+import { extremeColumns, isExtreme, rangeOf } from '../../../../sharing/listings/template-extremes.ts';
 import { cannotBuy } from '../orders/accepted-listing.ts';
 import type { FleetRecord } from '../subscriptions/fleet-records.ts';
 import { misfitIn } from '../subscriptions/fleet-rules.ts';
@@ -46,6 +46,14 @@ function addedColumns({ columns, cadence }: Template, { title, unit, kind, take,
   if (takeOf(measurement, cadence) !== 'mean')
     throw cannotBuy('FLEET_INVALID', say`Only a measurement whose rows are means can get a maximum and a minimum.`);
   return [measurement, ...extremeColumns(measurement)];
+}
+
+/** Returns the fleet's `checkedExtremes`, together with those among the columns that `template` adds. */
+export function listCheckedExtremes(template: Template, before?: FleetRecord): string[] | undefined {
+  const added = template.columns.slice(before?.template.columns.length);
+  const ranged = added.filter((column) => isExtreme(template, column) && rangeOf(template, column) !== undefined);
+  const titles = [...(before?.checkedExtremes ?? []), ...ranged.map(({ title }) => title)];
+  return titles.length === 0 ? undefined : titles;
 }
 
 /** Whether a template is `original`, apart from added columns. */

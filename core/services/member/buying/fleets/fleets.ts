@@ -22,7 +22,7 @@ import { checkedPath, chooseDestination, type FleetShape, fleetTable } from '../
 import { exportMachines, requireOutsideTables } from '../subscriptions/export-deliveries.ts';
 import { type FleetRecord, isNewFormat, type Machine, tableIdOf } from '../subscriptions/fleet-records.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
-import { hasGrownFrom, requireStillFitting, withColumn } from './columns.ts';
+import { hasGrownFrom, listCheckedExtremes, requireStillFitting, withColumn } from './columns.ts';
 import { checkMachine, findByName, type MachineChoice, readFeed, requireFleet, requireMachine, subscriptionsOf } from './machines.ts';
 import { type FleetContext, fleetSummaryView, fleetView, machineView, readMachineState } from './views.ts';
 
@@ -152,6 +152,7 @@ export class Fleets implements Feature<'fleet.'> {
     }
     const shape = {
       template,
+      checkedExtremes: listCheckedExtremes(template),
       tableId: tableIdOf(template),
       replacesPeriods: request.replacesPeriods,
       ...(request.checkColumns && { checkColumns: request.checkColumns }),
@@ -179,7 +180,8 @@ export class Fleets implements Feature<'fleet.'> {
     requireStillFitting(this.#subscriptions, known, template);
     const recordsPeriods = (request.recordsPeriods ?? known.recordsPeriods) || undefined;
     const replacesPeriods = request.replacesPeriods ?? known.replacesPeriods;
-    const fleet = { ...known, template, recordsPeriods, replacesPeriods, ...(checkColumns && { checkColumns }) };
+    const checkedExtremes = addColumn?.withExtremes ? listCheckedExtremes(template, known) : known.checkedExtremes;
+    const fleet = { ...known, template, checkedExtremes, recordsPeriods, replacesPeriods, ...(checkColumns && { checkColumns }) };
     const compact = request.compact ?? (fleet.compact ? 'if-new' : undefined);
     await this.#save({ ...fleet, ...(await this.#chooseTable(fleet, { ...request, compact }, fleet)) }, fleet.machines);
     this.#subscriptions.cleanup.wake();
@@ -221,7 +223,8 @@ export class Fleets implements Feature<'fleet.'> {
 
   async #save(fleet: FleetRecord, changed: readonly Machine[]): Promise<void> {
     if (isNewFormat(fleet)) await this.#member.openHome.membership.noteAdaptedFeeds();
-    if (fleet.recordsPeriods || fleet.replacesPeriods !== undefined) await this.#member.openHome.membership.noteChannels();
+    if (fleet.recordsPeriods || fleet.checkedExtremes || fleet.replacesPeriods !== undefined)
+      await this.#member.openHome.membership.noteChannels();
     await this.#subscriptions.fleets.save(fleet);
     this.#refill(changed);
   }

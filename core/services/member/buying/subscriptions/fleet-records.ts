@@ -37,6 +37,8 @@ const fleetSchema = z.strictObject({
   tableId: hexOfLength(32),
   sinceMs: z.int(),
   template: templateSchema,
+  /** The extremes that must stay within their measurement's range. A fleet of 0.4.0 has none, even if a column looks like one. */
+  checkedExtremes: z.array(z.string()).optional(),
   /** If set, the table and exports have extra columns that say whether each period has met the template. */
   checkColumns: z.literal(true).optional(),
   /** If set, each period of an invited machine is a sale on the chain, and no channel is used. */
@@ -109,6 +111,7 @@ export class FleetRecords {
       name,
       tableId,
       template,
+      checkedExtremes,
       checkColumns,
       recordsPeriods,
       replacesPeriods,
@@ -125,6 +128,7 @@ export class FleetRecords {
             name,
             tableId,
             template,
+            checkedExtremes,
             checkColumns,
             recordsPeriods,
             replacesPeriods,

@@ -14,6 +14,7 @@ import { isSuccessor } from './versions.ts';
 /** What a machine's feed must fit. A machine with a `customer` has joined by an invitation, and needs only the template's shape. */
 export interface FleetRequirements {
   readonly template: Template;
+  readonly checkedExtremes?: readonly string[] | undefined;
   readonly customer?: string | undefined;
 }
 
@@ -26,10 +27,10 @@ export function suppliedColumns(template: Template, listing: Pick<Listing, 'colu
  * Whether the buyer's program must check each delivered period against the template.
  * This is needed where the feed makes no promise: for optional columns, and for all columns of an invited machine.
  */
-export function isChecked({ template: { columns, promise }, customer }: FleetRequirements): boolean {
+export function isChecked({ template: { columns, promise }, customer, checkedExtremes }: FleetRequirements): boolean {
   const hasPromise = ({ title, intervalMs }: TemplateColumn) =>
     intervalMs !== undefined || promise.between.some((range) => range.title === title);
-  return customer !== undefined || columns.some((column) => column.optional && hasPromise(column));
+  return customer !== undefined || checkedExtremes !== undefined || columns.some((column) => column.optional && hasPromise(column));
 }
 
 /** Returns why a feed does not fit the fleet, or null if it fits. */

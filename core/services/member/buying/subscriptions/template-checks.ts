@@ -109,6 +109,7 @@ export class TemplateChecks {
 
   async #check({ offerId, period }: Delivered, template: Template): Promise<Miss | null> {
     const absent = absentIn(template, this.#subscription.record.listing);
-    return (await this.#member.openHome.tables).checkTemplate(offerId, template, period, absent);
+    const extremes = this.#subscription.record.fleet?.checkedExtremes ?? [];
+    return (await this.#member.openHome.tables).checkTemplate(offerId, template, period, absent, extremes);
   }
 }

@@ -141,6 +141,7 @@ function withoutAbsentRanges({ between, template }: FeedChoice, columns: readonl
 function columnExamples(columns: readonly FeedColumn[], known: readonly SeriesSummary[]): LocalizedText[] {
   return columns.flatMap((column) => {
     if (column.series === null) return absenceNote(column.title);
+    if (columns.find(({ series }) => series === column.series) !== column) return [];
     return column.converted ? conversionExample(column, column.converted, known.find(({ name }) => name === column.series)?.last) : [];
   });
 }

@@ -86,9 +86,9 @@ const feedSchema = z.strictObject({
 export type StoredFeed = z.infer<typeof feedSchema>;
 export type FeedColumn = StoredFeed['columns'][number];
 
-/** Returns the names of the columns' series. An absent column has none. */
+/** Returns the names of the columns' series, each once. An absent column has none. */
 export function seriesOf(columns: readonly Pick<FeedColumn, 'series'>[]): string[] {
-  return columns.flatMap(({ series }) => series ?? []);
+  return [...new Set(columns.flatMap(({ series }) => series ?? []))];
 }
 
 /** Describes the columns to the source, which checks that each series keeps the unit that it had when it was chosen. */

@@ -4,6 +4,7 @@
  * This file matches the machine's series (one per sensor) to those columns, and checks that the feed meets the template.
  * An optional column for which the machine has no series is called absent.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { Series, SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import type { FeedChoice, FeedPlanView } from '../../../../operations/feeds.ts';
@@ -54,7 +55,11 @@ export function templatedColumns(
         say`To change that, add a new feed.`,
       );
     const found = byName.get(choice.series ?? '');
-    const checked = columnsOf([choice], found ? [found] : known, columns.toSpliced(position, 1));
+    // One series can fill several columns of a template if each has another rule, such as the mean and the maximum.
+    const canShare = ({ unit, take }: FeedColumn) =>
+      templateColumn?.title === title && unit === templateColumn.unit && take !== takeOf(templateColumn, template.cadence);
+    const others = columns.toSpliced(position, 1).map((other) => (canShare(other) ? { ...other, series: null } : other));
+    const checked = columnsOf([choice], found ? [found] : known, others);
     if (templateColumn?.title !== title) columns = [...columns, ...checked.slice(-1)];
     else
       columns[position] = matchedColumn(
@@ -65,7 +70,19 @@ export function templatedColumns(
       );
   }
   if (seriesOf(columns).length === 0) throw invalidChoice(say`A feed needs a series for at least one column.`);
+  requireOneUnitPerSeries(columns);
   return columns;
+}
+
+function requireOneUnitPerSeries(columns: readonly FeedColumn[]): void {
+  for (const { series, title, converted } of columns) {
+    const first = columns.find((column) => column.series === series) as FeedColumn;
+    if (series !== null && !isDeepStrictEqual(first.converted, converted))
+      throw invalidChoice(
+        say`The series "${series}" would have one unit for "${first.title}", and another for "${title}".`,
+        say`Give the same unit for both columns.`,
+      );
+  }
 }
 
 /** Appends the template's remaining optional columns as absent ones, so an extra column of the owner cannot take their position. */

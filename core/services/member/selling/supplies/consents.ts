@@ -4,7 +4,7 @@
  */
 import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { MachineChoice } from '../../../../operations/invited-fleets.ts';
-import { type AgreedSeries, type Consent, changesFromModel, changesOfMachine } from '../../../../sharing/fleets/consent.ts';
+import { type AgreedSeries, addedRules, type Consent, changesFromModel, changesOfMachine } from '../../../../sharing/fleets/consent.ts';
 import { nameKey } from '../../../../sharing/fleets/invitation.ts';
 import { type MatchedMachine, modelMachine } from '../../../../sharing/fleets/matching.ts';
 import { type Cadence, periodRange } from '../../../../sharing/listings/periods.ts';
@@ -55,7 +55,9 @@ export async function listChanges(
   if (same === undefined) {
     const ofFleet = earlier.filter(({ isSameFleet }) => isSameFleet);
     const model = modelMachine(supply.template.columns, ofFleet);
-    return model === undefined || model.isSameInvitation ? [] : changesFromModel(await storedConsent(context, model), asked);
+    if (model === undefined) return [];
+    const agreed = await storedConsent(context, model);
+    return model.isSameInvitation ? addedRules(agreed, asked) : changesFromModel(agreed, asked);
   }
 
   const changes = changesOfMachine(await storedConsent(context, same), asked);

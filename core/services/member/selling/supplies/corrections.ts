@@ -9,6 +9,7 @@ import { type Sentence, say } from '../../../../base/sentence.ts';
 import type { SeriesSummary } from '../../../../dataset/readings/readings.ts';
 import { unitForPeople } from '../../../../dataset/units/for-people.ts';
 import type { CorrectionChoice, CorrectionPlanView, MatchedColumn } from '../../../../operations/invited-fleets.ts';
+import { withFollowingExtremes } from '../../../../sharing/fleets/matching.ts';
 import type { Listing } from '../../../../sharing/listings/listing.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { hasShareEnded, sharedPeriods } from '../../../../sharing/listings/share-rules.ts';
@@ -104,7 +105,8 @@ async function prepare(
   const lost = own.versions.find((version) => hasLostCorrection(stored, version.listing))?.listing;
   const latestStart = lost ? Math.min(periodAt(cadence, 1000 * lost.sinceSeconds), (closed.numbers.at(-1) ?? -1) + 1) : Infinity;
   const fromPeriod = Math.max(first, Math.min(periodAt(cadence, fromMs), latestStart));
-  const chosen = chosenColumns(supply, stored, choice.columns, await (await sources.journalOf(stored.source)).series());
+  const named = withFollowingExtremes(supply.template, stored.columns, choice.columns);
+  const chosen = chosenColumns(supply, stored, named, await (await sources.journalOf(stored.source)).series());
   const changed = chosen.filter((column) => lost || differingColumn(stored, column, fromPeriod));
   if (changed.length === 0) return { fromPeriod, changed, corrected: stored };
 
