@@ -7,7 +7,7 @@ import { delegate, noWindow } from './operation.ts';
 import { line, localizedText, nothing, shortName } from './shapes.ts';
 
 export const ALARMS_LISTED_MAX = 1000;
-export const alarmKinds = ['high', 'low', 'contact'] as const;
+const alarmKinds = ['high', 'low', 'contact'] as const;
 
 const machineNames = {
   fleet: line(80),
@@ -53,7 +53,7 @@ export type LimitView = z.infer<typeof limitView>;
 export const limitChange = z.strictObject({ column: line(300), bounds: z.strictObject(bounds).nullable() });
 export type LimitChange = z.infer<typeof limitChange>;
 
-export const latestView = z.strictObject({
+const latestView = z.strictObject({
   title: line(300),
   unit: z.string(),
   value: z.union([z.number(), z.string()]),

@@ -192,15 +192,17 @@ export function endAll(log: AlarmLog, nowMs: number): AlarmLog {
 }
 
 /**
- * Drops the oldest alarms. Open ones stay, because the next message would raise them again, and the template bounds their number.
- * The one that was announced last stays too, because it holds back the announcement of similar ones.
+ * Drops the oldest alarms, with two exceptions whose number the template bounds. An open alarm stays, because the next message would raise
+ * it again. The last announced alarm of each column and kind stays, because it holds back the announcement of similar ones.
  */
 function trimmed(alarms: Alarm[]): Alarm[] {
-  alarms.sort(compareAlarms);
-  const lastMs = alarms.reduce((latest, { announcedMs }) => Math.max(latest, announcedMs ?? 0), 0);
-  const last = alarms.findIndex(({ announcedMs }) => announcedMs === lastMs);
-  const count = last < ALARMS_KEPT ? ALARMS_KEPT : ALARMS_KEPT - 1;
-  return alarms.filter(({ state }, index) => state === 'open' || index < count || index === last);
+  const announced = alarms.filter(({ announcedMs }) => announcedMs !== null);
+  announced.sort((left, right) => Number(left.announcedMs) - Number(right.announcedMs) || left.startMs - right.startMs);
+  const keyOf = (alarm: Alarm) => (alarm.kind === 'contact' ? alarm.kind : alarm.kind + alarm.column);
+  const last = new Map(announced.map((alarm) => [keyOf(alarm), alarm]));
+  return alarms
+    .sort(compareAlarms)
+    .filter((alarm, index) => index < ALARMS_KEPT || alarm.state === 'open' || last.get(keyOf(alarm)) === alarm);
 }
 
 /** If there are too many gaps between the scanned periods, the oldest gaps count as scanned. */

@@ -4,7 +4,7 @@
  */
 import { type Alarm, type AlarmLog, escalate, isClearlyWorse } from './alarm-log.ts';
 
-export const REPEAT_MS = 3_600_000;
+const REPEAT_MS = 3_600_000;
 
 export interface News {
   readonly event: 'raised' | 'worse' | 'ended' | 'withdrawn';
@@ -13,7 +13,7 @@ export interface News {
   readonly state: Alarm['state'];
 }
 
-export const subjectOf = (alarm: Alarm): string => (alarm.kind === 'contact' ? alarm.kind : `${alarm.kind} ${alarm.limit} ${alarm.column}`);
+const subjectOf = (alarm: Alarm): string => (alarm.kind === 'contact' ? alarm.kind : `${alarm.kind} ${alarm.limit} ${alarm.column}`);
 
 /** `settleMs` is how long after its end an excursion can still turn out to continue. */
 export function findNews({ alarms }: AlarmLog, nowMs: number, settleMs: number): News[] {

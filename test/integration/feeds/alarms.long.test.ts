@@ -112,3 +112,11 @@ test("Prometheus raises the example alert, and answers the manual's query if val
   await expect.poll(ask(example('promql').replace('Oil', 'heat')), patiently).toMatchObject(answer('30.5'));
   await expect.poll(ask('ALERTS{alertname="VouchsafeMachineAlarm",alertstate="firing"}'), patiently).toMatchObject(answer('1'));
 });
+
+test('status messages still end an alarm after the template has grown', async () => {
+  await command('change', '--add-column', 'oil', '--unit', 'bar');
+  await sendLines(fleet.source, `press1 t=72 ${Math.floor(Date.now() / 1000) - 20}`);
+  await expect
+    .poll(() => command('show'), patiently)
+    .toMatchObject({ openAlarms: 0, machines: [{ latest: [{ title: 'heat', value: 72 }] }] });
+});

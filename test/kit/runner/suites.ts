@@ -32,6 +32,7 @@ const expensive = [
   'test/integration/feeds/feed-to-table.test.ts',
   'test/paper-scheme/span.test.ts',
   'test/unit/core/services/member/buying/message-check.test.ts',
+  'test/unit/core/sharing/alarms/alarm-log.test.ts',
   'test/property/{codec,consensus-*,crypto-*,evidence,import-guesses,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
   'test/simulator/{canaries,recovery,restore,simulator,subscriptions}.test.ts',
   'test/unit/circuits/groth16-arithmetic.test.ts',

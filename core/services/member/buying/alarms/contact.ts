@@ -6,7 +6,7 @@ import type { HealthView } from '../../../../operations/health.ts';
 import type { MachineStatusView } from '../../../../operations/machine-status.ts';
 import type { ContactLoss } from '../../../../sharing/alarms/alarm-log.ts';
 
-export const LOSS_MS = 10 * 60_000;
+const LOSS_MS = 10 * 60_000;
 /** A longer time between two checks means that the maker's computer has slept. */
 const BREAK_MS = 3 * 60_000;
 

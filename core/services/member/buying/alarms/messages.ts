@@ -32,7 +32,7 @@ function worstFirst(all: readonly Announcement[]): Announcement[] {
 
 /** Returns the notification for new and worse alarms. It describes the worst one, and names the machines of the others. */
 export function alarmNotice(all: readonly Announcement[]): Notice | undefined {
-  const [first, ...others] = worstFirst(all).filter((each) => stateOf(each) === 'alarm');
+  const [first, ...others] = worstFirst(all).filter((each) => stateOf(each) === 'alarm' && !each.alarm.isAcknowledged);
   if (first === undefined) return undefined;
   const { displayName, text } = first.alarm;
   return {

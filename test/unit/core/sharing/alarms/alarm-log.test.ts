@@ -178,12 +178,12 @@ test('a month of past hours is announced once, and does not hold back a present 
   const machine = new Machine();
   let rounds = 0;
   for (let hour = 0; hour < 720; hour += 2) {
-    await machine.deliver(hour, hourWith(120));
+    await machine.deliver(hour, hourWith(120, -9));
     if (hour % 20 === 0 && machine.announce(9000) > 0) rounds++;
   }
   expect(rounds).toBe(1);
-  expect(machine.log.alarms).toHaveLength(ALARMS_KEPT);
-  expect(machine.live([111], 9000).events).toEqual(['raised', 'raised']);
+  expect(machine.log.alarms).toHaveLength(ALARMS_KEPT + 2);
+  expect(machine.live([111], 9000).events).toEqual(['raised', 'raised', 'raised']);
 });
 
 test('an endless excursion and scattered periods take bounded space, and corrections still withdraw the alarm', async () => {
