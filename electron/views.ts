@@ -133,6 +133,8 @@ export const settingsView = z.strictObject({
   continueUnattended: z.boolean(),
   /** Whether the user has seen how a trade of the sample was protected, which is the last step of its checklist. */
   hasSeenProtection: z.boolean().optional(),
+  /** The profile whose Home shows the checklist of a maker's first fleet. */
+  firstFleetProfile: localId.nullable().optional(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
 /** The numbers of running listings of datasets, shares and orders. `approvals` counts the buyers and partners who wait for the user. */

@@ -15,6 +15,7 @@ import {
 } from '@tanstack/react-query';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { z } from 'zod';
+import { isAppError } from '../../core/base/app-error.ts';
 import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { type ErrorView, errorView, type ProgressView, type TaskView } from '../../core/operations/shapes.ts';
 import {
@@ -58,6 +59,8 @@ export class CallError extends Error {
 /** Converts any error to the form that screens display. */
 export function errorViewOf(error: unknown): ErrorView {
   if (error instanceof CallError) return error.view;
+  // Pure code of core also runs in the window, for example to check a template.
+  if (isAppError(error)) return { code: error.code, ...error.sentences, data: {} };
   return {
     code: 'window-failed',
     what: error instanceof Error ? error.message : String(error),

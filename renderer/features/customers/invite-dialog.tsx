@@ -20,6 +20,7 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import styles from '../members/members.module.css';
 import { useSenderField } from '../shares/sender-field.tsx';
 import { AddressWarning, useAdmission } from '../shares/share-dialog.tsx';
+import { JoiningNeeds } from './joining-needs.tsx';
 
 /** A customer who is already invited, and whose file is saved again. With `again`, the current invitation is withdrawn and replaced. */
 export interface Repeated {
@@ -45,7 +46,7 @@ export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProp
   // Undefined until the user edits the field, so a customer who is already invited keeps its current limit of machines.
   const [machinesMax, setMachinesMax] = useState<number>();
   const [terms, setTerms] = useState<string | null>(null);
-  if (inviting.value) return <SendDialog {...inviting.value} onClose={onClose} />;
+  if (inviting.value) return <SendDialog {...inviting.value} admits={admission.isWanted} onClose={onClose} />;
 
   const customers = repeated ? [repeated.customer] : names.customers;
   const invite = async () => {
@@ -144,7 +145,12 @@ function useNames() {
   return { fields, customers: problem ? [] : names };
 }
 
-function SendDialog({ folder, invitations, onClose }: NonNullable<ResponseOf<'customer.inviteAll'>> & Pick<InviteProps, 'onClose'>) {
+interface SendProps extends NonNullable<ResponseOf<'customer.inviteAll'>> {
+  readonly admits: boolean;
+  readonly onClose: () => void;
+}
+
+function SendDialog({ folder, invitations, admits, onClose }: SendProps) {
   const t = useTexts('customers');
   const paths = invitations.flatMap(({ path }) => path ?? []);
   const withdrawn = invitations.filter(({ path }) => path === null).map(({ customer }) => customer);
@@ -168,6 +174,7 @@ function SendDialog({ folder, invitations, onClose }: NonNullable<ResponseOf<'cu
           {t('send.saved', { count: paths.length, folder })}
         </p>
         {withdrawn.length > 0 && <Notice kind="warning">{t('send.withdrawn', { names: withdrawn.join(', ') })}</Notice>}
+        <JoiningNeeds admits={admits} />
         <Text>{t('send.text')}</Text>
         <MakerCode code={invitations[0]?.code ?? ''} />
       </Stack>

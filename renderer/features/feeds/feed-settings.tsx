@@ -55,22 +55,10 @@ export type Rows = Pick<FeedDraft, 'everyMs' | 'take'>;
 export function RowFields({ rows, rowsMs, onChange }: { rows: Rows; rowsMs: number[]; onChange: (changed: Partial<Rows>) => void }) {
   const t = useTexts('feeds');
   const ofListings = useTexts('listings');
-  const language = useLanguage();
   const { everyMs, take } = rows;
   return (
     <>
-      <Select
-        label={ofListings('rows')}
-        value={String(everyMs)}
-        onChange={(id) => onChange({ everyMs: Number(id) })}
-        options={[
-          { id: '0', label: ofListings('rows.all') },
-          ...including(rowsMs, everyMs || null).map((ms) => ({
-            id: String(ms),
-            label: t('rows.every', { every: localDuration(ms, language) }),
-          })),
-        ]}
-      />
+      <RowIntervalField value={everyMs} rowsMs={rowsMs} onChange={(ms) => onChange({ everyMs: ms })} />
       {everyMs > 0 && (
         <Select
           label={t('take')}
@@ -103,4 +91,25 @@ export function PeriodField({ value, onChange, help }: PeriodProps) {
     label: localDuration(seconds * 1000, language),
   }));
   return <Select label={t('period')} value={String(value)} onChange={(id) => onChange(Number(id))} options={options} help={help} />;
+}
+
+/** Chooses the milliseconds between two rows. With 0, each reading gets its own row. */
+export function RowIntervalField({ value, rowsMs, onChange }: { value: number; rowsMs: number[]; onChange: (ms: number) => void }) {
+  const t = useTexts('feeds');
+  const ofListings = useTexts('listings');
+  const language = useLanguage();
+  return (
+    <Select
+      label={ofListings('rows')}
+      value={String(value)}
+      onChange={(id) => onChange(Number(id))}
+      options={[
+        { id: '0', label: ofListings('rows.all') },
+        ...including(rowsMs, value || null).map((ms) => ({
+          id: String(ms),
+          label: t('rows.every', { every: localDuration(ms, language) }),
+        })),
+      ]}
+    />
+  );
 }

@@ -1,6 +1,7 @@
 /**
  * The setup screen. It appears at the first start of the app, and when the user adds a profile. The user can follow an invitation, share
- * data with a partner, try the sample data or restore a profile. An operator can host a network, or run a validator or an authority.
+ * data with a partner, collect data from customers, try the sample data or restore a profile.
+ * An operator can host a network, or run a validator or an authority.
  * At the first start, the user must also choose how to protect the key that encrypts the app's data, before any step stores encrypted data.
  * A user who joins a network makes this choice in the profile form.
  */
@@ -16,10 +17,12 @@ import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice } from '../../ui/index.ts';
 import { NewValidator } from '../validators/new-validator.tsx';
+import { CollectData } from './collect-data.tsx';
 import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
 import { JoinNetwork, useOpenedInvitation } from './join-network.tsx';
 import { KeepKeys } from './keep-keys.tsx';
+import { IsMaker } from './profile-form.tsx';
 import { RestoreProfile } from './restore-profile.tsx';
 import { RunAuthority } from './run-authority.tsx';
 import { RunNetwork } from './run-network.tsx';
@@ -34,6 +37,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   const openNext = useNextScreen();
   const invitation = useInvitation();
   const [way, setWay] = useState<Way | null>(null);
+  const [isMaker, setMaker] = useState(false);
   const { links } = usePendingLinks();
   const opened = useOpenedInvitation();
   const openedId = opened?.id;
@@ -46,7 +50,11 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   }, [invitation, openedId]);
   const isTaken = way !== null;
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
-  const back = () => setWay(null);
+  const begin = (first: Way | null) => {
+    setMaker(first === 'collect');
+    setWay(first);
+  };
+  const back = () => begin(null);
   const finishAt = (to = '/') => {
     // `onWay` is passed only at the very first start. The user cannot have opened another screen then, so navigate unconditionally.
     if (onWay === undefined) openNext(to);
@@ -78,8 +86,8 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
               </Notice>
             )}
             {isFirst && <EarlierData />}
-            <WelcomeWays onChoose={setWay} />
-            <OperatorWays onChoose={setWay} />
+            <WelcomeWays onChoose={begin} />
+            <OperatorWays onChoose={begin} />
             {!isFirst && (
               <div className={styles.center}>
                 <Button kind="quiet" onPress={finish}>
@@ -99,10 +107,11 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
               <h1 className={styles.title}>{t(`way.${way}`)}</h1>
               <p className={styles.lead}>{leadOf(way)}</p>
             </header>
-            {app.lock === 'first-start' && way !== 'share' && way !== 'join' ? (
+            {app.lock === 'first-start' && !['share', 'collect', 'join'].includes(way) ? (
               <KeepKeys />
             ) : (
-              <>
+              <IsMaker value={isMaker}>
+                {way === 'collect' && <CollectData onChoose={setWay} onDone={finish} />}
                 {way === 'sample' && <TrySample onDone={finish} />}
                 {way === 'share' && <SharingWays onChoose={setWay} />}
                 {way === 'run' && <RunNetwork onDone={finishAt} />}
@@ -110,7 +119,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
                 {way === 'validator' && <NewValidator onDone={finishAt} />}
                 {way === 'join' && <JoinNetwork onDone={finishAt} />}
                 {way === 'restore' && <RestoreProfile onDone={finish} />}
-              </>
+              </IsMaker>
             )}
           </>
         )}

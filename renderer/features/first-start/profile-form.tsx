@@ -4,17 +4,20 @@
  */
 
 import { Database, FileSearch } from 'lucide-react';
-import { type SubmitEvent, useState } from 'react';
+import { createContext, type SubmitEvent, useContext, useState } from 'react';
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import type { NetworkInvitationView, RequestOf } from '../../../electron/ipc-contract.ts';
-import { useAction, useTask } from '../../api/client.ts';
+import { call, useAction, useTask } from '../../api/client.ts';
 import { usePendingLinks } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 import { KeysChoice } from './keep-keys.tsx';
 import { ownProfileSteps, profileSteps, restoreSteps, TaskSteps } from './task-steps.tsx';
+
+/** Whether the user has come to collect data from customers. The new profile is then a buyer, and is led to its first fleet. */
+export const IsMaker = createContext(false);
 
 export interface ProfileFormProps {
   readonly network: RequestOf<'profile.create'>['network'];
@@ -34,7 +37,9 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   const [realName, setRealName] = useState(opened?.invitee ?? '');
   const [contact, setContact] = useState('');
   const { links, invitations } = usePendingLinks();
-  const needsData = invitations.length > 0 || links.some(({ target }) => 'listing' in target);
+  // With an invitation to somebody else's fleet, the user is a customer.
+  const isMaker = useContext(IsMaker) && !(opened && 'template' in opened);
+  const needsData = isMaker || invitations.length > 0 || links.some(({ target }) => 'listing' in target);
   const [chosenRoles, setRoles] = useState<readonly RoleName[]>([needsData ? 'consumer' : 'owner']);
   const hasAdmission = opened?.hasAdmission === true;
   const roles: readonly RoleName[] = hasAdmission ? ['owner', 'consumer'] : chosenRoles;
@@ -44,7 +49,9 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   const toggle = (role: RoleName, on: boolean) => setRoles((before) => (on ? [...before, role] : before.filter((each) => each !== role)));
   const create = async () => {
     if (lock === 'first-start') await begin.run({ withPassphrase });
-    return task.run({ name, realName, contact, roles: [...roles], network, restore });
+    const created = await task.run({ name, realName, contact, roles: [...roles], network, restore });
+    if (isMaker) call('app.settings', { firstFleetProfile: created.profileId }).catch(toastError);
+    return created;
   };
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -94,7 +101,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
               maxLength={300}
             />
           </div>
-          {!hasAdmission && (
+          {!hasAdmission && !isMaker && (
             <Stack gap={3}>
               <Text size="small" tone="quiet" strong>
                 {t('profile.roles')}

@@ -2,7 +2,7 @@
  * The cards and buttons of the welcome screen.
  * Each starts one way of setting up the app, such as joining a network, trying the sample data or restoring a profile.
  */
-import { ArchiveRestore, FlaskConical, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
+import { ArchiveRestore, Factory, FlaskConical, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
@@ -10,7 +10,7 @@ import { Button, Stack, Text } from '../../ui/index.ts';
 import { useOpenVerifier } from '../evidence/verifier.tsx';
 import styles from './first-start.module.css';
 
-export type Way = 'join' | 'share' | 'run' | 'sample' | 'restore' | 'authority' | 'validator';
+export type Way = 'join' | 'share' | 'collect' | 'run' | 'sample' | 'restore' | 'authority' | 'validator';
 
 interface WaysProps {
   readonly onChoose: (way: Way) => void;
@@ -26,6 +26,7 @@ interface WayCard {
 const welcomeCards: readonly WayCard[] = [
   { way: 'join', icon: MailOpen, texts: 'invited' },
   { way: 'share', icon: Share2 },
+  { way: 'collect', icon: Factory },
   { way: 'sample', icon: FlaskConical },
   { way: 'restore', icon: ArchiveRestore },
 ];
@@ -33,10 +34,18 @@ const sharingCards: readonly WayCard[] = [
   { way: 'run', icon: Network },
   { way: 'join', icon: Waypoints },
 ];
+const makerCards: readonly WayCard[] = [
+  { way: 'run', icon: Network, texts: 'collect.run' },
+  { way: 'join', icon: Waypoints, texts: 'collect.join' },
+];
 const operatorWays: readonly Way[] = ['run', 'validator', 'authority'];
 
 export function WelcomeWays({ onChoose }: WaysProps) {
   return <WayCards cards={welcomeCards} onChoose={onChoose} />;
+}
+
+export function MakerWays({ onChoose }: WaysProps) {
+  return <WayCards cards={makerCards} onChoose={onChoose} />;
 }
 
 export function OperatorWays({ onChoose }: WaysProps) {

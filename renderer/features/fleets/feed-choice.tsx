@@ -7,23 +7,29 @@ import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Select, TextField, usePersonName } from '../../ui/index.ts';
 
-type Way = 'link' | 'subscription' | 'file';
+type Way = 'editor' | 'link' | 'subscription' | 'file';
+
+interface OtherWay {
+  readonly label: string;
+  readonly field: ReactNode;
+}
 
 /**
  * Returns the fields and the current choice. `listing` is null until a link or a subscription is chosen.
- * The caller provides the file field, and holds the chosen file.
+ * The caller provides the file field, and holds the chosen file. For a new fleet it also provides the editor, which comes first.
  */
-export function useFeedChoice(label: string, file: { readonly label: string; readonly field: ReactNode }) {
+export function useFeedChoice(label: string, file: OtherWay, editor?: OtherWay) {
   const t = useTexts('fleets');
   const ofListings = useTexts('listings');
   const nameOf = usePersonName();
   const subscriptions = useCall('subscription.list', { withoutFleets: true });
-  const [way, setWay] = useState<Way>('link');
+  const [way, setWay] = useState<Way>(editor ? 'editor' : 'link');
   const [link, setLink] = useState('');
   const [listingId, setListingId] = useState<string | null>(null);
   const feeds = new Map(subscriptions.data?.map((each) => [each.listingId, each]));
   const subscribed = [...feeds].map(([id, { title, owner }]) => ({ id, label: title, detail: nameOf(owner, 'owner') }));
   const ways = [
+    ...(editor ? [{ id: 'editor', label: editor.label }] : []),
     { id: 'link', label: t('by.link') },
     ...(subscribed.length === 0 ? [] : [{ id: 'subscription', label: t('by.subscription') }]),
     { id: 'file', label: file.label },
@@ -37,7 +43,8 @@ export function useFeedChoice(label: string, file: { readonly label: string; rea
       )}
       {way === 'subscription' && <Select label={t('subscription')} value={listingId} onChange={setListingId} options={subscribed} />}
       {way === 'file' && file.field}
+      {way === 'editor' && editor?.field}
     </>
   );
-  return { way, fields, listing: { link: link.trim() || null, subscription: listingId, file: null }[way] };
+  return { way, fields, listing: { link: link.trim() || null, subscription: listingId, file: null, editor: null }[way] };
 }

@@ -4,7 +4,6 @@ import { Factory, MailOpen, Plus } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
 import { useCall } from '../../api/client.ts';
-import { useDialogRoute } from '../../app/dialog-route.ts';
 import { fleetRoute, newFleetRoute, supplyRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
@@ -25,7 +24,6 @@ import {
 import { openInvitation, REFRESH_MS, useSupplies } from '../shares/use-shares.ts';
 import { SupplyBadge } from '../supplies/supply-detail.tsx';
 import { FleetBadge } from './fleet-badge.tsx';
-import { NewFleetDialog } from './new-fleet.tsx';
 import { SampleFleetButton } from './sample-fleet.tsx';
 
 interface FleetRow {
@@ -42,7 +40,6 @@ export function FleetList({ selected }: { readonly selected: string | undefined 
   const ofShares = useTexts('shares');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
-  const [isNew, setNew] = useDialogRoute(newFleetRoute);
   const opening = useMutation({ mutationFn: openInvitation });
   const { rows, error, isLoading } = useFleetRows();
   const columns: readonly DataColumn<FleetRow>[] = [
@@ -72,7 +69,6 @@ export function FleetList({ selected }: { readonly selected: string | undefined 
   return (
     <ListPane header={header}>
       <ErrorPanel error={opening.error ?? error} compact />
-      {isNew && <NewFleetDialog onClose={() => setNew(false)} />}
       <DataTable
         label={t('list')}
         columns={columns}

@@ -5,7 +5,7 @@
 import { Redirect, useLocation, useRoute } from 'wouter';
 import { roundsToZero } from '../../../core/base/coins.ts';
 import { useCall } from '../../api/client.ts';
-import { fleetRoute, supplyRoute } from '../../app/item-routes.ts';
+import { fleetRoute, newFleetRoute, supplyRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
 import { SplitView } from '../../ui/index.ts';
@@ -16,16 +16,18 @@ import { SupplyDetail } from '../supplies/supply-detail.tsx';
 import { FleetDetail } from './fleet-detail.tsx';
 import { FleetList } from './fleet-list.tsx';
 import { MachineDetail } from './machine-detail.tsx';
+import { NewFleet } from './new-fleet.tsx';
 
 /** Routes below `/fleets`: `new`, `own/:name/:machine?` and `supplied/:supply/:listingId?`. */
 export default function Fleets() {
   const t = useTexts('fleets');
-  const [, navigate] = useLocation();
+  const [path, navigate] = useLocation();
   const [, params] = useRoute('/fleets/:side/:name/:machine?');
   const name = textOfPart(params?.name);
   const machine = textOfPart(params?.machine);
   const isOwn = params?.side === 'own';
   const supplies = useSupplies(REFRESH_MS).all;
+  if (path === newFleetRoute) return <NewFleet />;
   const supply = isOwn ? undefined : supplies.find(({ supplyId, fleet }) => name === supplyId || name === fleet);
   const selected = isOwn && name !== null ? fleetRoute(name) : supply && supplyRoute(supply.supplyId);
   const close = () => navigate(selected !== undefined && machine !== null ? selected : '/fleets');

@@ -1,28 +1,133 @@
 /**
- * The dialog in which a buyer creates a fleet, one table that collects the readings of many similar machines.
- * The table's columns come from a template file or from an existing feed. The buyer also chooses where the table is stored.
+ * The page on which a maker creates a fleet, one table that collects the readings of many similar machines.
+ * The table's columns come from the column editor, a template file or an existing feed. The maker also chooses where the table is stored.
  */
+import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { fleetOnChain } from '../../../core/operations/fleets.ts';
 import { type Template, templateText } from '../../../core/sharing/listings/template.ts';
+import { draftDefaults, templateOfDraft } from '../../../core/sharing/listings/template-draft.ts';
 import { useTask } from '../../api/client.ts';
 import { fleetRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
-import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Notice, Row, TaskProgress, TextField } from '../../ui/index.ts';
-import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useTrader } from '../../app/trader.ts';
+import { Button, Card, ErrorPanel, Notice, Page, PageHeader, Row, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { reveal } from '../catalogue/decision-dialog.tsx';
+import { feedRowsMs, PeriodField, RowIntervalField } from '../feeds/feed-settings.tsx';
 import { useTemplateFile } from '../feeds/template-fields.tsx';
+import { Fields } from '../listings/fields.tsx';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
+import { MissingRole } from '../roles/add-role.tsx';
 import { deltaKinds, useDestinationChoice } from '../subscriptions/destination.tsx';
+import { ColumnEditor } from './column-editor.tsx';
 import { useFeedChoice } from './feed-choice.tsx';
+import { draftColumn, isBlank, withBlankRow } from './typed-columns.ts';
 
-export function NewFleetDialog({ onClose }: { readonly onClose: () => void }) {
+export function NewFleet() {
   const t = useTexts('fleets');
+  const canReceive = useTrader()?.roles.includes('consumer');
+  return (
+    <Page>
+      <PageHeader title={t('new')} lead={t('new.help')} back={{ to: '/fleets', label: t('list') }} />
+      {canReceive ? <FleetForm /> : <MissingRole wanted="consumer" />}
+    </Page>
+  );
+}
+
+function FleetForm() {
+  const t = useTexts('new-fleet');
+  const ofFleets = useTexts('fleets');
   const localize = useLocalizedText();
   const openNext = useNextScreen();
-  const creating = useTask('fleet.create');
+  const task = useTask('fleet.create');
   const [name, setName] = useState('');
+  const [isSubmitted, setSubmitted] = useState(false);
+  const editor = useEditor(name, isSubmitted);
+  const file = useFileChoice();
+  const feed = useFeedChoice(ofFleets('new.like'), file, editor);
+  const destination = useDestinationChoice({ into: null, bucket: null }, deltaKinds);
+  const draft = feed.way === 'editor' ? editor.draft : null;
+  const chosen = feed.way === 'file' ? file.template && { template: templateText(file.template) } : feed.listing && { like: feed.listing };
+  const creating = useMutation({
+    mutationFn: async () => {
+      const shape = draft === null ? chosen : { template: templateText(templateOfDraft(draft)) };
+      const fleet = await task.run({ name, ...shape, compact: false, ...destination.request });
+      if (fleet !== null) openNext(fleetRoute(fleet.name));
+    },
+  });
+  const isComplete = name.trim() !== '' && (draft ?? chosen) !== null && destination.isComplete;
+  const submit = () => {
+    setSubmitted(true);
+    if (isComplete) creating.mutate();
+    else creating.reset();
+  };
+  const nameProblem = isSubmitted && name.trim() === '' ? t('missing') : null;
+  return (
+    <>
+      <Card>
+        <Stack gap={4}>
+          <TextField
+            label={ofFleets('name')}
+            value={name}
+            onChange={setName}
+            maxLength={80}
+            help={t('name.help')}
+            problem={nameProblem}
+            autoFocus
+          />
+          {feed.fields}
+        </Stack>
+      </Card>
+      <Card title={t('table')}>
+        <Stack gap={4}>
+          <Text tone="quiet">{t('table.text')}</Text>
+          {destination.fields}
+        </Stack>
+      </Card>
+      <Notice>{localize(fleetOnChain)}</Notice>
+      {task.running && <TaskProgress task={task} />}
+      {isSubmitted && !isComplete && <Notice kind="danger">{t('incomplete')}</Notice>}
+      {creating.isError && (
+        <div ref={reveal}>
+          <ErrorPanel error={creating.error} compact />
+        </div>
+      )}
+      <Row justify="end">
+        <Button kind="primary" busy={creating.isPending} onPress={submit}>
+          {destination.confirmLabel}
+        </Button>
+      </Row>
+    </>
+  );
+}
+
+/** Returns the editor's fields and its draft, which is null while a column's limits cannot be read. */
+function useEditor(name: string, isSubmitted: boolean) {
+  const t = useTexts('new-fleet');
+  const mark = decimalMarkOf(useLanguage());
+  const [typed, setTyped] = useState(() => withBlankRow([]));
+  const [periodSeconds, setPeriodSeconds] = useState<number>(draftDefaults.periodSeconds);
+  const [rowMs, setRowMs] = useState<number | null>(draftDefaults.rowMs);
+  const columns = typed.filter((column) => !isBlank(column)).map((column) => draftColumn(column, mark));
+  const field = (
+    <>
+      <ColumnEditor columns={typed} onChange={setTyped} hasIntervals={rowMs !== null} isSubmitted={isSubmitted} />
+      <Fields>
+        <RowIntervalField value={rowMs ?? 0} rowsMs={feedRowsMs} onChange={(ms) => setRowMs(ms || null)} />
+        <PeriodField value={periodSeconds} onChange={setPeriodSeconds} help={t('period.help')} />
+      </Fields>
+      <Text tone="quiet">{t('fixed')}</Text>
+    </>
+  );
+  const draft = columns.every((column) => column !== null) ? { name, periodSeconds, rowMs, columns } : null;
+  return { label: t('editor'), field, draft };
+}
+
+function useFileChoice() {
+  const t = useTexts('fleets');
   const [template, setTemplate] = useState<Template | null>(null);
-  const reading = useTemplateFile(setTemplate);
+  const reading = useTemplateFile(setTemplate, true);
   const field = (
     <>
       <Row wrap>
@@ -34,21 +139,5 @@ export function NewFleetDialog({ onClose }: { readonly onClose: () => void }) {
       <ErrorPanel error={reading.error} compact />
     </>
   );
-  const feed = useFeedChoice(t('new.like'), { label: t('by.template'), field });
-  const destination = useDestinationChoice({ into: null, bucket: null }, deltaKinds);
-  const shape = feed.way === 'file' ? template && { template: templateText(template) } : feed.listing && { like: feed.listing };
-  const create = async () => {
-    const fleet = await creating.run({ name, ...shape, compact: false, ...destination.request });
-    if (fleet !== null) openNext(fleetRoute(fleet.name));
-  };
-  const isComplete = name.trim() !== '' && shape !== null && destination.isComplete;
-  return (
-    <DecisionDialog title={t('new')} confirmLabel={destination.confirmLabel} onConfirm={isComplete ? create : null} onClose={onClose}>
-      {creating.running && <TaskProgress task={creating} />}
-      <Notice>{localize(fleetOnChain)}</Notice>
-      <TextField label={t('name')} value={name} onChange={setName} maxLength={80} help={t('new.help')} autoFocus />
-      {feed.fields}
-      {destination.fields}
-    </DecisionDialog>
-  );
+  return { label: t('by.template'), field, template };
 }

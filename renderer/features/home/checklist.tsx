@@ -2,15 +2,16 @@
  * "Your first trade" guides a new user through one whole trade. This file has the checklist on the Home screen, and the banner that shows
  * the next step on other screens. In the sample network the user plays both owner and buyer, so a step may switch profiles.
  */
-import { Check, X } from 'lucide-react';
+import { X } from 'lucide-react';
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import { useAction } from '../../api/client.ts';
 import { screenOf } from '../../app/routes.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { useTrader } from '../../app/trader.ts';
-import { Button, type ButtonKind, Card, IconButton, Text, toastError, VisuallyHidden } from '../../ui/index.ts';
+import { Button, type ButtonKind, IconButton, Text, toastError } from '../../ui/index.ts';
 import styles from './checklist.module.css';
+import { ChecklistCard } from './checklist-card.tsx';
 import { type FirstStep, type FirstTrade, firstTrade } from './first-trade.ts';
 import { useUnderWay } from './under-way.ts';
 
@@ -31,32 +32,13 @@ const helpOf = (trade: FirstTrade, step: FirstStep) => (trade.isInProgress ? 'fi
 /** Shows the checklist as a card on the Home screen. */
 export function Checklist({ trade }: { readonly trade: FirstTrade }) {
   const t = useTexts('home');
-  const { steps, next } = trade;
-  return (
-    <Card
-      title={t('first')}
-      padded={false}
-      actions={
-        <Text size="small" tone="quiet">
-          {t('first.progress', { done: steps.filter(({ isDone }) => isDone).length, all: steps.length })}
-        </Text>
-      }
-    >
-      <ol className={styles.steps}>
-        {steps.map((step, index) => (
-          <li key={step.id} className={styles.step} data-done={step.isDone} aria-current={step === next && 'step'}>
-            <span className={styles.mark}>{step.isDone ? <Check /> : index + 1}</span>
-            <div className={styles.words}>
-              {step.isDone && <VisuallyHidden>{t('first.done')}</VisuallyHidden>}
-              <Text strong={step === next}>{t(textOf(trade, step), { name: step.by.name })}</Text>
-              {step === next && <Text tone="quiet">{t(helpOf(trade, step))}</Text>}
-            </div>
-            {step === next && !trade.isInProgress && <StepButton step={step} label={t(`first.${step.id}.go`)} kind="primary" />}
-          </li>
-        ))}
-      </ol>
-    </Card>
-  );
+  const steps = trade.steps.map((step) => ({ ...step, title: t(textOf(trade, step), { name: step.by.name }) }));
+  const next = trade.next && {
+    id: trade.next.id,
+    help: t(helpOf(trade, trade.next)),
+    action: !trade.isInProgress && <StepButton step={trade.next} label={t(`first.${trade.next.id}.go`)} kind="primary" />,
+  };
+  return <ChecklistCard title={t('first')} steps={steps} next={next} />;
 }
 
 /** A button that opens the screen for a step. If another profile must do the step, the button switches to that profile first. */

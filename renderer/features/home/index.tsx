@@ -19,7 +19,7 @@ import { Link } from 'wouter';
 import { ALARMS_LISTED_MAX } from '../../../core/operations/alarms.ts';
 import { isEntryTroubled } from '../../../core/operations/health.ts';
 import { useCall } from '../../api/client.ts';
-import { useProfile } from '../../app/state.tsx';
+import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
   Button,
@@ -50,6 +50,7 @@ import { TaskRow } from '../tasks/index.tsx';
 import { AlarmCard } from './alarm-card.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
 import { DataFlow } from './data-flow.tsx';
+import { FirstFleet } from './first-fleet.tsx';
 import styles from './home.module.css';
 import { KeyFigures } from './key-figures.tsx';
 import { useUnderWay } from './under-way.ts';
@@ -80,7 +81,10 @@ export default function Home() {
   const trade = useFirstTrade();
   const usesCoins = useUsesCoins();
   const [wantsToTrade, setWantsToTrade] = useState(false);
-  const isNew = trade?.next !== undefined && (usesCoins || wantsToTrade);
+  const { firstFleetProfile } = useApp().settings;
+  const startsFleet = profile !== null && firstFleetProfile === profile.id;
+  const startsTrade = !startsFleet && trade?.next !== undefined && (usesCoins || wantsToTrade);
+  const isNew = startsFleet || startsTrade;
   const roles = profile?.roles ?? [];
   const sells = roles.includes('owner');
   const sharesFirst = sells && !usesCoins && !isNew;
@@ -108,7 +112,8 @@ export default function Home() {
       <ShareNotices />
       {/* An old answer must not show green while the delegate is down. */}
       {health.error === null && <DataFlow entries={health.entries} fleets={health.fleets} />}
-      {isNew && <Checklist trade={trade} />}
+      {startsFleet && <FirstFleet />}
+      {startsTrade && <Checklist trade={trade} />}
       <div className={styles.columns}>
         <div className={styles.side}>
           {(forMe.length > 0 || (!isNew && isCalm)) && (

@@ -304,7 +304,7 @@ function EarlierShares({ partner, datasetId }: { readonly partner: string; reado
 }
 
 /** Warns if the network has no public address, so the partner may be unable to reach it. */
-export function AddressWarning() {
+export function AddressWarning({ advice }: { readonly advice?: string }) {
   const t = useTexts('shares');
   const localize = useLocalizedText();
   const networkId = useProfile()?.networkId;
@@ -314,7 +314,7 @@ export function AddressWarning() {
   if (!warning) return null;
   return (
     <Notice kind="warning">
-      {localize(warning)} {canMove && t('local')}
+      {localize(warning)} {canMove && t('local')} {advice}
     </Notice>
   );
 }

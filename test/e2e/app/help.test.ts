@@ -116,7 +116,8 @@ test('Ctrl+K opens the dialog of an action, for each role', async () => {
   // The second time, the dialog's screen is already open.
   await opensDialog('Add a source');
   await handsAt(window).become('Carl');
-  await opensDialog('New fleet');
+  await run('New fleet');
+  await window.getByRole('heading', { name: 'New fleet' }).waitFor();
   await run('Switch to the operator');
   await window
     .getByRole('link', { name: /^Members/ })

@@ -32,6 +32,7 @@ interface Screen {
 const screens: readonly Screen[] = [
   { name: 'home-owner', route: '/', as: 'owner' },
   { name: 'shares', route: '/shares', as: 'owner' },
+  { name: 'fleets', route: '/fleets', as: 'owner' },
   { name: 'datasets', route: '/datasets', as: 'owner' },
   { name: 'dataset', route: '/datasets/:datasetId', as: 'owner' },
   { name: 'import', route: '/datasets/import', as: 'owner' },

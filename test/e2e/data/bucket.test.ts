@@ -41,7 +41,7 @@ test("the app sends a long session token to the bucket, and an AWS profile's tok
   const hands = handsAt(window);
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   await hands.become('Carl');
-  await hands.open('Purchases');
+  await hands.open('Fleets');
   await hands.press('New fleet');
   await hands.type({ Name: 'Presses' });
   await hands.select('Columns and conditions from', 'A template’s file');
@@ -50,7 +50,7 @@ test("the app sends a long session token to the bucket, and an AWS profile's tok
   await hands.select('Destination', 'S3 bucket');
   await hands.type({ Address: 's3://plant/presses', Endpoint: endpoint, 'Access key ID': 'carl' });
 
-  await hands.agree('Enter the credentials');
+  await hands.press('Enter the credentials');
   const keys = await secretPage(app);
   const typed = 'token'.repeat(400);
   await keys.getByLabel('Secret access key').fill('secret');
@@ -61,7 +61,7 @@ test("the app sends a long session token to the bucket, and an AWS profile's tok
 
   await window.getByText('Use the keys of an AWS profile').click();
   await expectGoodLayout(running, 'bucket-fields');
-  await hands.agree('Enter the credentials');
+  await hands.press('Enter the credentials');
   const profile = await secretPage(app);
   await profile.getByText(endpoint).waitFor();
   await profile.getByRole('button', { name: 'Connect' }).click();

@@ -103,7 +103,7 @@ test('the app unlocks a profile from 0.3.0, and shows its fleet and its shares',
   const { open, choose, row } = handsAt(window);
   await open('Shares');
   await row(/Pump 7/).waitFor();
-  await open('Purchases');
+  await open('Fleets');
   await choose(/Presses/);
   await row(/SN-1.*0\.3 coins/).waitFor();
   await picture(app, 'released-fleet');
@@ -126,7 +126,7 @@ test("the app unlocks a host's profile from 0.4.0, starts its network, and shows
   expect((await ask(window, 'viewer.rows', { subject, from: null, to: null, offset: 0, count: 100 })).rows).toHaveLength(6);
 
   const { open, choose, row } = handsAt(window);
-  await open('Purchases');
+  await open('Fleets');
   await choose(/Ovens/);
   await window.getByRole('tab', { name: 'Customers' }).click();
   await row(/Bakery.*Accepted.*oven1.*Declined: Pressure/).waitFor();
@@ -143,7 +143,7 @@ test("the app unlocks a customer's profile from 0.4.0, shows its machine, and ac
   expect(await ask(window, 'supply.list', { inDelegate: true })).toMatchObject([{ fleet: 'Ovens', state: 'bound', machines }]);
 
   const { open, choose, row } = handsAt(window);
-  await open('Shares');
+  await open('Fleets');
   await choose(/Ovens.*Fleet of Maker GmbH/);
   await row(/oven1.*oven1\.heat/).waitFor();
   await picture(app, 'released-supply');

@@ -41,14 +41,15 @@ beforeAll(async () => {
 afterAll(() => running.close());
 
 test('a buyer reads what the chain reveals, creates a fleet and saves its template', async () => {
-  await hands.open('Purchases');
+  await hands.open('Fleets');
   await hands.press('New fleet');
   await says(running, /^Every member can see on the chain/);
   await hands.type({ Name: 'Presses 50/60' });
+  await hands.select('Columns and conditions from', 'A feed’s link');
   await pasteLink(1);
   await expectGoodLayout(running, 'fleet-new');
   await willChoose(running.app, table);
-  await hands.agree('Choose the folder');
+  await hands.press('Choose the folder');
   await says(running, /^Invite your customers/);
   await bilingualPicture(running, 'fleet-empty');
   await willSaveTo(running.app, template);
@@ -134,14 +135,17 @@ test('the viewer lays one series of the chosen machines over each other, and exp
   await openTab('Machines');
 });
 
-test('Shares, Purchases and Home list only the fleet, and the search also finds its machines', async () => {
+test('Fleets and Home list only the fleet, Shares and Purchases nothing, and the search also finds its machines', async () => {
   const { window } = running;
-  await hands.open('Shares');
-  await window.locator('[data-empty-state]').waitFor();
-  await hands.open('Purchases');
+  for (const name of ['Shares', 'Purchases']) {
+    await hands.open(name);
+    await window.getByRole('heading', { name, level: 1 }).waitFor();
+    await window.locator('[data-empty-state]').waitFor();
+  }
+  await hands.open('Fleets');
   await hands.row(/3 machines/).waitFor();
-  expect(await titlesIn('Purchases')).toEqual(['Presses 50/60']);
-  await bilingualPicture(running, 'fleet-purchases');
+  expect(await titlesIn('Fleets')).toEqual(['Presses 50/60']);
+  await bilingualPicture(running, 'fleet-list');
   await hands.open('Home');
   await expect.poll(() => window.getByRole('region', { name: 'Data flow' }).getByRole('listitem').count(), patience).toBe(1);
   await bilingualPicture(running, 'fleet-home');
@@ -217,7 +221,10 @@ test('dissolving a fleet keeps its subscriptions, and its template can create a 
   const { app, window } = running;
   await hands.pick(MENU, 'Dissolve the fleet');
   await hands.agree('Dissolve the fleet');
+  await says(running, 'No fleets yet');
+  await hands.open('Purchases');
   await hands.row(/Press 1 Subscription/).waitFor();
+  await hands.open('Fleets');
   await hands.press('New fleet');
   await hands.type({ Name: 'Again' });
   await hands.select('Columns and conditions from', 'A template’s file');
@@ -225,12 +232,12 @@ test('dissolving a fleet keeps its subscriptions, and its template can create a 
   writeFileSync(foreign, '{}');
   await willChoose(app, foreign);
   await hands.press('Choose the file');
-  await window.getByRole('dialog').getByRole('alert').waitFor();
+  await window.getByRole('main').getByRole('alert').waitFor();
   await willChoose(app, template);
   await hands.press('Choose the file');
-  await window.getByRole('dialog').getByText('Presses 50/60').waitFor();
+  await window.getByRole('main').getByText('Presses 50/60').waitFor();
   await willChoose(app, newFolder());
-  await hands.agree('Choose the folder');
+  await hands.press('Choose the folder');
   await openTab('Table and template');
   await says(running, /^Oil.*°C.*: 0 to 120$/);
 });
@@ -252,7 +259,7 @@ test('a free share of a template’s feed needs consent to its conditions, and a
   await says(running, 'Send the invitation');
 
   await hands.become('Carl');
-  await hands.open('Purchases');
+  await hands.open('Fleets');
   await hands.choose(/Again/);
   await hands.press('Add a machine');
   await hands.type({ Name: 'SN-4' });
@@ -275,7 +282,7 @@ test('a free share of a template’s feed needs consent to its conditions, and a
   await says(running, /^Only you and Carl can read this\. But the operator can read the readings that you also upload .*"Press 1"/);
 
   await hands.become('Carl');
-  await hands.open('Purchases');
+  await hands.open('Fleets');
   await hands.choose(/Again/);
   await hands.row(/SN-4.*Only the partners/).waitFor(patience);
   await expectGoodLayout(running, 'fleet-sealed');

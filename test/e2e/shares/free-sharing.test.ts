@@ -135,6 +135,7 @@ test("the owner of free shares sees no text about money, and sees the partner's 
   expect(screens).toEqual([
     'Home',
     'Shares',
+    'Fleets',
     'My data',
     'Feeds',
     'Requests',

@@ -104,15 +104,15 @@ afterAll(() => Promise.all([maker.close(), customer.close()]));
 test('a maker creates a fleet from a template, and invites a list of customers with admissions', async () => {
   const { app, window } = maker;
   const { open, press, type, select, agree } = handsAt(window);
-  await open('Purchases');
+  await open('Fleets');
   await press('New fleet');
   await type({ Name: fleet.name });
   await select('Columns and conditions from', 'A template’s file');
   await choose(maker, 'presses.json', templateText(template));
   await press('Choose the file');
-  await window.getByRole('dialog').getByText(fleet.name).waitFor();
+  await window.getByRole('main').getByText(fleet.name).waitFor();
   await willChoose(app, newFolder());
-  await agree('Choose the folder');
+  await press('Choose the folder');
   await openTab(maker, 'Table and template');
   await press('Add the check columns');
   await picture(maker, 'invited-check-columns');
@@ -325,16 +325,18 @@ test('the customer accepts or declines the new column for each machine, pauses, 
   await press('Do not send');
   await row(/press2.*Paused/).waitFor();
   await open('Shares');
+  await window.locator('[data-empty-state]').waitFor();
+  await open('Fleets');
   await row(/Presses.*Fleet of Maker GmbH/).waitFor();
   expect(await row(/press\d/).count()).toBe(0);
-  await picture(customer, 'invited-shares');
+  await picture(customer, 'invited-list');
 });
 
 test('a feed offers to fill an empty column and resumes without its paused periods, and a template asks about kelvins', async () => {
   const { window } = customer;
   const { open, press, pick, agree, choose: openRow } = handsAt(window);
-  await open('Feeds');
-  await openRow(/press2/, 'Feeds');
+  await openRow(/Presses/);
+  await openRow(/press2/);
   await pick('More for this feed', 'Fill an empty column');
   await match('Speed', 'press2.speed');
   await picture(customer, 'invited-fill');
@@ -373,7 +375,7 @@ test('a gateway counts as a second use of the invitation until the app signs it,
   await expectGoodLayout(maker, 'invited-second-use');
 
   await supplied();
-  await open('Shares');
+  await open('Fleets');
   await openRow(/Presses/);
   await sees(customer, /^Somebody else has tried to accept your invitation/);
   const signed = join(folder, 'hall.vouchsafe-invitation');
@@ -433,10 +435,10 @@ test('the maker readmits a machine, and withdraws and reissues invitations; the 
 
   const hands = handsAt(customer.window);
   expect(await supplied()).toMatchObject({ state: 'withdrawn', machines: [{ state: 'ended' }, { state: 'ended' }] });
-  await hands.open('Shares');
+  await hands.open('Fleets');
   await hands.choose(/Presses.*Withdrawn/);
   await picture(customer, 'invited-withdrawn');
-  await hands.open('Shares');
+  await hands.open('Fleets');
   await willChoose(customer.app, acmeFile);
   await hands.press('Open an invitation');
   await sees(customer, /^Accepting does not send any readings yet/);
@@ -480,7 +482,7 @@ test("the operator raises an invited member's limit of pseudonyms", async () => 
 test('after a withdrawal, the maker revokes the customer', async () => {
   const { open, choose: chooseRow, pick, agree } = handsAt(maker.window);
   await expect.poll(acme, patience).toMatchObject({ state: 'bound' });
-  await open('Purchases');
+  await open('Fleets');
   await chooseRow(/Presses/);
   await openTab(maker, 'Customers');
   await pick('More for Acme', 'Withdraw');
