@@ -9,6 +9,7 @@ import { textFile } from '../../adapters/system/text-file.ts';
 import { licences } from '../../base/licences.ts';
 import { verbatim } from '../../base/sentence.ts';
 import { customerName } from '../../operations/invited-fleets.ts';
+import { networkTextOf } from '../../services/member/home/person-home.ts';
 import { type InvitedCustomer, inviteCustomers } from '../../services/member/program/customer-files.ts';
 import { nameKey } from '../../sharing/fleets/invitation.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../sharing/fleets/limits.ts';
@@ -44,10 +45,11 @@ export async function invite(typed: string, names: readonly string[], options: I
     const { name } = await call('fleet.get', { name: nameArgument(typed) });
     const from = options.sender === undefined ? statedName.safeParse((await call('identity.stored', {})).realName).data : sender;
     if (networkHome !== undefined) await warnOfAddress(networkHome);
+    const networkText = await networkTextOf({ home });
     const invitations: InvitedCustomer[] = [];
 
     await withNodeAdmissions(options, async (node) => {
-      const inviting = { call, node, admits: true, request: { name, machinesMax, terms, again }, folder, from, days };
+      const inviting = { call, node, admits: true, request: { name, machinesMax, terms, again }, networkText, folder, from, days };
       for await (const { written, isReissued } of inviteCustomers(inviting, invitees)) {
         invitations.push(written);
         addResult('fleet invite', { code: written.code, invitations });

@@ -3,17 +3,22 @@
  * An invitation can carry an admission, a secret with which the customer joins the network without waiting for approval.
  * Invariant: that secret goes only from the operator's process to the profile's background process (the delegate), which writes the file.
  */
+import { join } from 'node:path';
 import { verbatim } from '../../../core/base/sentence.ts';
 import type { Call } from '../../../core/services/member/work/member-context.ts';
 import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
+import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
+import { readNetworkText } from '../networks/network-files.ts';
 import type { Networks } from '../networks/networks.ts';
+import { delegateHome } from '../profiles/delegate-key.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
 
 interface Ports {
+  readonly appFolders: Pick<UserFolders, 'profile'>;
   readonly installation: Pick<Installation, 'profile'>;
   readonly services: Pick<Services, 'call'>;
   readonly networks: Pick<Networks, 'operatorOf'>;
@@ -23,7 +28,7 @@ interface Ports {
 
 /** Asks for a folder, and writes the invitations there. Returns null if the user cancels. */
 export async function inviteAll(
-  { installation, services, networks, delegates, dialogs }: Ports,
+  { appFolders, installation, services, networks, delegates, dialogs }: Ports,
   profile: string,
   { customers, from, admits, ...request }: RequestOf<'customer.inviteAll'>,
   { signal, onProgress }: CallContext,
@@ -36,10 +41,11 @@ export async function inviteAll(
   const { networkId } = installation.profile(profile);
   const operator = networkId === null ? null : await networks.operatorOf(networkId);
   const node = operator === null ? null : await nodeAdmissions((name, value) => services.call(operator, name, value));
+  const networkText = await readNetworkText(join(delegateHome(appFolders.profile(profile)), 'network.json'));
 
   const invitations = [];
   const invitees = customers.map((invitee) => ({ invitee }));
-  for await (const { written } of inviteCustomers({ call, node, admits, request, folder, from }, invitees)) {
+  for await (const { written } of inviteCustomers({ call, node, admits, request, networkText, folder, from }, invitees)) {
     const { customer, code, path, isNew } = written;
     invitations.push({ customer, code, path, isNew });
     if (path !== null) dialogs.noteSaved(path);

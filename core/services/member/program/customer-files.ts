@@ -19,6 +19,7 @@ import { type FleetInvitation, fleetInvitationIn, invitationIdOf, makerCode, nam
 import type { Admission } from '../../../sharing/membership/admission.ts';
 import { admissionIdOf, admissionKeyOf } from '../../../sharing/membership/admission-proof.ts';
 import { invitationFileName } from '../../../sharing/membership/joining-file.ts';
+import { readNetworkFile } from '../../../sharing/network/network-file.ts';
 import type { Call } from '../work/member-context.ts';
 
 export type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
@@ -49,6 +50,8 @@ interface InviteContext {
   readonly admits: boolean;
   /** The settings that are the same for every customer. */
   readonly request: Omit<RequestOf<'customer.invite'>, 'customer'>;
+  /** The text of the maker's current network file. */
+  readonly networkText: string;
   readonly folder: string;
   readonly from: string | undefined;
   readonly days?: number | undefined;
@@ -76,12 +79,19 @@ async function writeInvitationFile(context: InviteContext, view: CustomerView, {
   const { path, found } = await chooseFile(context, view);
   const node = context.admits && view.state === 'invited' ? context.node : null;
   const hasAdmission = found?.admission !== undefined && node?.isGood(admissionIdOf(admissionKeyOf(found.admission)));
-  if (found !== null && invitationIdOf(found.fleet) === view.invitationId && (hasAdmission || node === null))
-    return { ...view, path, isNew: false };
+  const isCurrent = found !== null && invitationIdOf(found.fleet) === view.invitationId && !hasMoved(found.network, context.networkText);
+  if (isCurrent && (hasAdmission || node === null)) return { ...view, path, isNew: false };
 
   await node?.withdrawIfOpen(view.admissionId);
   const admission = await node?.admit({ invitee: view.customer, startingCoins, days });
   return { ...(await call('customer.save', { name: request.name, customer: view.customer, path, from, admission })), isNew: true };
+}
+
+/** Whether the network has left all addresses of an earlier network file, so that a newcomer cannot join with that file. */
+function hasMoved(earlierText: string, currentText: string): boolean {
+  if (earlierText === currentText) return false;
+  const current = readNetworkFile(currentText).network.chain.rpcUrls;
+  return !readNetworkFile(earlierText).network.chain.rpcUrls.some((url) => current.includes(url));
 }
 
 /**
