@@ -1,6 +1,7 @@
 /** Drafts the columns of a fleet's template from an example file of one machine's readings, which the import has inspected. */
 import { say } from '../base/sentence.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
+import { titleWithoutUnit } from '../dataset/units/titles.ts';
 import { invalidTemplate } from '../sharing/listings/template.ts';
 import { type DraftColumn, guessKind } from '../sharing/listings/template-draft.ts';
 import type { ContentView } from './tables.ts';
@@ -9,7 +10,12 @@ import type { ContentView } from './tables.ts';
 export function columnsOfExample({ columns }: Pick<ContentView, 'columns'>): DraftColumn[] {
   const drafted = columns.filter(({ type }) => type !== 'time').map(draftColumn);
   if (drafted.length === 0) throw invalidTemplate(say`The example has no column of readings.`, say`Choose another file.`);
-  return drafted;
+  // A template states the unit separately. It stays in the title only where it tells two columns apart.
+  const bare = drafted.map(({ title, unit }) => (unit !== '' && titleWithoutUnit(title)) || title);
+  return drafted.map((column, index) => {
+    const title = bare[index] as string;
+    return bare.indexOf(title) === bare.lastIndexOf(title) ? { ...column, title } : column;
+  });
 }
 
 function draftColumn({ name, unit, type }: ContentView['columns'][number]): DraftColumn {
