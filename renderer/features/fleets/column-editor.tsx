@@ -50,7 +50,7 @@ export function ColumnEditor({ columns, onChange, ...form }: EditorProps) {
         <fieldset key={column.key} className={styles.column} aria-label={t('column', { number: index + 1 })}>
           <ColumnFields column={column} isFirst={index === 0} isSubmitted={form.isSubmitted} onChange={change} />
           {index < columns.length - 1 && (
-            <Row justify="between" align="start">
+            <Row justify="between">
               <ColumnOptions column={column} hasIntervals={form.hasIntervals} onChange={change} />
               <IconButton label={t('remove', { number: index + 1 })} icon={<Trash2 />} onPress={() => remove(column)} />
             </Row>
@@ -96,7 +96,7 @@ function ColumnFields({
   };
   return (
     <div className={styles.fields}>
-      <div className={styles.wide}>
+      <div className={styles.title}>
         <TextField
           label={ofFleets('column.title')}
           value={column.title}
@@ -114,15 +114,17 @@ function ColumnFields({
         help={!isText && column.guessed?.includes('unit') ? t('guessed') : undefined}
         maxLength={100}
       />
-      <div className={styles.wide}>
+      <div className={styles.kind}>
         <KindField
           value={kind}
           onChange={(chosen) => onChange({ ...column, kind: chosen, guessed: guessedBut('kind') })}
           help={isKindGuessed ? t('guessed') : undefined}
         />
       </div>
-      {limitField('low', column.high)}
-      {limitField('high', column.low)}
+      <div className={styles.limits}>
+        {limitField('low', column.high)}
+        {limitField('high', column.low)}
+      </div>
     </div>
   );
 }

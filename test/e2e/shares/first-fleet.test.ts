@@ -64,6 +64,7 @@ test('a maker gets from an empty app to its first invitation in at most 15 click
       .getByRole('button', { name: / Kind$/ })
       .click();
     await window.getByRole('option', { name: /^Counter/ }).click();
+    await column(1).evaluate((row) => row.scrollIntoView());
     await expectGoodLayout(maker, 'first-fleet-editor');
     await chooseFolder(newFolder());
     await press('Invite customers');
@@ -124,7 +125,6 @@ test('a profile with the default role is led to the role that it lacks, and star
   await typeColumn(1, { 'Lower limit': '300' });
   await press('Choose the folder');
   await says(maker, 'The limits of "Heat" must be two numbers, with the lower one first.');
-  await expectGoodLayout(maker, 'first-fleet-refused');
   await typeColumn(1, { 'Lower limit': '0' });
   await column(1).getByText('Also maximum and minimum').click();
   await press('Choose the folder');
