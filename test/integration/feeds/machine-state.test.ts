@@ -19,7 +19,7 @@ const received = async () => (await fleet.maker.cli('fleet', 'show', 'presses'))
 
 function writeReadings(name: string, heat: number, times: readonly Date[]): void {
   const rows = times.map((time) => `${time.toISOString()},${heat}\n`);
-  writeFileSync(fleet.scene.at('exports', name), `time,heat [°C]\n${rows.join('')}`);
+  writeFileSync(fleet.scene.at('exports', name), `time,heat\n${rows.join('')}`);
 }
 
 /** Waits until each command has the state in its JSON, and then checks the word that it prints. */
@@ -28,11 +28,11 @@ async function expectViews(person: Person, commands: readonly [string, ...string
     /"machineState":\{"state":"(.*?)"/.exec(JSON.stringify(await person.cli(...command.split(' '))))?.[1];
   await expect.poll(() => stateIn(commands[0]), patiently).toBe(state);
   for (const command of commands) {
-    expect(await stateIn(command), command).toBe(state);
+    expect.soft(await stateIn(command), command).toBe(state);
     // A share prints an error that blocks it instead of the word.
     if (command === 'share list') continue;
     const { output } = await person.run(...command.split(' '));
-    expect(output, command).toMatch(new RegExp(`(  |press1": )${english(machineStateLabels[state]).toLowerCase()}`));
+    expect.soft(output, command).toMatch(new RegExp(`(  |press1": )${english(machineStateLabels[state]).toLowerCase()}`));
   }
 }
 
@@ -46,13 +46,14 @@ async function expectMaker(state: State, counts: { working: number; troubled: nu
 beforeAll(async () => {
   fleet = await startChannelFleet();
   mkdirSync(fleet.scene.at('exports'));
-  writeReadings('past.csv', 20.5, [hourStart(0), hourStart(1), new Date(Date.now() - 5000)]);
+  writeReadings('past.csv', 20.5, [hourStart(0), hourStart(1)]);
+  writeReadings('now.csv', 20.5, [new Date(Date.now() - 6000), new Date(Date.now() - 5000)]);
   await fleet.customer.cli('source', 'add', 'files', fleet.scene.at('exports'));
 });
 afterAll(() => fleet.scene.end());
 
 test('a machine is joining until its maker has added it', async () => {
-  await expect.poll(() => fleet.customer.cli('source', 'list'), patiently).toContainEqual(expect.objectContaining({ readings: 3 }));
+  await expect.poll(() => fleet.customer.cli('source', 'list'), patiently).toContainEqual(expect.objectContaining({ readings: 4 }));
   await fleet.maker.stop();
   const choice = ['--source', 'files', '--machine', 'press1', '--columns', 'heat=heat', '--unit', 'heat=°C'];
   const { machines } = await fleet.customer.cli('fleet', 'supply', 'presses', ...choice, '--past', '--yes');

@@ -66,7 +66,8 @@ export function receivedMachineState({ health, hasSubscription, status, alarms, 
   if (!hasSubscription && health.cause === 'waiting') return describe('joining', health);
   // The customer's side can explain an overdue delivery, but no other reason to stop.
   if (health.state === 'stopped' && health.cause !== 'overdue' && health.cause !== 'not-running') return ofDeliveries;
-  if (status?.state === 'unreachable') return describe('no-contact', status);
+  // A customer may switch its computer off outside the working hours.
+  if (status?.state === 'unreachable' && health.cause !== 'off-hours') return describe('no-contact', status);
   if (status?.state === 'paused' || status?.state === 'source-broken' || status?.state === 'silent') return describe(status.state, status);
 
   const lostContact = alarms.find(({ kind, endMs }) => kind === 'contact' && endMs === null);
@@ -78,7 +79,7 @@ export function receivedMachineState({ health, hasSubscription, status, alarms, 
   if (missingPeriod !== null) return describe('incomplete', { why: missingPeriod });
   if (excursions[0] !== undefined)
     return describe('was-out-of-range', { why: excursions[0].text, remedy: say`Acknowledge the alarm when you have dealt with it.` });
-  return status === null || status.state === 'running' ? ofDeliveries : describe(status.state, status);
+  return status === null || status.state === 'running' || status.state === 'unreachable' ? ofDeliveries : describe(status.state, status);
 }
 
 export interface SuppliedMachineFacts extends Pick<SuppliedMachineView, 'state' | 'hasJoined' | 'refusal' | 'asksForRecords' | 'delivery'> {

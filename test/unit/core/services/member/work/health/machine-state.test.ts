@@ -22,6 +22,7 @@ test.each<[string, Partial<ReceivedMachineFacts>, string]>([
   ['lost contact before an old value', { alarms: [hot, { ...hot, kind: 'contact' }] }, 'no-contact'],
   ['an ended alarm until it is acknowledged', { alarms: [{ ...hot, endMs: 1 }] }, 'was-out-of-range'],
   ['a machine that is back in contact', { alarms: [{ ...hot, kind: 'contact', endMs: 1 }] }, 'working'],
+  ['a computer that is off at night', { health: { ...flowing, cause: 'off-hours' }, status: { state: 'unreachable', why } }, 'off-hours'],
   ['a missing period while later ones arrive', { missingPeriod: why }, 'incomplete'],
   ['no green without a recent status', { status: { state: 'unknown', why } }, 'unknown'],
 ])('the maker sees %s', (_, facts, state) => {
