@@ -44,7 +44,7 @@ export const activityView = eventView.extend({
   /** The feed whose period or key is traded. */
   listingId: id32.exactOptional(),
   /** The start of the traded period. */
-  periodStartMs: z.int().exactOptional(),
+  periodFromMs: z.int().exactOptional(),
   /** The published description of the request that the event concerns. */
   words: requirementDescriptionView.nullable(),
   datasetName: line(200).nullable(),

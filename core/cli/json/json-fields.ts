@@ -520,7 +520,7 @@ const declarations = {
   'history list': list(
     {
       ...timedEvent,
-      ...pick(activityView, 'step', 'offerId', 'requestId', 'datasetId', 'periodStartMs', 'isKeyTrade'),
+      ...pick(activityView, 'step', 'offerId', 'requestId', 'datasetId', 'periodFromMs', 'isKeyTrade'),
       machine: textOrNull,
       title: textOrNull,
       other: flat(object({ address: named('other', text) }).nullable()),

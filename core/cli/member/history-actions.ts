@@ -92,7 +92,7 @@ function historyLine(item: ActivityView & { readonly machine: string | null }, n
     step.padEnd(16),
     offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`,
     title && `"${title}"`,
-    item.periodStartMs !== undefined && `period from ${formatMs(item.periodStartMs)}`,
+    item.periodFromMs !== undefined && `period from ${formatMs(item.periodFromMs)}`,
     item.isKeyTrade && 'a key, no readings',
     other && names.privateLabel(other.address) && `with ${names.label(other.address)}`,
     isFree ? 'free' : moved && `${moved.how} ${roundedCoins(moved.wei)} coins`,

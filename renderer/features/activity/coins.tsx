@@ -51,10 +51,10 @@ export function useEventDescription(): (event: ActivityView) => readonly [subjec
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
   const supplies = useSupplies().all;
-  return ({ words, datasetName, other, moved, isFree, listingId, periodStartMs }) => [
+  return ({ words, datasetName, other, moved, isFree, listingId, periodFromMs }) => [
     [
       suppliedMachineName(supplies, listingId) ?? (words && titleOf(words)),
-      periodStartMs !== undefined && t('period', { time: formatTime(periodStartMs, language) }),
+      periodFromMs !== undefined && t('period', { time: formatTime(periodFromMs, language) }),
       datasetName,
       other && nameOf(other.address, other.role),
     ]

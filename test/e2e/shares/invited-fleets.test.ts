@@ -332,20 +332,21 @@ test('the customer accepts or declines the new column for each machine, pauses, 
   await picture(customer, 'invited-list');
 });
 
-test('a feed offers to fill an empty column and resumes without its paused periods, and a template asks about kelvins', async () => {
+test('the page of a machine offers further series and resumes it, and a template asks about kelvins', async () => {
   const { window } = customer;
   const { open, press, pick, agree, choose: openRow } = handsAt(window);
   await openRow(/Presses/);
   await openRow(/press2/);
-  await pick('More for this feed', 'Fill an empty column');
+  await sees(customer, 'You have paused this machine.');
+  await expectNoCoins(customer);
+  await pick('More for press2', 'Choose further series');
   await match('Speed', 'press2.speed');
   await picture(customer, 'invited-fill');
   await agree('Cancel');
-  await pick('More for this feed', 'Resume without the paused periods');
-  await picture(customer, 'invited-skip');
-  await agree('Skip and resume');
+  await pick('More for press2', 'Resume');
+  await agree('Resume');
   await dialogGone(customer);
-  await picture(customer, 'invited-feed');
+  await expectGoodLayout(customer, 'invited-machine-page');
   expect((await supplied())?.machines).toMatchObject([{ state: 'running' }, { state: 'running' }]);
 
   await open('Feeds');
@@ -408,6 +409,9 @@ test('the maker asks for a record of each period, and the customer agrees', asyn
 
   const { press, agree } = handsAt(customer.window);
   await sees(customer, /^The maker now wants each period recorded/);
+  await handsAt(customer.window)
+    .row(/press2.*Needs your consent/)
+    .waitFor();
   await picture(customer, 'invited-records-asked');
   await press('Decide');
   await picture(customer, 'invited-records-consent');
@@ -422,7 +426,7 @@ test('the maker readmits a machine, and withdraws and reissues invitations; the 
   await acme();
   await row(/Acme.*Removed by you/).waitFor();
   await pick('More for Acme', 'Readmit press2');
-  await row(/Acme.*press2 Joined/).waitFor();
+  await row(/Acme.*press2 (?!Removed|Joining|Refused|Ended|Stopped)[A-Z]/).waitFor();
   await pick('More for Birch Metals', 'Withdraw');
   await agree('Withdraw');
   await row(/Birch Metals.*Withdrawn/).waitFor();

@@ -32,7 +32,8 @@ async function expectViews(person: Person, commands: readonly [string, ...string
     // A share prints an error that blocks it instead of the word.
     if (command === 'share list') continue;
     const { output } = await person.run(...command.split(' '));
-    expect.soft(output, command).toMatch(new RegExp(`(  |press1": )${english(machineStateLabels[state]).toLowerCase()}`));
+    const lead = command === 'status' ? 'machine ".*": ' : '  ';
+    expect.soft(output, command).toMatch(new RegExp(lead + english(machineStateLabels[state]).toLowerCase()));
   }
 }
 
@@ -95,8 +96,8 @@ test('a machine needs consent to recorded periods, and the history tells its key
   writeReadings('late.csv', 21.5, [hourStart(2), hourStart(3)]);
   const history = () => fleet.customer.cli('history', 'list', '--search', 'Ended.paid');
   const paid = (fields: object) => expect.objectContaining({ machine: 'press1', ...fields });
-  const periodStart = expect.stringContaining(hourStart(2).toISOString().slice(0, 16));
-  await expect.poll(history, patiently).toContainEqual(paid({ periodStart }));
+  const periodFrom = expect.stringContaining(hourStart(2).toISOString().slice(0, 16));
+  await expect.poll(history, patiently).toContainEqual(paid({ periodFrom }));
   expect((await history()).at(-1)).toEqual(paid({ isKeyTrade: true }));
 });
 

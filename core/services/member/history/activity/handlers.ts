@@ -147,14 +147,14 @@ async function activityView(member: MemberContext, event: EventView, older: read
 
 /** Says what a trade of a feed delivers: a period, or the key of a channel. */
 function describeFeedTrade({ openHome }: MemberContext, offerId: string) {
-  return openHome.index.read((tables): Pick<ActivityView, 'listingId' | 'periodStartMs' | 'isKeyTrade'> => {
+  return openHome.index.read((tables): Pick<ActivityView, 'listingId' | 'periodFromMs' | 'isKeyTrade'> => {
     const offer = tables.offer(BigInt(offerId));
     const order = offer && orderIn(tables.request(offer.requestId)?.words ?? '');
     if (offer === undefined || !order?.subscription) return {};
     const delivery = deliveryIn(offer.words);
     if (delivery === null) return order.channel === undefined ? {} : { listingId: order.listing, isKeyTrade: true };
     // Another member may have written the offer, so its time need not be a date.
-    return Number.isNaN(new Date(delivery.from).getTime()) ? {} : { listingId: order.listing, periodStartMs: delivery.from };
+    return Number.isNaN(new Date(delivery.from).getTime()) ? {} : { listingId: order.listing, periodFromMs: delivery.from };
   });
 }
 

@@ -126,11 +126,11 @@ async function readFeedFacts(ports: FeedPorts, feed: Feed) {
 
 /** Returns when the next period closes that is neither paused nor outside the working hours. */
 function nextDeliveryMs(feed: Feed, nowMs: number): number | null {
-  const { cadence, firstPeriod, waitMs } = feed.stored;
-  const first = Math.max(firstPeriod, periodAt(cadence, nowMs - waitMs));
+  const { cadence, firstPeriod, graceMs } = feed.stored;
+  const first = Math.max(firstPeriod, periodAt(cadence, nowMs - graceMs));
   for (let period = first; period < first + PERIODS_AHEAD; period++) {
     const range = periodRange(cadence, period);
-    if (!feed.closed.has(period) && !feed.isSkipped(period) && !isOff(feed.calendar, range)) return range.toMs + waitMs;
+    if (!feed.closed.has(period) && !feed.isSkipped(period) && !isOff(feed.calendar, range)) return range.toMs + graceMs;
   }
   return null;
 }
