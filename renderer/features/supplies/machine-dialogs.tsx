@@ -67,13 +67,15 @@ function useMatching(machine: MachineRef, template: Template, declined: readonly
     ({ title = '', series, unit, isDifference }): MatchedColumn => ({ title, series, unit, isDifference }),
   );
   const { source } = machine;
+  // A fixed column keeps its field if its stored choice cannot be repeated, because the user could not finish otherwise.
+  const hidden = columns.filter((column) => fixed.includes(column.title) && matchedColumns([column], [suggesting.data?.get(column.title)]));
   const fields = (
     <>
       <TemplateMatches
         key={source}
         source={source}
         template={template}
-        fixed={fixed}
+        fixed={hidden.map(({ title }) => title)}
         matches={matches}
         onChange={change}
         suggests={false}

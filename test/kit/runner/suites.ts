@@ -12,6 +12,7 @@ const endToEnd = ['test/e2e/**/*.test.ts'];
 export const linuxTools = [
   'test/**/*-linux.test.ts',
   'test/integration/*/{headless,node-founding,proxy-script,rpc-for-others,shell-command}.test.ts',
+  'test/integration/feeds/template-extremes.long.test.ts',
   'test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,run,test-user}.test.ts',
   'test/unit/core/adapters/system/core-files.test.ts',
 ];
