@@ -174,6 +174,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
   const format = useShareFormat();
   const seal = useSealFacts();
   const facts = useSupplyFacts();
+  const filled = supply.template.columns.filter((_, index) => matches[index]?.series);
   const downloadFacts = useDownloadFacts(supply);
   const describeSentData = useSentSeriesFact();
   return (
@@ -190,7 +191,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
           facts.stop,
           { label: t('time'), value: format.time(plan) },
           { label: t('price'), value: format.price(plan) },
-          ...facts.rhythm(supply),
+          ...facts.rhythm({ ...supply, template: { ...supply.template, columns: filled } }),
           ...downloadFacts,
           facts.terms(supply),
           { label: t('public'), value: <Lines lines={plan.becomesPublic.map(localize)} /> },
