@@ -199,9 +199,9 @@ function useMachineEntries(fleets: readonly { readonly name: string }[]) {
   });
   const loaded = results.flatMap(({ data }) => data ?? []);
   const collected = loaded.flatMap((fleet) =>
-    fleet.machines.map(({ name, customer, subscriptionId }) => ({
-      label: name,
-      detail: customer === null ? fleet.name : `${fleet.name} · ${customer}`,
+    fleet.machines.map(({ name, displayName, serialNumber, customer, subscriptionId }) => ({
+      label: displayName,
+      detail: [fleet.name, displayName === name ? customer : name, serialNumber].filter(Boolean).join(' · '),
       icon: Cog,
       to: subscriptionId === null ? fleetRoute(fleet.name) : fleetMachineRoute(fleet.name, name),
     })),
