@@ -34,7 +34,10 @@ export function useDecisionsDue(trader: ProfileView | null): Readonly<Record<str
   ).length;
   return {
     datasets: asking(listings.flatMap(({ buyers }) => buyers)),
-    feeds: troubled.length - subscriptions + asking(feeds.flatMap(({ state, subscribers }) => (state === 'ended' ? [] : subscribers))),
+    feeds:
+      troubled.length -
+      subscriptions +
+      asking(feeds.flatMap(({ state, machineState, subscribers }) => (state === 'ended' || machineState !== null ? [] : subscribers))),
     received: subscriptions,
     fleets: machines + fleets.filter(({ stateCounts }) => stateCounts.troubled > 0).length,
   };
