@@ -98,7 +98,7 @@ export async function templateColumns(
 async function askForExtremes(series: string, extremes: readonly TemplateColumn[]): Promise<boolean> {
   const titles = extremes.map(({ title }) => `"${title}"`).join(' and ');
   for (;;) {
-    const answer = await ask(`Also send the peaks of ${series} within each row, as ${titles}? Press Enter for yes, or type no.`);
+    const answer = await ask(`Also send the highest and lowest values of ${series}, as ${titles}? Press Enter for yes, or type no.`);
     if (answer === null || /^(no?|-)$/i.test(answer)) return false;
     if (/^(y|yes)?$/i.test(answer)) return true;
   }

@@ -11,7 +11,7 @@ import type { RequestOf } from '../../operations/table.ts';
 import type { Call } from '../../services/member/work/member-context.ts';
 import { describeRule } from '../../sharing/fleets/consent.ts';
 import { contentOf, type Template, type TemplateColumn } from '../../sharing/listings/template.ts';
-import { measurementOf } from '../../sharing/listings/template-extremes.ts';
+import { extremesOf, measurementOf } from '../../sharing/listings/template-extremes.ts';
 import { parseColumns } from '../feeds/feed-options.ts';
 import { type MatchOptions, templateColumns } from '../feeds/template-columns.ts';
 import { canAsk, confirms } from '../input/questions.ts';
@@ -55,7 +55,11 @@ export async function matchMachine(
     } else if (own?.series && own.series === ofMeasurement?.series) {
       // If the measurement is still to be chosen, its extremes follow that choice instead of the suggestion.
       if (!isAskedTogether) suggested.push(own);
-    } else if (own && !given.some(({ series }) => series === own.series)) suggested.push(own);
+    } else if (own !== undefined) {
+      const extremes = extremesOf(template, column).map(({ title }) => title);
+      const isTaken = given.some(({ series, title = series }) => series === own.series && !extremes.includes(title));
+      if (!isTaken) suggested.push(own);
+    }
   }
   const carried = suggested.filter(({ origin }) => origin === 'earlier');
   const answered = [...carried, ...inherited];
