@@ -68,6 +68,9 @@ async function setUp(ports: Ports, { maker, owner, folder }: Record<'maker' | 'o
   const callMaker = connect(await delegates.of(maker));
   const callOwner = connect(await delegates.of(owner));
   const callOwnerVault = connect(await profiles.startVault(owner));
+  // Both plants have the owner's address. Without a name of its own, that address would appear everywhere as the first plant.
+  const { delegate: address, name: ownerName } = installation.profile(owner);
+  await services.call(await profiles.startVault(maker), 'person.name', { address, name: ownerName, ofShare: true });
   await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
   await callMaker('fleet.create', { name, template: templateText(template), path: join(folder, 'table') });
   await services.call(await delegates.of(owner), 'startSamplePresses', {}, silent);

@@ -1,4 +1,4 @@
-/** Invents the readings of the presses in the sample's fleet. One press overheats once, a minute after the user has asked for the fleet. */
+/** Invents the readings of the presses in the sample's fleet. One press overheats once, just after the user has asked for the fleet. */
 import { sampleFleet } from '../../views.ts';
 import type { Simulation } from './simulated-source.ts';
 
@@ -11,7 +11,7 @@ const presses = sampleFleet.customers.flatMap(({ machines }) => machines);
 
 /** Returns a value between -1 and 1 that drifts like a sensor's. Each `seed` gives another curve. */
 function drift(minute: number, seed: number): number {
-  return 0.6 * Math.sin(minute / 9 + 2 * seed) + 0.3 * Math.sin(minute / 2.3 + 5 * seed) + 0.1 * Math.sin(7 * minute + seed);
+  return 0.7 * Math.sin(minute / 70 + 2 * seed) + 0.2 * Math.sin(minute / 13 + 5 * seed) + 0.1 * Math.sin(7 * minute + seed);
 }
 
 /** `minute` counts from the moment at which the hot press reaches its limit. */
@@ -27,7 +27,7 @@ export const samplePresses: Simulation = {
   name: sampleFleet.source,
   historyStartMs: (nowMs) => nowMs - HISTORY_MS,
   async open(firstMs) {
-    const hotFromMs = firstMs + HISTORY_MS + MINUTE_MS;
+    const hotFromMs = firstMs + HISTORY_MS + MINUTE_MS / 2;
     return (atMs) => presses.map((press, index) => `${describeReadings(press, index, (atMs - hotFromMs) / MINUTE_MS)} ${atMs}`).join('\n');
   },
 };

@@ -51,7 +51,7 @@ export function LimitsDialog({ fleet, machine, onClose }: LimitsProps) {
             {isOwn && (
               <Row>
                 <Button size="small" onPress={() => edit(column, null)}>
-                  {t(`limits.${scope}.reset`)}
+                  {t(`limits.${scope}.reset`, { column })}
                 </Button>
               </Row>
             )}

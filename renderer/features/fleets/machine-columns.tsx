@@ -2,7 +2,7 @@
 import type { FleetMachineView, FleetView } from '../../../core/operations/fleets.ts';
 import type { InvitationView } from '../../../core/operations/shares.ts';
 import { isExtreme } from '../../../core/sharing/listings/template-extremes.ts';
-import { useTexts, useUsesCoins } from '../../app/texts.ts';
+import { useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { Amount, type DataColumn, PersonName, Text, TitleCell } from '../../ui/index.ts';
 import { ShareBadge } from '../shares/facts.tsx';
 import { Readers } from '../shares/readers.tsx';
@@ -77,16 +77,23 @@ function NameCell({ machine: { name, displayName, customer, owner, model, serial
 function StateCell({ machine }: { readonly machine: MachineRow }) {
   const t = useTexts('fleets');
   const ofMachines = useTexts('fleet-machines');
+  const localize = useLocalizedText();
   const { title } = useAlarmText();
-  const { invitation, alarms, code, readers, heldUpBy } = machine;
+  const { invitation, machineState, alarms, code, readers, heldUpBy } = machine;
   if (invitation !== undefined) return <ShareBadge share={invitation} />;
-  const [open, ...moreOpen] = alarms.filter(isOpen);
+  const [alarm, ...others] = machineState.state === 'was-out-of-range' ? alarms : alarms.filter(isOpen);
   return (
     <>
-      <MachineBadge state={machine.machineState} />
-      {open !== undefined && (
+      <MachineBadge state={machineState} />
+      {alarm !== undefined && (
         <Text size="small">
-          {moreOpen.length === 0 ? title(open) : ofMachines('alarm.more', { alarm: title(open), count: moreOpen.length })}
+          {others.length === 0 ? title(alarm) : ofMachines('alarm.more', { alarm: title(alarm), count: others.length })}
+        </Text>
+      )}
+      {/* The other states name their reason. */}
+      {machineState.state === 'stopped' && (
+        <Text size="small" tone="quiet">
+          {localize(machineState.why)}
         </Text>
       )}
       {heldUpBy !== null && (

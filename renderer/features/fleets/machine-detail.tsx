@@ -9,7 +9,7 @@ import type { FleetMachineView, FleetView } from '../../../core/operations/fleet
 import { isExtreme } from '../../../core/sharing/listings/template-extremes.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { fleetRoute } from '../../app/item-routes.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, DetailPane, ErrorPanel, Figures, Notice, Stack, type TabContent, Tabs, Text } from '../../ui/index.ts';
 import { REFRESH_MS } from '../shares/use-shares.ts';
 import { SubscriptionActions, SubscriptionFacts, SubscriptionNotices, SubscriptionPeriods } from '../subscriptions/subscription-detail.tsx';
@@ -40,6 +40,7 @@ export function MachineDetail({
   const t = useTexts('fleet-machines');
   const ofFleets = useTexts('fleets');
   const ofListings = useTexts('listings');
+  const localize = useLocalizedText();
   const [tab, setTab] = useState('readings');
   const { name, subscriptionId, machineState, alarms, heldUpBy } = machine;
   const result = useCall(
@@ -50,6 +51,8 @@ export function MachineDetail({
   const tasks = { saving: useTask('subscription.into'), exporting: useTask('subscription.export') };
   const subscribed = result.data && { subscription: result.data, ...tasks };
   const isExplainedByAlarms = alarms.length > 0 && (machineState.state === 'out-of-range' || machineState.state === 'was-out-of-range');
+  const obstacle = result.data?.obstacle;
+  const isExplainedByObstacle = obstacle && localize(machineState.why).includes(localize(obstacle.what));
   const details = (
     <Stack gap={5}>
       <MachineFacts machine={machine} />
@@ -82,8 +85,8 @@ export function MachineDetail({
       }
       onClose={onClose}
     >
-      <ErrorPanel error={error ?? result.error ?? result.data?.obstacle} compact />
-      {!isExplainedByAlarms && <MachineNotice state={machineState} />}
+      <ErrorPanel error={error ?? result.error ?? obstacle} compact />
+      {!isExplainedByAlarms && !isExplainedByObstacle && <MachineNotice state={machineState} />}
       {heldUpBy !== null && <Notice>{ofFleets('heldUp', { machine: heldUpBy })}</Notice>}
       {subscribed && <SubscriptionNotices {...subscribed} />}
       <Tabs label={ofFleets('machine')} selected={tab} onSelect={setTab} tabs={tabs} />

@@ -287,6 +287,7 @@ test('a free share of a template’s feed needs consent to its conditions, and a
   await hands.row(/SN-4.*Only the partners/).waitFor(patience);
   await expectGoodLayout(running, 'fleet-sealed');
   await hands.choose(/SN-4/);
+  await openTab('Details');
   await says(running, /^Only you, .* and the partners whom it confirms can read this/);
   await bilingualPicture(running, 'fleet-sealed-subscription');
 });

@@ -215,10 +215,15 @@ test('the maker sees the overheated hour, and adds a column', async () => {
   await row(/Acme.*Accepted.*press1.*Declined: Vibration/).waitFor();
   await expectGoodLayout(maker, 'invited-customers');
   await openTab(maker, 'Machines');
-  await row(/Acme\/press1.*Out of range.*150.*Converted: Oil from °F/).waitFor(patience);
+  await row(/Acme\/press1.*Was out of range.*Oil above 110 °C/).waitFor(patience);
   await sees(maker, '4 deliveries');
   await picture(maker, 'manual-fleet');
   await expectNoCoins(maker);
+  await row(/Acme\/press1/).click();
+  await sees(maker, /Worst value: 150 °C/);
+  await openTab(maker, 'Details');
+  await sees(maker, 'Oil from °F');
+  await press('Machine “Acme/press1” of the fleet “Presses”');
   await openTab(maker, 'Customers');
   await picture(maker, 'manual-invite');
   await openTab(maker, 'Readings');

@@ -1,13 +1,15 @@
 /** A visitor adds the sample's fleet, and follows its alarm as the maker. The tests build on each other. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
-import { launch, type RunningApp } from '../kit/app.ts';
+import { launch, newFolder, type RunningApp } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
 import { expectGoodLayout, patience, says } from '../kit/installations.ts';
 import { launchSample, unlockSample } from '../kit/sample-app.ts';
 import { answered, secretPage } from '../kit/secret-page.ts';
+import { willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
 import { bilingualPicture } from '../kit/window-checks.ts';
 
@@ -19,6 +21,16 @@ const readFleet = () => ask(running.window, 'fleet.get', { name: 'Sample presses
 const openTab = (name: string) => running.window.getByRole('tab', { name }).click();
 const dialogGone = () => running.window.getByRole('dialog').waitFor({ state: 'detached' });
 const alarmNotices = async () => (await shell.notices()).filter((notice) => notice.includes('Oil'));
+const backToFleet = () => hands.press('Machine “Leeds plant/press2” of the fleet “Sample presses”');
+
+async function exportView(name: string): Promise<string> {
+  const path = join(newFolder(), name);
+  await willSaveTo(running.app, path);
+  await hands.press('Export this view');
+  await running.window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+  await says(running, new RegExp(name));
+  return readFileSync(path, 'utf8');
+}
 
 async function attach(app: RunningApp): Promise<void> {
   running = app;
@@ -83,7 +95,7 @@ test('the maker acknowledges the alarm, changes a limit, and names the machine',
 
 test('the fleet is grouped by customer, and its limits leave a machine’s own alone', async () => {
   const { window } = running;
-  await hands.press('Machine “Leeds plant/press2” of the fleet “Sample presses”');
+  await backToFleet();
   await window.getByText('Group by customer').click();
   const titles = window.getByRole('grid', { name: 'Machines' }).locator('[role=rowheader], strong');
   await expect
@@ -95,6 +107,21 @@ test('the fleet is grouped by customer, and its limits leave a machine’s own a
   await hands.agree('Save');
   await dialogGone();
   expect((await readFleet()).machines.map(({ limits }) => limits[1]?.high)).toEqual([195.5, 220, 220]);
+});
+
+test('a renamed machine is exported under its key, and can follow the fleet’s limits again', async () => {
+  await openTab('Readings');
+  await running.window.getByRole('img', { name: /^Big press lies between/ }).waitFor();
+  expect(await exportView('fleet.csv')).toContain('Leeds plant/press2');
+  await openTab('Machines');
+  await hands.choose(/Big press/);
+  await hands.press('Change the limits');
+  await hands.press('Use the fleet’s limits for Pressure');
+  await hands.agree('Save');
+  await dialogGone();
+  await says(running, 'Limits: 150 bar to 220 bar');
+  expect(await exportView('machine.csv')).toMatch(/Oil.*Pressure/);
+  await backToFleet();
 });
 
 test('the maker sets a webhook, and lets it have the readings', async () => {
