@@ -6,8 +6,8 @@
  * It never stores the phrase.
  */
 
-import { rm } from 'node:fs/promises';
 import { randomInt } from 'node:crypto';
+import { rm } from 'node:fs/promises';
 import { z } from 'zod';
 import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';

@@ -24,7 +24,11 @@ export function sampleMachine(file: string): Simulation {
 }
 
 /** Sells the machine's readings. Safe to repeat. */
-export async function addSampleFeed(call: Call, sale: { readonly price: string; readonly pseudonymIndex: number }, signal: AbortSignal): Promise<void> {
+export async function addSampleFeed(
+  call: Call,
+  sale: { readonly price: string; readonly pseudonymIndex: number },
+  signal: AbortSignal,
+): Promise<void> {
   if ((await call('feed.list', {})).some((feed) => feed.name === name)) return;
   const choice = {
     ...sale,
