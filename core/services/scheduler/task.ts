@@ -24,6 +24,8 @@ export interface Notice {
   readonly about: AboutView;
   readonly title: LocalizedText;
   readonly body: LocalizedText;
+  /** Even a locked app, which shows no names, says that this is a machine's alarm. */
+  readonly isAlarm?: true;
 }
 
 export interface TaskOptions {

@@ -124,9 +124,10 @@ function handleDelegateEvent(
     const sale = aboutSale.safeParse(value).data;
     const about = (sale ?? openableEvent)?.about ?? { kind: 'membership', id: profile, side: 'owner' };
     // A locked app shows no names, prices or reasons.
-    const title = sale ? say`The state of a listing or share has changed` : say`The state of a source, feed or subscription has changed`;
-    const lockedText = { title, body: say`Unlock Vouchsafe to see why.` };
-    showNotice(notices, profile, { ...(value as object), about, ...(isLocked() && lockedText) });
+    const { isAlarm, ...notice } = Object(value);
+    const change = sale ? say`The state of a listing or share has changed` : say`The state of a source, feed or subscription has changed`;
+    const lockedText = { title: isAlarm ? say`A machine has an alarm` : change, body: say`Unlock Vouchsafe to see why.` };
+    showNotice(notices, profile, { ...notice, about, ...(isLocked() && lockedText) });
   }
   if (isLocked() || profile !== installation.state.activeProfile) return;
   // After a crash, make the window reload, so it stops showing the health that the dead process last reported.

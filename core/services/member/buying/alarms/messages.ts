@@ -39,6 +39,7 @@ export function alarmNotice(all: readonly Announcement[]): Notice | undefined {
     about: { kind: 'subscription', id: first.subscriptionId, side: 'consumer' },
     title: first.event === 'worse' ? say`The alarm for "${displayName}" has become worse` : say`Alarm for "${displayName}"`,
     body: listed([sentenceOf(text), ...describeOthers(others)], ' '),
+    isAlarm: true,
   };
 }
 
