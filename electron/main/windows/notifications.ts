@@ -6,6 +6,7 @@ import { type AboutView, aboutView, localizedText } from '../../../core/operatio
 
 /** The schema of the notifications that a vault (the process with a profile's keys) sends to the main process. */
 const noticeShape = z.strictObject({
+  isAlarm: z.boolean().optional(),
   about: aboutView,
   title: localizedText,
   body: localizedText,
