@@ -20,6 +20,7 @@ const { createWorld } = await import('./world.ts');
 /** A day that takes this much real time has a task that hangs. */
 const HANG_MS = 10 * 60_000;
 const DAYS_MAX = 2000;
+const PROGRESS_DAYS = 20;
 
 const { values } = parseArgs({
   options: {
@@ -61,17 +62,23 @@ try {
   process.stdout.write(`  replay: npm run simulate -- ${process.argv.slice(2).join(' ')}\n`, () => process.exit(1));
 }
 
+function processorTime(): string {
+  const { user, system } = process.cpuUsage();
+  return `${Math.round((user + system) / 1e6)} s of processor time`;
+}
+
 async function run(): Promise<void> {
   const world = await createWorld(seed, folder, story, values.invited);
-  const result = await play(world, days, rounds, () => watchdog.refresh());
+  const result = await play(world, days, rounds, (day) => {
+    watchdog.refresh();
+    if (day % PROGRESS_DAYS === 0) process.stderr.write(`day ${day}, after ${processorTime()}\n`);
+  });
   for (const computer of world.members) await computer.stop();
   await world.network.stop();
   rmSync(folder, { recursive: true });
-  const { user, system } = process.cpuUsage();
   const played = `${result.days} days, deliveries: ${result.deliveries}, orders: ${result.orders}, trial trades: ${result.trials}`;
   const invited = `key trades: ${result.keys}, versions of invited periods: ${result.versions}`;
   const growth = result.growth.map(({ name, early, late }) => `${name} ${early} and ${late}`).join(', ');
-  const cost = `${Math.round((user + system) / 1e6)} s of processor time`;
-  const measured = `${cost}; ${growth === '' ? 'too short to check growth' : `first and last third: ${growth}`}`;
+  const measured = `${processorTime()}; ${growth === '' ? 'too short to check growth' : `first and last third: ${growth}`}`;
   print(`seed ${seed}: all checks hold; ${played}, ${invited}\n  ${measured}`);
 }

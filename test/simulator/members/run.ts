@@ -113,14 +113,14 @@ function notePayment({ members, gateways, story }: World, { buyer, owner, day, s
  * Plays each round of events after the previous round has ended and passed the checks of a calm day. A round's events begin within `days`.
  * The run goes on until all events have ended, and both machines have run once more.
  */
-export async function play(world: World, days: number, rounds: readonly (readonly string[])[], onDay: () => void) {
+export async function play(world: World, days: number, rounds: readonly (readonly string[])[], onDay: (day: number) => void) {
   const [firstRound = [], ...laterRounds] = rounds;
   const plan = new Set(planEvents(world, days, firstRound));
   const samples: Sample[] = [];
   const paid = new Set<bigint>();
   let lastEventDay = 0;
   for (let day = 1; ; day++) {
-    onDay();
+    onDay(day);
     if (!world.isFleetAlone) await runPlant(world, day - 1);
     await idle(world);
     world.time.skip(startOfDay(day) + 2 * HOUR_MS - Date.now());
