@@ -36,7 +36,7 @@ test('an invited company restores its backup, approves a payment, and is removed
   await press('Invite a company');
   await type({ 'Name of your company': 'Alder', 'Addresses of the other companies': address });
   await agree('Continue');
-  await says(alder, /Invite a third company\.$/);
+  await says(alder, /^Invite a third company\./);
   await expectGoodLayout(alder, 'authorities-invite');
   await agree('Propose the change');
   await says(alder, 'Waits for others');
