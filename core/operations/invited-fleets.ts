@@ -185,6 +185,8 @@ export const supplyView = z.strictObject({
   terms: z.string().nullable(),
   machinesMax: z.int(),
   machines: z.array(suppliedMachineView),
+  /** How many machines have joined from the customer's other homes, such as gateways. It does not say whether they are sending. */
+  machinesElsewhere: z.int(),
   /** Whether the customer has agreed to status messages. Null if it has not answered, and then none are sent. */
   sendsStatus: z.boolean().nullable(),
   /** Whether the maker can receive status messages, and the customer should answer with `supply.status`. */

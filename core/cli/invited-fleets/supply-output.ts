@@ -50,6 +50,7 @@ export function stopLine({ supplyId }: SupplyView, machine: string, home: string
 export function printSupply(view: SupplyView, home: string): void {
   const { supplyId, fleet, from, state, machines, obstacle } = view;
   print(`${fleet}  ${state}  ${from === null ? '' : `for ${JSON.stringify(from)}  `}${supplyId}`, ...machines.map(machineLine));
+  if (view.machinesElsewhere > 0) print(`  Machines that have joined from your other computers: ${view.machinesElsewhere}`);
   const problem = supplyProblems[state];
   if (problem !== undefined) print(`  ${english(problem.what)} ${english(problem.remedy)}`);
   if (machines.some((machine) => machine.state === 'running' && machine.delivered === 0))

@@ -59,7 +59,8 @@ export function supplyOfFeed(supplies: readonly SupplyView[], { listingId }: { r
 export function isSupplyDue(supply: SupplyView): boolean {
   const { state, machines } = supply;
   if (!takesMachines(supply)) return state === 'needs-role';
-  return machines.length === 0 || machines.some((each) => each.state === 'restored' || each.asksForRecords || each.unanswered.length > 0);
+  if (machines.length === 0) return supply.machinesElsewhere === 0;
+  return machines.some((each) => each.state === 'restored' || each.asksForRecords || each.unanswered.length > 0);
 }
 
 export const isOver = ({ state }: ShareView) => state === 'ending' || state === 'ended';

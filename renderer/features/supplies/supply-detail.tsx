@@ -39,6 +39,8 @@ export function SupplyBadge({ supply }: SupplyProps) {
   if (!takesMachines(supply))
     return <Badge tone={state === 'taken' || state === 'needs-role' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;
   if (obstacle !== null || isSupplyDue(supply)) return <Badge tone="warning">{t(obstacle === null ? 'state.due' : 'state.blocked')}</Badge>;
+  if (supply.machinesElsewhere > 0 && machines.every((machine) => machine.state === 'ended'))
+    return <Badge tone="neutral">{t('state.elsewhere')}</Badge>;
   return <StateCountsBadge counts={countStates(machines)} />;
 }
 
@@ -64,7 +66,9 @@ export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClo
       {forAll.length > 0 && <Menu label={t('more')} items={forAll} />}
     </>
   );
-  const empty = isOpen && sources.data && <NoMachines hasSource={sources.data.length > 0} hasReadings={usable.length > 0} />;
+  const empty = isOpen && sources.data && (
+    <NoMachines supply={supply} hasSource={sources.data.length > 0} hasReadings={usable.length > 0} />
+  );
   const list = machines.length > 0 ? <SuppliedMachines supply={supply} steering={steering} /> : empty;
   const lead = t('of', { name: from ?? t('maker') });
   return (
@@ -92,17 +96,18 @@ export function SupplyDetail({ supply, onClose }: SupplyProps & { readonly onClo
   );
 }
 
-function NoMachines({ hasSource, hasReadings }: { readonly hasSource: boolean; readonly hasReadings: boolean }) {
+function NoMachines({ supply, hasSource, hasReadings }: SupplyProps & { readonly hasSource: boolean; readonly hasReadings: boolean }) {
   const t = useTexts('supplies');
   const ofFeeds = useTexts('feeds');
-  if (hasReadings) return <EmptyState icon={<Factory />} title={t('empty')} text={t('empty.text')} />;
+  const title = supply.machinesElsewhere > 0 ? t('empty.here') : undefined;
+  if (hasReadings) return <EmptyState icon={<Factory />} title={title ?? t('empty')} text={t('empty.text')} />;
   const step = hasSource ? 'noReadings' : 'noSource';
   const action = (
     <LinkButton to={hasSource ? '/feeds' : '/feeds/new-source'} kind="primary">
       {hasSource ? t('noReadings.show') : ofFeeds('source.add')}
     </LinkButton>
   );
-  return <EmptyState icon={<Cable />} title={t(step)} text={t(`${step}.text`)} action={action} />;
+  return <EmptyState icon={<Cable />} title={title ?? t(step)} text={t(`${step}.text`)} action={action} />;
 }
 
 function StateNotice({ supply: { state, hasSecondUse } }: SupplyProps) {

@@ -12,7 +12,7 @@ export function UnattendedSending({ supply }: { readonly supply: SupplyView }) {
   const sendsFromHere = supply.machines.some(({ state }) => state !== 'ended');
   const gateway = (
     <Row wrap>
-      <span>{t('gateway.text')}</span>
+      <span>{supply.machinesElsewhere > 0 ? t('gateway.machines', { count: supply.machinesElsewhere }) : t('gateway.text')}</span>
       <Button size="small" onPress={() => setAdding(true)}>
         {t('gateway')}
       </Button>

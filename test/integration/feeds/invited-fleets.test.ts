@@ -172,12 +172,13 @@ test("a member's gateway supplies another machine named press1, which lacks the 
   await expect.poll(rows, patiently).toContain('Birch/press1 0 40 - - met');
   const [{ address }] = (await birch.cli('identity', 'show')).pseudonyms;
   expect(await customer('Birch')).toMatchObject({ bound: address, machines: [{ state: 'running', declined: ['oil'] }] });
+  expect(await supplied(birch)).toMatchObject({ machines: [], machinesElsewhere: 1 });
 });
 
 test('a second use of an invitation is shown to the maker and the customer, and adds no machine', async () => {
-  expect(await birch.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject({ state: 'taken' });
+  expect(await birch.tries('fleet', 'supply', fileOf('Acme'))).toMatchObject({ state: 'taken', machinesElsewhere: 0 });
   expect(await customer('Acme')).toMatchObject({ state: 'bound', secondUses: [expect.any(String)], machines: [{}, {}] });
-  expect(await supplied(acme)).toMatchObject({ state: 'bound', hasSecondUse: true });
+  expect(await supplied(acme)).toMatchObject({ state: 'bound', hasSecondUse: true, machinesElsewhere: 0 });
 });
 
 test('a new column is sent only by customers who agree to it', async () => {

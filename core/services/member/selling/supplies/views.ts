@@ -67,11 +67,19 @@ async function readSupply(context: SupplyContext, supply: Supply): Promise<Suppl
     terms: file.fleet.terms,
     machinesMax,
     machines: await mapConcurrently(record.machines, 1, (machine) => describeMachine(context, supply, machine)),
+    machinesElsewhere: countMachinesElsewhere(supply),
     sendsStatus: await sendsStatus(context.member.openHome, supply),
     asksForStatus: await asksForStatus(context.member.openHome, supply),
     download: context.member.openHome.pendingDownload(),
     obstacle: supply.task?.blockingError ?? null,
   };
+}
+
+function countMachinesElsewhere({ record, customer }: Supply): number {
+  const { letter, machines, replacedMachines = [] } = record;
+  if (letter.bound !== customer || letter.isWithdrawn) return 0;
+  const own = new Set([...machines, ...replacedMachines].map(({ shareId }) => shareId));
+  return letter.decisions.filter(({ shareId, refusal }) => refusal === null && !own.has(shareId)).length;
 }
 
 async function describeMachine({ member, feeds, selling }: SupplyContext, supply: Supply, machine: SuppliedMachine) {
