@@ -17,7 +17,7 @@ export async function hearShell(app: ElectronApplication): Promise<{
     Reflect.set(globalThis, 'heardShell', heard);
     const { setContextMenu } = Tray.prototype;
     Tray.prototype.setContextMenu = function (menu) {
-      heard.tray = menu?.items.map(({ label }) => label).filter((label) => label !== '') ?? [];
+      heard.tray = menu?.items.filter(({ visible, label }) => visible && label !== '').map(({ label }) => label) ?? [];
       setContextMenu.call(this, menu);
     };
     Reflect.set(Notification, 'isSupported', () => true);
