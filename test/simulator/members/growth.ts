@@ -23,13 +23,20 @@ const measures = [
 
 export type Sample = Readonly<Record<(typeof measures)[number]['key'], number>> & {
   readonly fileKinds: readonly string[];
+  readonly callKinds: readonly string[];
   readonly deliveries: number;
 };
-type Cost = Pick<Sample, 'chainCalls' | 'processorMs'>;
+
+interface Cost {
+  /** The chain calls by member and method. */
+  readonly calls: ReadonlyMap<string, number>;
+  readonly processorMs: number;
+}
 
 export function costSoFar({ members }: World): Cost {
   const { user, system } = process.cpuUsage();
-  return { chainCalls: members.reduce((sum, { link }) => sum + link.calls, 0), processorMs: (user + system) / 1000 };
+  const calls = members.flatMap(({ name, link }) => [...link.calls].map(([method, count]) => [`${name} ${method}`, count] as const));
+  return { calls: new Map(calls), processorMs: (user + system) / 1000 };
 }
 
 /** Only the days on which one period reaches both subscribers and any lasting partner are comparable. Other days give no sample. */
@@ -45,12 +52,14 @@ export function sampleOfDay({ owners, lastingShare }: World, before: Cost, after
   const parts = shares.flatMap(({ isSealed, datasetId }) => (isSealed && datasetId !== null ? datasetId.slice(2) : []));
   const counted = files.filter((path) => !path.startsWith('journals') && !parts.some((id) => path.includes(id)));
   const fileKinds = counted.map((path) => path.replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, '*'));
+  const callKinds = [...after.calls].flatMap(([kind, count]) => Array<string>(count - (before.calls.get(kind) ?? 0)).fill(kind));
   const sample = {
     heapMegabytes: process.memoryUsage().heapUsed / 1e6,
     ownerFiles: fileKinds.length - DOCUMENTS_PER_SHARE * shares.length,
     fileKinds,
+    callKinds,
     deliveries,
-    chainCalls: (after.chainCalls - before.chainCalls) / deliveries,
+    chainCalls: callKinds.length / deliveries,
     processorMs: (after.processorMs - before.processorMs) / deliveries,
   };
   return [sample];
@@ -74,11 +83,11 @@ function typical(samples: readonly Sample[], key: (typeof measures)[number]['key
   return Math.round(kinds.reduce((sum, days) => sum + median(days.map((day) => day[key])), 0) / kinds.length);
 }
 
-/** Names each kind of the owners' files whose median differs between the first and the last third. */
-export function changedFiles(samples: readonly Sample[]): string[] {
+/** Names each kind of file or call whose median differs between the first and the last third. */
+export function changedKinds(samples: readonly Sample[], key: 'fileKinds' | 'callKinds'): string[] {
   const third = Math.floor(samples.length / 3);
-  return [...new Set(samples.flatMap(({ fileKinds }) => fileKinds))].sort().flatMap((kind) => {
-    const counts = samples.map(({ fileKinds }) => fileKinds.filter((each) => each === kind).length);
+  return [...new Set(samples.flatMap((sample) => sample[key]))].sort().flatMap((kind) => {
+    const counts = samples.map((sample) => sample[key].filter((each) => each === kind).length);
     const [early, late] = [median(counts.slice(0, third)), median(counts.slice(-third))];
     return early === late ? [] : `${kind} from ${early} to ${late}`;
   });

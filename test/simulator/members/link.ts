@@ -19,7 +19,8 @@ export class ChainLink {
   transactionsLeft = Infinity;
   /** The methods that the chain nodes answer with null. */
   nullMethods: readonly string[] = [];
-  calls = 0;
+  /** The number of calls of each method. */
+  readonly calls = new Map<string, number>();
   readonly #fragment = `#${links.size}`;
 
   constructor() {
@@ -31,7 +32,7 @@ export class ChainLink {
 
   async carry(call: RpcCall, ask: Ask): Promise<unknown> {
     this.#requireIntact();
-    this.calls++;
+    this.calls.set(call.method, (this.calls.get(call.method) ?? 0) + 1);
     if (call.method === 'eth_sendRawTransaction') this.transactionsLeft--;
     const result = this.nullMethods.includes(call.method) ? null : await ask(call);
     this.#requireIntact();

@@ -14,7 +14,7 @@ import { type Check, checks, type Observed } from './checks.ts';
 import type { Computer } from './computer.ts';
 import { noteDaysAtRisk } from './deadlines.ts';
 import { eventsOf, fleetEvents } from './events.ts';
-import { changedFiles, costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
+import { changedKinds, costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements, outlastAnswers } from './health.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
 import type { Actor, Event, Steps } from './steps.ts';
@@ -154,7 +154,11 @@ export async function play(world: World, days: number, rounds: readonly (readonl
     if (nextRound !== undefined)
       for (const event of planEvents(world, days, nextRound)) plan.add({ ...event, nextDay: day + event.nextDay });
     if (!isLast) continue;
-    if (growthOf(samples).length > 0) world.story.add(`the owners' files have changed: ${changedFiles(samples).join(', ')}`);
+    if (growthOf(samples).length > 0) {
+      world.story.add(`the owners' files have changed: ${changedKinds(samples, 'fileKinds').join(', ')}`);
+      for (const [deliveries, alike] of Map.groupBy(samples, (sample) => sample.deliveries))
+        world.story.add(`the chain calls of ${deliveries} deliveries have changed: ${changedKinds(alike, 'callKinds').join(', ')}`);
+    }
     await check('end', observed);
     const datasets = payments.filter((trade) => trade.day === null);
     const soldBy = ({ address }: Computer) => datasets.filter(({ owner }) => owner === address).length;
