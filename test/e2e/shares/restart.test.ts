@@ -193,7 +193,7 @@ test('a customer without coins sets up a gateway, which continues the machine wi
   const answers = ['--machine', 'press1', '--columns', 'press1.oil=Oil', '--unit', 'Oil=°C', '--past', '--yes'];
   await gateway.cli('fleet', 'supply', join(home, invitation), '--source', 'hall', ...answers);
   await expect.poll(deliveries, patience).toBe(3);
-  await says(customer, 'One machine has joined from a gateway');
+  await says(customer, /^One machine has joined from a gateway\./);
   await says(customer, 'On a gateway');
   await expectGoodLayout(customer, 'restart-on-gateway');
 });
