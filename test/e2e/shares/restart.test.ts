@@ -194,6 +194,6 @@ test('a customer without coins sets up a gateway, which continues the machine wi
   await gateway.cli('fleet', 'supply', join(home, invitation), '--source', 'hall', ...answers);
   await expect.poll(deliveries, patience).toBe(3);
   await says(customer, /^One machine has joined from a gateway\./);
-  await says(customer, 'On a gateway');
+  await customer.window.getByText('On a gateway', { exact: true }).filter({ visible: true }).first().waitFor();
   await expectGoodLayout(customer, 'restart-on-gateway');
 });
