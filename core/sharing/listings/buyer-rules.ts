@@ -197,10 +197,10 @@ export function refusalOfPaid(offer: FeedOffer, snapshot: SubscriptionSnapshot, 
   return refusalOf(offer, { ...snapshot, subscribed }, { B1, B4 });
 }
 
-/** Returns the subscriptions of the feed that began after this one. */
-export function laterSubscriptions({ subscribed, books }: SubscriptionSnapshot): Set<Hex> {
+/** Returns the subscriptions of the feed that began after `earlier`. */
+export function laterSubscriptions(books: FeedBooks, earlier: Hex): Set<Hex> {
   const all = [...new Set([...books.requests.values()].map(({ subscriptionId }) => subscriptionId))];
-  const index = all.indexOf(subscribed.subscriptionId);
+  const index = all.indexOf(earlier);
   return new Set(index < 0 ? [] : all.slice(index + 1));
 }
 
@@ -208,7 +208,7 @@ export function laterSubscriptions({ subscribed, books }: SubscriptionSnapshot):
 export function coveredRange(snapshot: SubscriptionSnapshot): WantedRange {
   const { subscriptionId: own, first } = snapshot.subscribed;
   const { last } = limitsOf(snapshot);
-  const later = laterSubscriptions(snapshot);
+  const later = laterSubscriptions(snapshot.books, own);
   return (subscriptionId) => {
     if (subscriptionId === own) return [0, Infinity];
     return later.has(subscriptionId) ? [0, -1] : [first, last];

@@ -11,6 +11,7 @@ import type { Hex } from '../../../../base/bytes.ts';
 import type { ChainAccount } from '../../../../crypto/key-derivation.ts';
 import type { ChainChanges, IndexedOffer, IndexedRequest } from '../../../../sharing/chain/chain-index.ts';
 import { provedIn } from '../../../../sharing/listings/as-listed.ts';
+import { laterSubscriptions } from '../../../../sharing/listings/buyer-rules.ts';
 import { deliveryIn } from '../../../../sharing/listings/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest, type KeptPeriod } from '../../../../sharing/listings/feed-books.ts';
 import { limitsIn } from '../../../../sharing/listings/limits.ts';
@@ -76,10 +77,15 @@ export class Bookkeeper {
     });
   }
 
-  /** Whether new blocks may have changed the books. The account's trades in other feeds do not. */
-  isAffectedBy(changes: ChainChanges): boolean {
+  /** Whether new blocks may concern a subscription. The account's trades in other feeds do not, nor do those of its successors. */
+  isAffectedBy(changes: ChainChanges, subscriptionId: Hex): boolean {
+    const books = this.#books;
     if (changes.everything) return true;
-    return this.#books === undefined ? changes.accounts.has(this.#account.address) : this.#requestsIn(changes).length > 0;
+    if (books === undefined) return changes.accounts.has(this.#account.address);
+    return this.#requestsIn(changes).some((requestId) => {
+      const request = books.requests.get(requestId);
+      return request === undefined || !laterSubscriptions(books, subscriptionId).has(request.subscriptionId);
+    });
   }
 
   /** Returns the books at the newest final block. @throws AppError `CHAIN_UNREACHABLE` */

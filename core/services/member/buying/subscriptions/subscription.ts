@@ -177,12 +177,12 @@ export class Subscription {
     this.#stopListening();
   }
 
-  /** Whether new blocks concern this feed's trades, or the membership of its buyer or owner. */
+  /** Whether new blocks concern this subscription's trades, or the membership of its buyer or owner. */
   isAffectedBy(changes: ChainChanges): boolean {
     const parties: (string | undefined)[] = [this.#account.address, this.#stored.owner];
     const isOfParty = ({ contract, fields }: IndexedEvent) =>
       contract === 'entityRegistry' && parties.includes(fields.pseudonym?.toLowerCase());
-    return this.#bookkeeper.isAffectedBy(changes) || changes.events.some(isOfParty);
+    return this.#bookkeeper.isAffectedBy(changes, this.subscriptionId) || changes.events.some(isOfParty);
   }
 
   /** Makes the next snapshot read the books again. Call it after the archive has changed. */

@@ -217,7 +217,7 @@ export async function periodPage(
   const total = Math.max(0, newest - Math.max(subscribed.first, only ?? 0) + 1);
 
   const byPeriod = unpaidOffers(snapshot);
-  const later = laterSubscriptions(snapshot);
+  const later = laterSubscriptions(snapshot.books, snapshot.subscribed.subscriptionId);
 
   const findings = new Map(
     findingsOf(subscription, snapshot, newest - offset - limit, newest - offset).map(({ startMs, kind, why }) => [startMs, { kind, why }]),
