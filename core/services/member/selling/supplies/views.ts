@@ -14,6 +14,7 @@ import { isOff } from '../../../../sharing/listings/calendar.ts';
 import { periodAt, periodRange } from '../../../../sharing/listings/periods.ts';
 import { newestListing } from '../../home/listing-records.ts';
 import { refusalTexts } from '../../market/fleet-letters.ts';
+import { delegatesIn } from '../../membership/delegates/records.ts';
 import { suppliedMachineState } from '../../work/health/machine-state.ts';
 import type { Finding } from '../../work/health/rules.ts';
 import { examineBacklog, readBacklog } from '../channels/backlog.ts';
@@ -67,7 +68,7 @@ async function readSupply(context: SupplyContext, supply: Supply): Promise<Suppl
     terms: file.fleet.terms,
     machinesMax,
     machines: await mapConcurrently(record.machines, 1, (machine) => describeMachine(context, supply, machine)),
-    machinesElsewhere: countMachinesElsewhere(supply),
+    machinesElsewhere: await countMachinesElsewhere(context, supply),
     sendsStatus: await sendsStatus(context.member.openHome, supply),
     asksForStatus: await asksForStatus(context.member.openHome, supply),
     download: context.member.openHome.pendingDownload(),
@@ -75,9 +76,12 @@ async function readSupply(context: SupplyContext, supply: Supply): Promise<Suppl
   };
 }
 
-function countMachinesElsewhere({ record, customer }: Supply): number {
+async function countMachinesElsewhere({ member }: SupplyContext, { record, customer }: Supply): Promise<number> {
+  const { delegate, documents } = member.openHome;
   const { letter, machines, replacedMachines = [] } = record;
   if (letter.bound !== customer || letter.isWithdrawn) return 0;
+  // Without another home, an unknown machine is one that a restore has lost, or whose gateway has ended.
+  if (delegate === undefined && !(await delegatesIn(documents)).some(({ state }) => state === 'working')) return 0;
   const own = new Set([...machines, ...replacedMachines].map(({ shareId }) => shareId));
   return letter.decisions.filter(({ shareId, refusal }) => refusal === null && !own.has(shareId)).length;
 }
