@@ -112,8 +112,11 @@ export class Invitation {
     return principalOf(key, this.buyer, mandate?.signature);
   }
 
+  /** Invitations stay for good, so the buyer's other trades must not wake them. Only one that has yet to ask watches the whole account. */
   isAffectedBy(changes: ChainChanges): boolean {
-    return this.#subscription?.isAffectedBy(changes) ?? (changes.everything || changes.accounts.has(this.buyer));
+    const asked = this.#order ?? this.#subscription;
+    if (asked !== undefined) return asked.isAffectedBy(changes);
+    return changes.everything || (!this.record.isEnded && changes.accounts.has(this.buyer));
   }
 
   /** Reads the listing again if it has a later version, which may confirm this partner or end the share. */

@@ -10,7 +10,7 @@ import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { type LocalizedText, say } from '../../../../base/sentence.ts';
 import type { OrderView } from '../../../../operations/listings.ts';
 import { tradeOfferId } from '../../../../proofs/conditions/identifiers.ts';
-import type { IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
+import type { ChainChanges, IndexedOffer } from '../../../../sharing/chain/chain-index.ts';
 import { offerReplaced, refusalOfOrdered } from '../../../../sharing/listings/buyer-rules.ts';
 import { type Listing, needsApproval } from '../../../../sharing/listings/listing.ts';
 import { chainPrice, orderIn } from '../../../../sharing/listings/order.ts';
@@ -51,6 +51,10 @@ export class Order {
       topics: ['orders'],
       notice: { about: { kind: 'listing', id: record.listing.listingId, side: 'consumer' }, title: say`A purchase cannot go on` },
     });
+  }
+
+  isAffectedBy({ everything, requests }: ChainChanges): boolean {
+    return everything || requestsOf(this.record).some((id) => requests.has(id));
   }
 
   async view(): Promise<OrderView> {

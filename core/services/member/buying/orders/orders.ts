@@ -69,9 +69,8 @@ export class Orders implements Feature<'order.'> {
 
   begin(): void {
     this.#hasBegun = true;
-    this.#member.openHome.index.onChange(({ everything, requests }) => {
-      for (const { record, task } of this.#orders.values())
-        if (everything || requestsOf(record).some((id) => requests.has(id))) task.wake();
+    this.#member.openHome.index.onChange((changes) => {
+      for (const order of this.#orders.values()) if (order.isAffectedBy(changes)) order.task.wake();
     });
     for (const { task } of this.#orders.values()) task.start();
   }
