@@ -1,4 +1,4 @@
-/** A buyer has two subscriptions and a share on one account. A block wakes only those that it concerns. */
+/** A buyer has two subscriptions, a shared feed and a shared dataset on one account. A block wakes only those that it concerns. */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
@@ -8,7 +8,7 @@ import type { OpenHome } from '../../../core/services/member/home/open-home.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program/program.ts';
 import { Task } from '../../../core/services/scheduler/task.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
-import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
+import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 
 const HOUR_MS = 3_600_000;
@@ -18,7 +18,8 @@ const patiently = { timeout: 300_000, interval: 250 };
 
 const wake = vi.spyOn(Task.prototype, 'wake');
 const faults: string[] = [];
-const ids = { press: '', oven: '', shared: '', invitation: '' };
+const ids = { press: '', oven: '', shared: '', invitation: '', dataset: '', successor: '' };
+const limits = { budget: String(9n * COIN), fromMs, untilMs: fromMs + 100 * HOUR_MS, pseudonymIndex: 0 };
 let net: TradeNetwork;
 let owner: MemberProgram;
 let buyer: MemberProgram;
@@ -44,6 +45,15 @@ async function woken(): Promise<string[]> {
   );
 }
 
+async function shareDataset(): Promise<string> {
+  const file = writeReadings(join(net.folder, 'readings.csv'), 5);
+  const { datasetId } = await owner.call('dataset.import', { path: file, columns: null, pseudonymIndex: 0 });
+  const path = join(net.folder, 'dataset-invitation');
+  const { shareId } = await owner.call('share.add', { datasetId, with: 'buyer', path });
+  await buyer.call('invitation.accept', { invitation: readFileSync(path, 'utf8') });
+  return shareId;
+}
+
 beforeAll(async () => {
   net = await startTradeNetwork();
   owner = await open(net.owner);
@@ -53,7 +63,6 @@ beforeAll(async () => {
   source = { port, token: (await owner.call('source.add', { name: 'plant', url: `influx://127.0.0.1:${port}` })).token ?? '' };
   const periods = { periodSeconds: 3600, fromMs, graceSeconds: 1, waitSeconds: 86_400 };
   const terms = { price: String(COIN), admits: 'all', checkOnDelivery: true, pseudonymIndex: 0 } as const;
-  const limits = { budget: String(9n * COIN), fromMs, untilMs: fromMs + 100 * HOUR_MS, pseudonymIndex: 0 };
   for (const name of ['press', 'oven'] as const) {
     await write(name, 0);
     const columns = [{ series: `${name}.heat` }];
@@ -63,6 +72,7 @@ beforeAll(async () => {
   const path = join(net.folder, 'invitation');
   ids.invitation = (await owner.call('share.add', { feed: 'oven', with: 'buyer', path })).shareId;
   ids.shared = (await buyer.call('invitation.accept', { invitation: readFileSync(path, 'utf8') })).subscriptionId ?? '';
+  ids.dataset = await shareDataset();
   await buyer.close();
   cpSync(join(net.folder, 'buyer'), join(net.folder, 'second'), { recursive: true });
   buyer = await open(await net.reopen('buyer'));
@@ -100,8 +110,19 @@ test('a budget change and a stop on another computer wake only the affected subs
   expect(await shown(ids.shared)).toMatchObject({ state: 'stopped' });
 });
 
+test("a stopped subscription sleeps through its successor's deliveries", async () => {
+  await buyer.call('subscription.stop', { subscriptionId: ids.press });
+  const { link } = await owner.call('feed.get', { name: 'press' });
+  ids.successor = (await buyer.call('subscription.add', { listing: link, ...limits, fromMs: fromMs + HOUR_MS })).subscriptionId;
+  await woken();
+  wake.mockClear();
+  await write('press', 2);
+  await expect.poll(() => shown(ids.successor), patiently).toMatchObject({ paid: 1 });
+  expect(await woken()).toEqual(['successor']);
+});
+
 test.each(['owner', 'buyer'] as const)('revoking the %s wakes all subscriptions', async (name) => {
   await net.withOperator((operator) => operator.decide(net[name].applied.applicationId as Hex, 'revoke', 'unpaid'));
-  expect(await woken()).toEqual(Object.keys(ids));
-  expect(await shown(ids.press)).toMatchObject({ state: 'ended' });
+  expect(await woken()).toEqual(['press', 'oven', 'shared', 'invitation', 'successor']);
+  expect(await shown(ids.successor)).toMatchObject({ state: 'ended' });
 });
