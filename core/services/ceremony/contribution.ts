@@ -8,7 +8,7 @@ import type { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { type CeremonyWatch, type Contributor, type Hosted, turnSchema } from '../../sharing/network/ceremony.ts';
+import { type CeremonyWatch, type Contributor, type Hosted, progressSchema, turnSchema } from '../../sharing/network/ceremony.ts';
 import { allContributors, fetchKeys, requireSameContributors } from './checks.ts';
 import { ceremonyNotOpen } from './errors.ts';
 import { firstKeysOf, powersContributors } from './first-keys.ts';
@@ -44,7 +44,7 @@ export async function addContribution(
     return own;
   } catch (error) {
     // Give up the turn. If this request fails, ignore the failure, because the turn also expires by itself.
-    await client.complete('release').catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
+    await client.post('release', progressSchema).catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
     throw error;
   } finally {
     await space.clear();

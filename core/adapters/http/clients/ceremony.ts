@@ -5,6 +5,7 @@
  */
 import { createReadStream } from 'node:fs';
 import type { z } from 'zod';
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
 import {
@@ -16,12 +17,18 @@ import {
 } from '../../../sharing/network/ceremony.ts';
 import type { ArtifactFile } from '../../proving/artifact-files.ts';
 import type { ArtifactSource } from '../../proving/artifact-store.ts';
-import { poll } from '../../system/polling.ts';
+import { poll, retry } from '../../system/polling.ts';
 import { downloadFile } from '../connection/resumable-download.ts';
 import type { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
 
 const POLL_MS = 500;
+const BUSY_PACE = { everyMs: POLL_MS, mostMs: 10_000, forMs: 120_000 };
+
+/** The ceremony's own checks can overload its host. One refusal must not waste a contribution that took minutes. */
+function despiteBusyHost<Result>(request: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
+  return retry(request, (error) => isAppError(error, 'SERVICE_BUSY'), { ...BUSY_PACE, signal });
+}
 
 export class CeremonyClient implements ArtifactSource {
   readonly #connection: ServiceConnection;
@@ -51,7 +58,7 @@ export class CeremonyClient implements ArtifactSource {
   /** Starts a step of the ceremony, and repeats the request until the hosting authority reports that the step is complete. */
   async complete(route: string, value: object = {}, { signal, onProgress }: CeremonyWatch = {}): Promise<void> {
     const ask = async () => {
-      const progress = await this.post(route, progressSchema, value);
+      const progress = await despiteBusyHost(() => this.post(route, progressSchema, value), signal);
       if (progress === null) return 'complete';
       onProgress?.(sentenceOf(progress.step), progress.fraction);
       return undefined;
@@ -66,7 +73,8 @@ export class CeremonyClient implements ArtifactSource {
     for (const [position, { path }] of files.entries()) {
       const start = sent;
       for await (const body of createReadStream(path, { highWaterMark: CEREMONY_CHUNK_BYTES }) as AsyncIterable<Uint8Array>) {
-        await this.#connection.request({ method: 'PUT', path: `/v3/ceremony/uploads/${position}/${sent - start}`, headers, body, signal });
+        const target = `/v3/ceremony/uploads/${position}/${sent - start}`;
+        await despiteBusyHost(() => this.#connection.request({ method: 'PUT', path: target, headers, body, signal }), signal);
         sent += body.length;
         onProgress?.(say`Uploading the files`, sent / total);
       }

@@ -53,10 +53,10 @@ test.each([
 });
 
 test('refuses a turn for phase 1 if the host announced phase 2', async () => {
-  const client = { post: async () => ({ ceremony: { ...ceremony, phase: 1 } }), complete: vi.fn(async () => undefined) };
+  const client = { post: vi.fn(async (_route: string) => ({ ceremony: { ...ceremony, phase: 1 } })) };
   vi.mocked(findCeremony).mockResolvedValue({ open: { ...ceremony, contributors: [] }, client } as never);
   await expect(contribute(memberWith({}), 'Ada')).rejects.toMatchObject({ code: 'CEREMONY_NOT_OPEN' });
-  expect(client.complete).toHaveBeenCalledExactlyOnceWith('release');
+  expect(client.post.mock.calls.map(([route]) => route)).toEqual(['turn', 'release']);
 });
 
 test('warns if the host first lists a contribution and then drops it, even if the host had reported the upload as failed', async () => {
