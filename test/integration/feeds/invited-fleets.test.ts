@@ -210,6 +210,14 @@ test('a removed machine stays out until the maker admits it again', async () => 
   expect((await maker.cli('fleet', 'readmit', 'presses', 'Birch/press1')).machines).toMatchObject([{ state: 'running' }]);
 });
 
+test('the machines of an ended gateway no longer count as being elsewhere', async () => {
+  const ownInvitation = async () =>
+    (await birch.cli('fleet', 'supplied', 'list')).find(({ invitee }: { invitee: string }) => invitee === 'Birch');
+  expect(await ownInvitation()).toMatchObject({ machinesElsewhere: 1 });
+  await birch.cli('delegate', 'end', 'gate');
+  expect(await ownInvitation()).toMatchObject({ machinesElsewhere: 0 });
+});
+
 test('one step confirms all machines of a restored home', async () => {
   // No backup holds this file.
   rmSync(scene.at('acme', 'share-epoch'));
