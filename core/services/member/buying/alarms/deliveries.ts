@@ -20,6 +20,8 @@ export class DeliveryAlarms {
   readonly #member: MemberContext;
   readonly #subscription: { readonly record: SubscriptionRecord };
   readonly #store: AlarmStore;
+  /** The periods whose data this home lacks. Each round would otherwise look for all of them again. */
+  #absent = new PeriodSet();
 
   constructor(member: MemberContext, subscription: { readonly record: SubscriptionRecord }, store: AlarmStore) {
     this.#member = member;
@@ -38,10 +40,16 @@ export class DeliveryAlarms {
     return fleet === undefined ? [] : currentAlarms(this.#store, fleet);
   }
 
+  /** Makes the next `update` retry the periods whose data was absent. */
+  reset(): void {
+    this.#absent = new PeriodSet();
+  }
+
   /** Call this before a revision is stored. The next `update` then reads it, even after a crash. */
   async forget(period: number): Promise<void> {
     const { fleet } = this.#subscription.record;
     if (fleet === undefined) return;
+    this.#absent.delete(period);
     this.#store.update(fleet, (log) => markUnscanned(log, period));
     await this.#store.flush();
   }
@@ -58,12 +66,18 @@ export class DeliveryAlarms {
       const old = payments.splice(0, payments.length - TREND_PERIODS).map(({ period }) => period);
       store.update(fleet, (log) => markScanned(log, old));
     }
-    for (const payment of payments.filter(isFetched)) {
+    for (const payment of payments.filter((each) => !this.#absent.has(each.period) && isFetched(each))) {
       signal.throwIfAborted();
       if (payment.isAdopted) store.update(fleet, (log) => markScanned(log, [payment.period]));
+      else if (await this.#isAbsent(payment)) this.#absent.add(payment.period);
       else await this.#scan(fleet, payment);
     }
     await store.flush();
+  }
+
+  async #isAbsent({ isEmpty, offerId, period }: PaidPeriod): Promise<boolean> {
+    if (isEmpty) return false;
+    return (await whyAbsent(this.#member.openHome, offerId, sealedForOf(this.#subscription.record.listing, period))) !== null;
   }
 
   async #scan(machine: MachineRef, payment: PaidPeriod): Promise<void> {
@@ -74,10 +88,9 @@ export class DeliveryAlarms {
       this.#store.update(machine, (log) => applyEvidence(log, evidence, rules));
   }
 
-  /** Returns null if the data is absent or unreadable. That must not keep other periods from the table. */
+  /** Returns null if the data is unreadable. That must not keep other periods from the table, and the next round tries again. */
   async #read({ template }: MachineRef, { offerId, period }: PaidPeriod, limits: readonly Limit[]): Promise<Evidence | null> {
     const { openHome, host } = this.#member;
-    if ((await whyAbsent(openHome, offerId, sealedForOf(this.#subscription.record.listing, period))) !== null) return null;
     try {
       return await (await openHome.tables).periodEvidence(offerId, period, template, limits);
     } catch (error) {

@@ -202,6 +202,7 @@ export class Collector implements TableWriter {
     this.#fetched.clear();
     this.#versions.clear();
     this.#checks.reset();
+    this.#alarms.reset();
     this.#watched?.watcher.forgetFailures();
     this.#watched?.watcher.batches.drop(this);
     this.#forgetTable();
