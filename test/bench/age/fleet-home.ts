@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { DatabaseSync } from 'node:sqlite';
 import { archiveOf } from '../../../core/adapters/home/archive.ts';
 import { toHex } from '../../../core/base/bytes.ts';
+import { openAlarmStore } from '../../../core/services/member/buying/alarms/store.ts';
 import { receivedFeedOf } from '../../../core/services/member/buying/channels/stored-messages.ts';
 import { fleetTable } from '../../../core/services/member/buying/subscriptions/destination.ts';
 import { fleetDocument } from '../../../core/services/member/buying/subscriptions/fleet-records.ts';
@@ -33,6 +34,7 @@ export async function copyMachine({ records, documents }: OpenHome, count: numbe
     const listingId = toHex(randomBytes(32));
     return {
       machine: { ...machine, name, listingId },
+      alarmScope: { ...fleet, machine: name },
       record: { ...real, subscriptionId: toHex(randomBytes(32)), listing: { ...real.listing, listingId }, isStopped: true },
       target: { ...fleetTable(fleet, name), listingId, path: fleet.into, bucket: null, compact: true },
     };
@@ -48,7 +50,8 @@ export async function ageHome(openHome: OpenHome, copies: readonly Copy[], end: 
   const first = end - YEAR_HOURS;
   const year: PeriodRun[] = [[first, YEAR_HOURS]];
   const revised = revisedBefore(end);
-  for (const { record } of copies) {
+  const alarms = await openAlarmStore({ openHome, changed: () => undefined });
+  for (const { record, alarmScope } of copies) {
     const { subscriptionId, listing, checks } = record;
     const value: SentRevision = { subscriptionId, version: listing.version, revision: 0, kind: 'rows' };
     const sent = new PeriodMap([{ first, count: YEAR_HOURS, value }]);
@@ -60,7 +63,10 @@ export async function ageHome(openHome: OpenHome, copies: readonly Copy[], end: 
       announced: year,
       checks: checks && { ...checks, met: year },
     });
+    // A real maker has read each delivery for alarms on its arrival.
+    alarms.update(alarmScope, (log) => ({ ...log, scanned: year }));
   }
+  await alarms.flush();
   archive.close();
 
   const database = new DatabaseSync(archive.path);

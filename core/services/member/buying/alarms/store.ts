@@ -38,10 +38,12 @@ export interface MachineRef extends Scope {
   readonly customer?: string | undefined;
 }
 
+type StoreContext = Pick<MemberContext, 'openHome' | 'changed'>;
+
 export const keyOf = ({ tableId, machine = '' }: Scope): string => `${tableId} ${machine}`;
 const documentId = (key: string) => hash('sha256', key);
 
-export async function openAlarmStore(member: MemberContext): Promise<AlarmStore> {
+export async function openAlarmStore(member: StoreContext): Promise<AlarmStore> {
   const logs = await member.openHome.records(alarmsDocument);
   const chosen = await member.openHome.records(settingsDocument);
   return new AlarmStore(
@@ -54,13 +56,13 @@ export async function openAlarmStore(member: MemberContext): Promise<AlarmStore>
 export class AlarmStore {
   /** Called after an alarm has changed. */
   onChange: () => void = () => undefined;
-  readonly #member: MemberContext;
+  readonly #member: StoreContext;
   readonly #logs: Map<string, AlarmLog>;
   readonly #settings: Map<string, Settings>;
   readonly #unsaved = new Set<string>();
   readonly #mutex = createQueue();
 
-  constructor(member: MemberContext, logs: Map<string, AlarmLog>, settings: Map<string, Settings>) {
+  constructor(member: StoreContext, logs: Map<string, AlarmLog>, settings: Map<string, Settings>) {
     this.#member = member;
     this.#logs = logs;
     this.#settings = settings;
