@@ -89,7 +89,7 @@ export class HomeFolders {
 /**
  * Cleans up after a crash. No other process may use the home during this call.
  * `datasetIds` lists the datasets whose documents were saved. This function finishes the imports of these datasets.
- * It deletes all other unfinished imports, all partial files and all temporary decrypted payloads.
+ * It deletes all other unfinished imports, partial files and temporary decrypted payloads, but does not look into finished datasets.
  */
 export async function cleanUpFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
   await ifWritable(async () => {

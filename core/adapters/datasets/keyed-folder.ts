@@ -7,12 +7,13 @@
  */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
-import { unlessMissing, writeFileAtomically } from '../system/atomic-file.ts';
+import { createKeyedQueue } from '../../base/task-queue.ts';
+import { clearPartialFiles, unlessMissing, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { damaged, KeyedFile, type KeyedPath, openBytes, randomKey, sealBytes, subkey } from '../system/keyed-file.ts';
 
 export interface KeyedFolder {
@@ -78,11 +79,25 @@ export function plainDescription(path: string) {
   return plain && { ...plain, name, text };
 }
 
+/** Concurrent writers of one file would delete each other's partial files. */
+const writeMutex = createKeyedQueue<string>();
+
+/**
+ * Writes a file in a dataset's folder atomically, and removes what an interrupted write of that file has left.
+ * The clean-up at the start cannot do that, because searching each of a home's datasets would take too long.
+ */
+export function writeInDataset(path: string, bytes: Uint8Array): Promise<void> {
+  return writeMutex(path, async () => {
+    await writing(path, () => clearPartialFiles(dirname(path), basename(path)));
+    await writeFileAtomically(path, bytes);
+  });
+}
+
 /** Writes a folder's description. The file is JSON with a version, so an earlier release refuses it and changes nothing. */
 export async function writeDescription(folder: KeyedFolder, name: DescriptionName, text: string): Promise<void> {
   const { path, key } = fileIn(folder, name);
   const sealed = Buffer.from(sealBytes(key, utf8(text))).toString('base64');
-  await writeFileAtomically(path, utf8(`${JSON.stringify({ version: SEALED_VERSION, [SEALED]: sealed }, null, 2)}\n`));
+  await writeInDataset(path, utf8(`${JSON.stringify({ version: SEALED_VERSION, [SEALED]: sealed }, null, 2)}\n`));
 }
 
 /** Parses the text of a description's file. Returns undefined if it is not JSON. @throws AppError `STORED_DATA_DAMAGED` */
@@ -99,7 +114,7 @@ export function openDescription(folder: KeyedFolder, name: DescriptionName, text
 /** Stores a note: a small cached result that can be computed again, such as the hash of the table. Backups omit notes. */
 export function writeNote(folder: KeyedFolder, name: string, text: string): Promise<void> {
   const { path, key } = fileIn(folder, name);
-  return writeFileAtomically(path, sealBytes(key, utf8(text)));
+  return writeInDataset(path, sealBytes(key, utf8(text)));
 }
 
 /** Returns undefined if the note is missing or damaged. Reads synchronously, which is several times cheaper for a small file. */

@@ -82,7 +82,7 @@ import { type Inputs, loadInputs, originalOf } from '../import/input-file.ts';
 import { inspectTable, readHeader } from '../import/inspect.ts';
 import { type Notation, notationOf, notationShape, requireNotation } from '../import/notation.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
-import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
+import { renameDurably, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
 import { KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
@@ -90,7 +90,7 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
-import { type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
+import { type KeyedFolder, readNote, storedFile, writeInDataset, writeNote } from './keyed-folder.ts';
 import { type ExpectedPeriod, openMessageTable, type SealedTable } from './message-table.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
@@ -652,7 +652,7 @@ export class TableDatasets extends HomeFolders {
   async keepReadings(datasetId: Hex, key: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
     const path = this.#proofPath(datasetId, key, position, segment);
     await writing(path, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
-    await writeFileAtomically(path, utf8(JSON.stringify(proved)));
+    await writeInDataset(path, utf8(JSON.stringify(proved)));
   }
 
   #proofPath(datasetId: Hex, key: Hex, position: number, segment: number): string {

@@ -2,7 +2,7 @@
  * Writes files atomically. Each file is written under a temporary name, flushed and renamed, and then its folder is flushed. A file that
  * has its final name is therefore complete, even after a power cut. If the name is a symbolic link, the file that the link points to is
  * replaced, and the link stays, unless `replacesLink` is set. After a crash, only temporary files (`.partial`) can be incomplete. In its
- * own data folder (its "home"), the program removes them when it next starts.
+ * own data folder (its "home"), the program removes them when it next starts, or when it repeats the write.
  */
 
 import { randomBytes } from 'node:crypto';
