@@ -26,31 +26,35 @@ const networked = [
 ];
 /** A whole trade with real proofs and validators. It is the only test of `networked` that `npm test` runs. */
 const trade = ['test/integration/trades/story-proofs.test.ts'];
-/** These tests take too much processor time for `npm test`. The limit for a file is about 1.5 seconds. */
+/** These tests take too much processor time for `npm test`. The limit for a file is about one second on a fast core. */
 const expensive = [
   'test/circuits/*.test.ts',
   'test/contracts/forge.test.ts',
   'test/integration/feeds/feed-to-table.test.ts',
   'test/paper-scheme/span.test.ts',
-  'test/unit/core/services/member/buying/message-check.test.ts',
-  'test/unit/core/sharing/alarms/alarm-log.test.ts',
-  'test/property/{codec,consensus-*,crypto-*,evidence,import-guesses,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
-  'test/simulator/{canaries,recovery,restore,simulator,subscriptions}.test.ts',
+  'test/property/{codec,consensus-*,crypto-*,evidence,import*,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
+  'test/simulator/{canaries,recovery,restore,scenarios,simulator,subscriptions}.test.ts',
   'test/unit/circuits/groth16-arithmetic.test.ts',
-  'test/unit/core/adapters/{ceremony/jobs,chain/index/index-store,http/front,viewer/viewer}.test.ts',
+  'test/unit/core/adapters/{ceremony/jobs,chain/connection/other-nodes,chain/index/index-store,datasets/folder-sealing}.test.ts',
+  'test/unit/core/adapters/{full-disk-linux,home/home-store,http/front,http/waiting-requests,system/node-curves,viewer/viewer}.test.ts',
   'test/unit/core/adapters/export/{fleet-table,joined,upkeep}.test.ts',
-  'test/unit/core/adapters/import/{bad-input,hundred-ways,import-limits,plant-files,times-and-units}.test.ts',
+  'test/unit/core/adapters/import/{bad-input,guesses,hundred-ways,import-limits,inspect,plant-files,times-and-units}.test.ts',
   'test/unit/core/adapters/sources/**/*.test.ts',
   'test/unit/core/adapters/validator/{refill,shared-commits,vote-log}.test.ts',
-  'test/unit/core/cli/{command-line,released-commands,input/shared-options}.test.ts',
-  'test/unit/core/ledger/{budgets,chain-verifier,cost,ledger-copy,ordering,system-transactions}.test.ts',
-  'test/unit/core/services/{backup/backup,node/creation,validator/shared-ledger}.test.ts',
+  'test/unit/core/{bucket-credentials,dataset/typed,templates}.test.ts',
+  'test/unit/core/cli/{command-line,json,released-commands,trust-text}.test.ts',
+  'test/unit/core/cli/{homes/fallback-warning,input/home-folder,input/shared-options}.test.ts',
+  'test/unit/core/ledger/{budgets,chain-verifier,cost,ledger-copy,mempool,ordering,system-transactions}.test.ts',
+  'test/unit/core/services/{backup/backup,company/backup-schedule,network/connection-test,node/creation,validator/shared-ledger}.test.ts',
+  'test/unit/core/services/member/{buying/alarms,buying/message-check,market/mailboxes,market/read-entries}.test.ts',
+  'test/unit/core/services/member/{program/job-steps,selling/status}.test.ts',
   'test/unit/core/services/member/work/{agenda,health/monitor,health/working-hours}.test.ts',
   'test/unit/core/services/member/{data/sources/*,data/watched-folder,home/member-authorities,membership/names}.test.ts',
-  'test/unit/core/sharing/{authorities/changes/rounds,purchase-workflow}.test.ts',
-  'test/unit/core/templates.test.ts',
+  'test/unit/core/sharing/{alarms/alarm-log,authorities/changes/rounds,channels/status,purchase-workflow,workflows/outbox}.test.ts',
   'test/unit/core/version-1/*.test.ts',
-  'test/unit/scripts/{build-steps,check-all-linux,electron-runtime,run,set-up-lock,test-report}.test.ts',
+  'test/unit/scripts/{build-steps,check-all-linux,electron-runtime,package-app,platforms,precompiled}.test.ts',
+  'test/unit/scripts/{run,set-up-lock,test-report}.test.ts',
+  'test/vectors/{dataset,identity-based-re-encryption,preview}.test.ts',
 ];
 
 const testFiles = readdirSync(`${root}/test`, { recursive: true, encoding: 'utf8' })
