@@ -199,6 +199,11 @@ export class WaitingTransactions {
     const writes: StoreWrite[] = [];
     const waiting: SignedTransaction[] = [];
     for (const [key, raw] of entries) {
+      // The journal can still hold a final transaction, for example after the ledger was replaced with a newer copy. It is not lost.
+      if (this.#isFinal(this.#hashOf(raw))) {
+        writes.push({ key, value: null });
+        continue;
+      }
       const decoded = this.#admissible(raw);
       if (decoded.ok) {
         waiting.push(decoded.transaction);

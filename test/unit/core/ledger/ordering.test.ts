@@ -220,6 +220,20 @@ describe("the ledger's interface to consensus", () => {
     expect(dropped).toEqual([expect.stringContaining('another transaction with the same nonce')]);
     expect(ours.hasExecutable()).toBe(false);
   });
+
+  it('at a restart, reports a journal entry whose nonce is used only if that transaction is not final', async () => {
+    const store = memoryStore();
+    const ledger = await openLedger({ store });
+    const [final, rival] = [await transfer(0, 0, 5n), await transfer(0, 0, 7n)];
+    await ledger.submit(final);
+    await ledger.commit(await ledger.propose(place), certificate);
+    const entries = [final, rival].map((raw) => ({ key: pendingKey(keccak256(raw) as Hex), value: raw }));
+    await store.write(entries);
+    const dropped: string[] = [];
+    await openLedger({ store, dropped });
+    expect(dropped).toEqual([expect.stringContaining('nonce too low')]);
+    expect(entries.filter(({ key }) => store.get(key) !== undefined)).toEqual([]);
+  });
 });
 
 describe('quotas', () => {
