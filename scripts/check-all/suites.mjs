@@ -8,7 +8,7 @@ import { checkedCommitVariable, recordResult } from '../test-results.mjs';
 /**
  * @typedef {object} Suite
  * @property {string} name
- * @property {number} budgetMinutes the processor time that the suite may take on the machine of docs/benchmarks.md
+ * @property {number} budgetMinutes the processor time that the suite may take on the AMD EPYC of docs/benchmarks.md
  * @property {() => Promise<string[]>} list returns the suite's checks, which are test files or commands
  * @property {(checks: string[], signal: AbortSignal) => Promise<unknown>} run runs some checks, and records each result as it arrives
  */
