@@ -199,7 +199,7 @@ export class WaitingTransactions {
     const writes: StoreWrite[] = [];
     const waiting: SignedTransaction[] = [];
     for (const [key, raw] of entries) {
-      // The journal can still hold a final transaction, for example after the ledger was replaced with a newer copy. It is not lost.
+      // The journal can still hold a transaction that is already final. It is not lost, so it does not count as dropped.
       if (this.#isFinal(this.#hashOf(raw))) {
         writes.push({ key, value: null });
         continue;
