@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
 import { factNames } from '../../dataset/table/facts.ts';
 import type { ColumnKind } from '../../dataset/table/table.ts';
+import { type QualityTest, qualityTestShape, TESTS_MAX } from '../quality/tests.ts';
 
 export const SLOTS_MAX = 8;
 export const CLAIMS_MAX = 8;
@@ -39,7 +40,7 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
     slots: z
       .array(
         z.discriminatedUnion('kind', [
-          z.object({ ...slotOf('number'), unit: text(100) }),
+          z.object({ ...slotOf('number'), unit: text(100), tests: z.array(qualityTestShape).max(TESTS_MAX).exactOptional() }),
           z.object(slotOf('time')),
           z.object(slotOf('text')).refine(asksForOneText, 'mostFrequent must have the same text in atLeast and atMost'),
         ]),
@@ -49,6 +50,11 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
     keywords: z.array(text(KEYWORD_LENGTH_MAX).min(1)).max(KEYWORDS_MAX),
     /** Whether the buyer buys only from owners with a confirmed name. The hash does not cover it. */
     named: z.boolean().exactOptional(),
+    /** The address of the contract in which the quality tests must be recorded as proved. Without it, they are checked on delivery. */
+    testRecords: z
+      .string()
+      .regex(/^0x[0-9a-f]{40}$/)
+      .exactOptional(),
   });
 }
 
@@ -70,6 +76,17 @@ export type Requirement = z.infer<typeof shape>;
 export type RequirementSlot = Requirement['slots'][number];
 /** One condition: a lower or upper bound on a statistic (fact) of the column. */
 export type Claim = RequirementSlot['claims'][number];
+
+/** A quality test, with the index and the unit of the slot that demands it. The requirement's hash does not cover tests. */
+export interface AskedTest {
+  readonly slot: number;
+  readonly unit: string;
+  readonly test: QualityTest;
+}
+
+export function testsAsked({ slots }: Pick<Requirement, 'slots'>): AskedTest[] {
+  return slots.flatMap((each, slot) => (each.kind === 'number' ? (each.tests ?? []).map((test) => ({ slot, unit: each.unit, test })) : []));
+}
 
 /** Returns the unformatted bound of a claim. */
 export function boundOf(claim: Claim): string {

@@ -10,5 +10,7 @@ import { tradeMessagesVersion } from './messages.ts';
 export const PREVIEW_RULE = 'preview:1';
 /** The storage node stores the members' confirmed company names. */
 export const NAME_RULE = 'name:1';
+/** The judge checks the quality tests that an offer promises, and its authority accepts a network file with their keys. */
+export const TESTS_RULE = 'tests:1';
 
 export const rulesSchema = z.object({ version: z.literal(tradeMessagesVersion), rules: z.array(z.string().max(100)).max(1000) });
