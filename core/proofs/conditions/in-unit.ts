@@ -66,6 +66,6 @@ export function formatRounded(value: Fraction, { decimals, digits }: Precision, 
   }
 }
 
-function compareFractions([a, b]: Fraction, [c, d]: Fraction): number {
+export function compareFractions([a, b]: Fraction, [c, d]: Fraction): number {
   return Math.sign(Number(a * d - c * b));
 }
