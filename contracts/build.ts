@@ -16,7 +16,14 @@ const stampFile = path.join(outputFolder, 'stamp.json');
 export const precompiledContracts = new Precompiled(path.join(projectRoot, 'contracts'));
 
 /** The contracts that are deployed, in the order of their deployment (docs/spec/formats-contracts.md). */
-export const deployedContracts = ['Authorities', 'EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
+export const deployedContracts = [
+  'Authorities',
+  'EntityRegistry',
+  'DataRecords',
+  'Groth16Verifier',
+  'TradeMarket',
+  'QualityRecords',
+] as const;
 
 /** Contracts of version 1. They are never deployed again, so only their interfaces are compiled. */
 const firstContracts = ['ISharingMarket'] as const;

@@ -16,6 +16,7 @@ import { say } from '../../base/sentence.ts';
 import type { ProofOptions } from '../../proofs/proof.ts';
 import { resultsOf, type TransferOptions } from '../rules/messages/service-ports.ts';
 import type { Network } from '../rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 import { writing } from '../system/atomic-file.ts';
 import type { ArtifactFile, ProvingFiles } from './artifact-files.ts';
 
@@ -59,8 +60,12 @@ export class ArtifactStore {
    * @throws AppError `NETWORK_CIRCUIT_UNKNOWN`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and download errors
    */
   async filesOf(circuit: string, options: ArtifactOptions): Promise<ProvingFiles> {
-    const { circuits, markets } = this.#network;
-    const entry = (markets.find((market) => market.circuits[circuit]?.provingKey.sha256 === options.key)?.circuits ?? circuits)[circuit];
+    const { circuits, markets, quality = [] } = this.#network;
+    const entries =
+      circuit === QUALITY_CIRCUIT
+        ? quality.map((keys) => keys.circuit)
+        : [...markets, { circuits }].map((market) => market.circuits[circuit]);
+    const entry = entries.find((listed) => listed?.provingKey.sha256 === options.key) ?? entries.at(-1);
     if (entry === undefined)
       throw new AppError(
         'NETWORK_CIRCUIT_UNKNOWN',

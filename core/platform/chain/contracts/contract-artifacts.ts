@@ -22,6 +22,7 @@ export const solidityNames: Readonly<Record<ContractName | GenesisContractName, 
   groth16Verifier: 'Groth16Verifier',
   sharingMarket: 'ISharingMarket',
   tradeMarket: 'TradeMarket',
+  qualityRecords: 'QualityRecords',
   misbehaviourRecords: 'MisbehaviourRecords',
 };
 

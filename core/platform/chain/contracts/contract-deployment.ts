@@ -8,9 +8,11 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { circuitId } from '../../../proofs/identifiers.ts';
 import { contractVerifyingKey } from '../../../proofs/proof.ts';
-import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
+import { parseVerifyingKey, type VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type ContractName, noContract, type Registers } from '../../rules/chain/chain.ts';
 import { AccountKey } from '../../rules/chain/signatures.ts';
+import type { QualityKeys } from '../../rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../../rules/network/quality-keys.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { sendAndWait } from '../transactions/ethers-transaction-sender.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
@@ -78,6 +80,18 @@ export function deployMarket(
   { entityRegistry, dataRecords, groth16Verifier }: Readonly<Record<'entityRegistry' | 'dataRecords' | 'groth16Verifier', Hex>>,
 ): Promise<Hex> {
   return deployerOf(deployment)('tradeMarket', entityRegistry, dataRecords, groth16Verifier, deployment.proxies, deployment.threshold);
+}
+
+/**
+ * Deploys a verifier for a key of the circuit `quality`, and a record of proved tests that uses it.
+ * Returns the entry for the network file. After a failure, the contracts deployed so far stay unused.
+ */
+export async function deployQualityKeys(deployer: Deployer, keys: Pick<QualityKeys, 'circuit' | 'ceremony'>): Promise<QualityKeys> {
+  const verifier = await deployVerifier({
+    ...deployer,
+    verifyingKeys: { [QUALITY_CIRCUIT]: parseVerifyingKey(keys.circuit.verifyingKey) },
+  });
+  return { ...keys, address: await deployerOf(deployer)('qualityRecords', verifier), verifier };
 }
 
 /** Deploys a verifier, registers `verifyingKeys`, and seals the verifier so that no key can be added. */

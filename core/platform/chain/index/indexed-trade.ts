@@ -30,6 +30,7 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
   const { provider } = index;
   const stateTag = () => finalStateTag(provider, index.network.chain.confirmations);
   const contract = (address = markets().at(-1) ?? noContract) => contractReader(provider, 'tradeMarket', address);
+  const records = (address: Hex) => contractReader(provider, 'qualityRecords', address);
   const ifInMarkets = <Item extends { readonly market: Hex }>(item: Item | undefined) =>
     item && markets().includes(item.market) ? item : null;
   const request = (requestId: Hex) => index.read((tables) => ifInMarkets(tables.request(requestId)));
@@ -64,6 +65,8 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
       index.read((tables) => jointUse(markets().map((market) => tables.item('use', datasetId, market) ?? unusedDataset))),
     isProved: withChainErrors(async (summary) => contract()('isProved', [summary], await stateTag())),
     readingsOf: withChainErrors(async (prover, summary) => contract()('readingsOf', [prover, summary], await stateTag())),
+    isTestProved: withChainErrors(async (address, subject) => records(address)('isProved', [subject], await stateTag())),
+    testStateOf: withChainErrors(async (address, prover, subject) => records(address)('stateOf', [prover, subject], await stateTag())),
     async balanceOf(account) {
       const balances = markets().map((market) => index.remembered(account, `balance ${market}`, () => balanceAt(market, account)));
       return (await Promise.all(balances)).reduce((sum, wei) => sum + wei, 0n);

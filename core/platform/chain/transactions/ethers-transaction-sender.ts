@@ -31,7 +31,15 @@ import { finalReceipt, insufficientFunds, receiptPace, signed } from './transact
 const GAS_MARGIN_PERCENT = 25n;
 
 /** The contracts whose errors a call can end with. One contract may pass on the error of another. */
-const revertingContracts = ['authorities', 'entityRegistry', 'dataRecords', 'groth16Verifier', 'sharingMarket', 'tradeMarket'] as const;
+const revertingContracts = [
+  'authorities',
+  'entityRegistry',
+  'dataRecords',
+  'groth16Verifier',
+  'sharingMarket',
+  'tradeMarket',
+  'qualityRecords',
+] as const;
 
 /** Matches a node's error message for a call that ran and failed. */
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
@@ -99,7 +107,7 @@ export class EthersTransactionSender implements TransactionSender {
     if ('to' in call) return { to: call.to.toLowerCase(), data: '0x', value: call.value };
     const { contract, address, method, arguments: values, value = 0n } = call;
     return {
-      to: address ?? addressOf(this.#addresses, contract),
+      to: contract === 'qualityRecords' ? address : (address ?? addressOf(this.#addresses, contract)),
       data: abiOf(contract).encodeFunctionData(method, values),
       value,
     };

@@ -7,10 +7,13 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import type { ContractFunctions } from './contract-types.ts';
 
-/** The names of the deployed contracts. Version 1 trades use `sharingMarket`, and version 2 trades use `tradeMarket`. */
-export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
+/** The contracts that have a default address. Version 1 trades use `sharingMarket`, and version 2 trades use `tradeMarket`. */
+type AddressedContract = 'authorities' | 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
 
-export interface ContractAddresses extends Readonly<Record<Exclude<ContractName, 'tradeMarket' | 'authorities'>, Hex>> {
+/** The names of the deployed contracts. A call to `qualityRecords` always names its address, as the request does. */
+export type ContractName = AddressedContract | 'qualityRecords';
+
+export interface ContractAddresses extends Readonly<Record<Exclude<AddressedContract, 'tradeMarket' | 'authorities'>, Hex>> {
   /** Absent in a network of version 1. */
   readonly tradeMarket?: Hex;
   /**
@@ -38,7 +41,7 @@ export function allRecords({ dataRecords, earlierRecords }: RecordAddresses): He
   return earlierRecords === undefined ? [dataRecords] : [earlierRecords, dataRecords];
 }
 
-export function addressOf(addresses: ContractAddresses, name: ContractName): Hex {
+export function addressOf(addresses: ContractAddresses, name: AddressedContract): Hex {
   return addresses[name] ?? noContract;
 }
 
@@ -55,7 +58,9 @@ export type MethodCall<Name extends ContractName> = {
 }[MethodOf<Name>];
 
 /** A call to a contract. `address` chooses among several deployments of the contract, and defaults to the newest one. */
-export type ContractCall = { [Name in ContractName]: { readonly contract: Name; readonly address?: Hex } & MethodCall<Name> }[ContractName];
+export type ContractCall =
+  | { [Name in AddressedContract]: { readonly contract: Name; readonly address?: Hex } & MethodCall<Name> }[AddressedContract]
+  | ({ readonly contract: 'qualityRecords'; readonly address: Hex } & MethodCall<'qualityRecords'>);
 
 /** A payment of coins to an account. */
 export interface CoinTransfer {

@@ -112,6 +112,12 @@ export interface ContractFunctions {
     verifier: { arguments: readonly []; result: Hex };
     withdraw: { arguments: readonly [to: Hex]; result: Record<string, never> };
   };
+  qualityRecords: {
+    isProved: { arguments: readonly [subject: Whole]; result: boolean };
+    proveTests: { arguments: readonly [proofs: List<{ subject: Whole; before: Whole; next: Whole; proof: { a: List<Whole>; b: List<List<Whole>>; c: List<Whole> } }>]; result: Record<string, never> };
+    stateOf: { arguments: readonly [prover: Hex, subject: Whole]; result: bigint };
+    verifier: { arguments: readonly []; result: Hex };
+  };
   misbehaviourRecords: {
     count: { arguments: readonly []; result: bigint };
     record: { arguments: readonly [accused: Bytes, kind: Whole, epoch: Whole, height: Whole, view_: Whole, proof: Bytes]; result: Record<string, never> };
@@ -174,6 +180,10 @@ export interface ContractEvents {
     Published: { requestId: Hex; buyer: Hex; requirementHash: bigint; terms: { price: bigint; deadline: bigint; exclusiveUntil: bigint; everyReading: boolean }; words: string };
     ReadingsProved: { summary: bigint; prover: Hex; next: bigint };
     Withdrawn: { account: Hex; to: Hex; amount: bigint };
+  };
+  qualityRecords: {
+    Deployed: Record<string, never>;
+    TestProved: { subject: bigint; prover: Hex; next: bigint };
   };
   misbehaviourRecords: {
     MisbehaviourRecorded: { accused: Hex; number: bigint; kind: bigint; epoch: bigint; height: bigint; view_: bigint; proof: Hex };

@@ -84,6 +84,10 @@ export interface TradeReader {
    * The readings need a series of proofs. Each proof ends with a hash of its state, and the next proof must start from that hash.
    */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
+  /** Returns whether the record at `address` holds a quality test as proved. `subject` is the hash of the column's summary and the test. */
+  isTestProved(address: Hex, subject: bigint): Promise<boolean>;
+  /** Returns the hash from which `prover` must continue proving a quality test, as {@link readingsOf} does for readings. */
+  testStateOf(address: Hex, prover: Hex, subject: bigint): Promise<bigint>;
   balanceOf(account: Hex): Promise<bigint>;
   /** Returns the time of the newest final block. This time does not advance while the chain is idle. */
   blockSeconds(): Promise<bigint>;

@@ -25,6 +25,7 @@ export const NETWORK_FILE_VERSION = 2;
 /** A network file larger than this is refused before it is parsed. */
 export const NETWORK_FILE_BYTES_MAX = 1 << 20;
 export const MARKETS_MAX = 64;
+export const QUALITY_KEYS_MAX = 64;
 export const CHAIN_NODES_MAX = 64;
 const NODE_VALIDATORS_MAX = 256;
 
@@ -207,6 +208,16 @@ const market = z.object({
   ceremony: ceremonySchema.optional(),
 });
 
+/** A key of the circuit `quality`. `address` is the contract `QualityRecords` that accepts its proofs. */
+const qualityKeys = z.object({
+  address: hexOf(20),
+  verifier: hexOf(20),
+  circuit,
+  /** The ceremony in which members together made the proving key. Absent for a development key. */
+  ceremony: ceremonySchema.optional(),
+});
+export type QualityKeys = z.infer<typeof qualityKeys>;
+
 export const checkpointSchema = z.object({ height: z.int().min(0), hash: hexOf(32) });
 /**
  * The block from which clients verify the chain. They accept no history without it.
@@ -226,6 +237,8 @@ const secondVersion = z.object({
   authorities: authorities.optional(),
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
+  // This field is outside `markets`, because an authority of 0.5.0 would refuse every market that follows one with an unknown field.
+  quality: z.array(qualityKeys).min(1).max(QUALITY_KEYS_MAX).optional(),
   // This field and the next three are outside `chain`, because older programs refuse unknown fields there.
   nodes: nodes.optional(),
   checkpoint: checkpointSchema.optional(),
@@ -270,6 +283,8 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly closed?: true | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
   readonly markets: readonly TradeMarket[];
+  /** The keys for proofs of quality tests, oldest first. Absent if the network checks all tests on delivery. */
+  readonly quality?: readonly QualityKeys[] | undefined;
   /** The chain node of the operator's own company. It is a setting of the company's folder, and no part of the file. */
   readonly ownNode?: string | undefined;
 }

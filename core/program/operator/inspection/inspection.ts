@@ -137,11 +137,12 @@ function decodeCall(to: Hex | null, data: string, network: Network): Transaction
   return { kind: 'call', contract, method };
 }
 
-function contractAt(to: Hex, { contracts, markets, earlier }: Network): ContractName | GenesisContractName | null {
+function contractAt(to: Hex, { contracts, markets, earlier, quality = [] }: Network): ContractName | GenesisContractName | null {
   const { earlierRecords, ...current } = { ...contracts, misbehaviourRecords: misbehaviourAddress };
   if (to === earlierRecords) return 'dataRecords';
   if (to === earlier?.entityRegistry) return 'entityRegistry';
-  if (markets.some(({ verifier }) => verifier === to)) return 'groth16Verifier';
+  if ([...markets, ...quality].some(({ verifier }) => verifier === to)) return 'groth16Verifier';
   if (markets.some(({ address }) => address === to)) return 'tradeMarket';
+  if (quality.some(({ address }) => address === to)) return 'qualityRecords';
   return (Object.keys(current) as (keyof typeof current)[]).find((name) => current[name] === to) ?? null;
 }
