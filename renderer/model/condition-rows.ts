@@ -5,16 +5,28 @@
  */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
-import { boundOf } from '../../core/proofs/conditions/requirement.ts';
+import { boundOf, testsAsked } from '../../core/proofs/conditions/requirement.ts';
+import type { QualityTest } from '../../core/proofs/quality/tests.ts';
 import type { DryRunView, RequirementDescriptionView } from '../../core/trade/operations/requests.ts';
-import { boundText, type Claim, commonClaims, figureText, foundText, ranges, type Slot, type Translate } from './requirement-sentence.ts';
+import {
+  boundText,
+  type Claim,
+  commonClaims,
+  figureText,
+  foundText,
+  ranges,
+  type Slot,
+  type Translate,
+  testText,
+} from './requirement-sentence.ts';
 
 /** An interval on a row's drawn scale, which runs from 0 to 1. A requested interval reaches 0 or 1 only if it has no bound on that side. */
 export type Stretch = readonly [number, number];
 
-/** One claim, or the two claims that bound a range. */
+/** One claim, the two claims that bound a range, or one quality test. */
 export interface Condition {
   readonly claims: readonly Claim[];
+  readonly test?: QualityTest;
   readonly label: string;
   readonly asked: string;
   /** Whether the owner's data meets the condition. Null without a dry run. */
@@ -70,7 +82,7 @@ export function conditionRows(
   const rows = requirement.slots.map((slot, slotIndex): ConditionRow => {
     const own = (sides[slotIndex] ?? []).filter((side) => !shared.flat().includes(side));
     const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;
-    const conditions = conditionsOf(slot, own, wording);
+    const conditions = [...conditionsOf(slot, own, wording), ...testConditions(slot, wording)];
     // The unit is a condition too. It normally appears with the bounds of a range, so a column without a range shows it in its name.
     const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
     return { slotIndex, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
@@ -112,6 +124,18 @@ function conditionsOf(slot: Slot, sides: readonly CheckedClaim[], wording: Wordi
     conditions.push({ ...outcome([side, ...(twin < 0 ? [] : left.splice(twin, 1))]), ...singleTexts(slot, side, wording), drawn: null });
   }
   return conditions;
+}
+
+function testConditions(slot: Slot, { t, language }: Wording): Condition[] {
+  return testsAsked({ slots: [slot] }).map(({ test, unit }) => ({
+    claims: [],
+    test,
+    label: t(`row.test.${test.test}`),
+    asked: testText(test, unit, language),
+    holds: null,
+    yours: null,
+    drawn: null,
+  }));
 }
 
 function isSameText(a: Claim, b: Claim): boolean {

@@ -5,9 +5,12 @@
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import { boundInUnit } from '../../core/proofs/conditions/in-unit.ts';
-import { boundOf } from '../../core/proofs/conditions/requirement.ts';
+import { boundOf, testsAsked } from '../../core/proofs/conditions/requirement.ts';
 import type { TriedClaim } from '../../core/proofs/conditions/trial.ts';
+import { describeTest } from '../../core/proofs/quality/sentences.ts';
+import type { QualityTest } from '../../core/proofs/quality/tests.ts';
 import type { RequirementDescriptionView } from '../../core/trade/operations/requests.ts';
+import { inLanguage } from '../../electron/language.ts';
 import { columnName } from './column-name.ts';
 import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';
 
@@ -112,7 +115,13 @@ function slotClauses(
     const values = { column, fact: translate(`${catalogue}.fact.${claim.fact}`), bound: figureText(claim, unit, language) };
     parts.push(say(`${slot.kind === 'time' ? 'time' : 'claim'}.${'atMost' in claim ? 'most' : 'least'}`, values));
   }
+  for (const { test, unit } of testsAsked({ slots: [slot] })) parts.push(say('test', { column, test: testText(test, unit, language) }));
   return parts.length > 0 ? parts : [say('any', { column })];
+}
+
+/** Describes a quality test, whose numbers are in `unit`: "never flat for more than 60 readings". */
+export function testText(test: QualityTest, unit: string, language: string): string {
+  return inLanguage(describeTest(test, unit), language === 'de' ? 'de' : 'en');
 }
 
 /** Formats `text` as a count, percentage, time or measurement. `claim.fact` selects the format. By default, `text` is the claim's bound. */

@@ -24,7 +24,7 @@ import {
   wholeNumber,
 } from '../input/arguments.ts';
 import { printMessage, warn, warnIgnored } from '../output/output.ts';
-import { describeClaim, slotName } from '../trades/trade-text.ts';
+import { describeConditions, slotName } from '../trades/trade-text.ts';
 import { describeReadingCheck } from './reading-check-text.ts';
 
 /** Options that describe a requirement for one column. */
@@ -72,7 +72,7 @@ export function printConditions({ title, slots, keywords, named }: Requirement):
   printMessage(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {
     printMessage(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
-    for (const claim of slot.claims) printMessage(`    ${describeClaim(slot, claim)}`);
+    for (const condition of describeConditions(slot)) printMessage(`    ${condition}`);
   }
   if (keywords.length > 0) printMessage(`  Keywords: ${keywords.join(', ')}`);
   if (named) printMessage('  Only from owners with a confirmed name');

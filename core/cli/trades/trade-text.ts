@@ -15,8 +15,9 @@ import type { SaleState } from '../../platform/rules/market/market.ts';
 import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
 import { timeOfBound } from '../../proofs/conditions/encoding.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
-import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/requirement.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, testsAsked, unitAsked } from '../../proofs/conditions/requirement.ts';
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
+import { describeTest } from '../../proofs/quality/sentences.ts';
 import type { OfferView, TradeTrustView } from '../../trade/operations/offers.ts';
 import { stateSentences, type TradeSide } from '../../trade/rules/turn.ts';
 import { describeTime } from '../input/arguments.ts';
@@ -127,6 +128,12 @@ export function describeClaim(slot: RequirementSlot, claim: Claim, unit = unitAs
   return `${factLabels[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
 }
 
+/** Describes each condition of a requested column: first its claims, and then its quality tests. */
+export function describeConditions(slot: RequirementSlot): string[] {
+  const tests = testsAsked({ slots: [slot] }).map(({ test, unit }) => english(describeTest(test, unit)));
+  return [...slot.claims.map((claim) => describeClaim(slot, claim)), ...tests];
+}
+
 /** Names a requested column, with its unit. */
 export function slotName(slot: RequirementSlot): string {
   return nameForPeople({ title: slot.asks || slot.kind, unit: slot.kind === 'number' ? slot.unit : '' });
@@ -134,7 +141,7 @@ export function slotName(slot: RequirementSlot): string {
 
 /** Describes a requirement in one line. */
 export function requirementLine({ title, slots, keywords, named }: Requirement): string {
-  const lines = slots.map((slot) => `${slotName(slot)}: ${slot.claims.map((claim) => describeClaim(slot, claim)).join(', ') || 'any'}`);
+  const lines = slots.map((slot) => `${slotName(slot)}: ${describeConditions(slot).join(', ') || 'any'}`);
   if (named) lines.push('only from owners with a confirmed name');
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
     .map(visibleLine)

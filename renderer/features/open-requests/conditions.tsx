@@ -30,7 +30,8 @@ interface ConditionsProps {
 export function ConditionRows({ words, trial, isProved = false, belowName }: ConditionsProps) {
   const t = useTexts('open-requests');
   const rows = conditionRows(words, (key, values) => t(key, values ?? {}), useLanguage(), trial);
-  const stateOf = ({ slot, slotIndex }: ConditionRow, { claims, holds }: Condition): State | null => {
+  const stateOf = ({ slot, slotIndex }: ConditionRow, { claims, test, holds }: Condition): State | null => {
+    if (isProved && test !== undefined) return words.testRecords === undefined ? 'later' : 'proved';
     if (isProved) return coverageOf({ ...words, slots: [{ ...slot, claims: [...claims] }] }).afterDelivery ? 'later' : 'proved';
     if (holds === null) return null;
     if (!holds) return 'does-not-hold';
@@ -48,7 +49,7 @@ export function ConditionRows({ words, trial, isProved = false, belowName }: Con
             {[...row.conditions.entries()].map(([index, condition]) => (
               <Line key={index} condition={condition} state={stateOf(row, condition)} />
             ))}
-            {row.slot.claims.length === 0 && <span className={styles.label}>{t('row.any')}</span>}
+            {row.slot.claims.length === 0 && row.conditions.length === 0 && <span className={styles.label}>{t('row.any')}</span>}
           </div>
         </li>
       ))}
