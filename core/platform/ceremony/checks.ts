@@ -8,17 +8,26 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import { type Contribution, checkKey, checkPowers } from '../proving/ceremony/ceremony.ts';
-import { type Documents, documentFamily } from '../rules/documents/documents.ts';
+import { documentFamily } from '../rules/documents/documents.ts';
 import { type CeremonyWatch, type Contributor, contributionCode, digestOf, type Hosted, type Outcome } from '../rules/network/ceremony.ts';
-import type { TradeMarket } from '../rules/network/network-file.ts';
+import type { QualityKeys, TradeMarket } from '../rules/network/network-file.ts';
 import { ceremonyInvalid } from './errors.ts';
-import { type FirstKeys, type FixedParts, firstKeysOf, fixedPartsOf, powersContributors, validContributors } from './first-keys.ts';
+import {
+  circuitNamesOf,
+  type FirstKeys,
+  type FixedParts,
+  firstKeysOf,
+  fixedPartsOf,
+  powersContributors,
+  validContributors,
+} from './first-keys.ts';
 import { during, type Workspace } from './workspace.ts';
 
 export type KeysOrigin = { readonly kind: 'development' } | { readonly kind: 'ceremony'; readonly contributors: Contributor[] };
+/** An entry of the network file that has proving keys. */
+export type ListedKeys = TradeMarket | QualityKeys;
 type CeremonyFiles = Omit<Hosted, 'replaces' | 'isClosed'>;
 
 const checkedDocument = documentFamily('keys-checked-', z.object({ version: z.literal(1) }));
@@ -78,33 +87,40 @@ export function requireSameContributors(proved: readonly Contributor[], listed: 
 }
 
 /**
- * Checks that a market's verifying keys are derived from the contributions in the network file. A successful result is cached.
+ * Checks that the verifying keys of a market are derived from the contributions in the network file, and so is that of `quality`.
+ * A successful result is cached. Returns the origin of the market's keys.
  * @throws AppError `CEREMONY_*`
  */
-export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {
-  if (market?.ceremony === undefined) return { kind: 'development' };
-  const { ceremony, circuits } = market;
-  if (!(await isChecked(space.documents, market))) {
-    // Import lazily, because most commands do not need the curve library.
-    const { checkTranscript } = await import('../proving/ceremony/transcript.ts');
-    const first = await fixedPartsOf(space, { ...ceremony, isRehearsal: false }, watch);
-    const keys = [];
-    for (const [at, { verifyingKey, transcript }] of listedKeys(market).entries()) {
-      const { fixedPart } = first.keys[at] as { fixedPart: Hex };
-      const contributions = await checkTranscript({ fixedPart, transcript, verifyingKey });
-      if (contributions === null) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
-      keys.push({ contributions });
-    }
-    requireSameContributors(allContributors(first, keys), ceremony.contributors);
-    await space.documents.save(checkedDocument(digestOf([ceremony, circuits])), { version: 1 });
-    await space.clear();
-  }
-  return { kind: 'ceremony', contributors: ceremony.contributors };
+export async function checkContributions(
+  space: Workspace,
+  market: TradeMarket | undefined,
+  quality: QualityKeys | undefined,
+  watch: CeremonyWatch,
+): Promise<KeysOrigin> {
+  if (market?.ceremony !== undefined && quality !== undefined && quality.ceremony === undefined)
+    throw ceremonyInvalid(say`the key for quality tests is a development key, although the market has had a ceremony`);
+  for (const keys of [market, quality]) if (keys !== undefined) await checkTranscripts(space, keys, watch);
+  await space.clear();
+  return market?.ceremony === undefined ? { kind: 'development' } : { kind: 'ceremony', contributors: market.ceremony.contributors };
 }
 
-/** Whether {@link checkContributions} has succeeded for this market. */
-export async function isChecked(documents: Documents, { ceremony, circuits }: TradeMarket): Promise<boolean> {
-  return (await documents.load(checkedDocument(digestOf([ceremony, circuits])))) !== undefined;
+async function checkTranscripts(space: Workspace, listed: ListedKeys, watch: CeremonyWatch): Promise<void> {
+  const { ceremony } = listed;
+  if (ceremony === undefined) return;
+  const checked = checkedDocument(digestOf([ceremony, 'circuits' in listed ? listed.circuits : listed.circuit]));
+  if ((await space.documents.load(checked)) !== undefined) return;
+  // Import lazily, because most commands do not need the curve library.
+  const { checkTranscript } = await import('../proving/ceremony/transcript.ts');
+  const first = await fixedPartsOf(space, { ...ceremony, ...kindOf(listed) }, watch);
+  const keys = [];
+  for (const [at, { verifyingKey, transcript }] of keysWithTranscripts(listed).entries()) {
+    const { fixedPart } = first.keys[at] as { fixedPart: Hex };
+    const contributions = await checkTranscript({ fixedPart, transcript, verifyingKey });
+    if (contributions === null) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
+    keys.push({ contributions });
+  }
+  requireSameContributors(allContributors(first, keys), ceremony.contributors);
+  await space.documents.save(checked, { version: 1 });
 }
 
 /**
@@ -123,7 +139,7 @@ export async function checkNewKeys(
     new Map(Object.entries(circuits).map(([name, entry]) => [name, entry.witnessCalculator]));
   if (!isDeepStrictEqual(calculators(market), calculators(previous)))
     throw ceremonyInvalid(say`they are not for the same circuits as the current keys`);
-  const listed = listedKeys(market);
+  const listed = keysWithTranscripts(market);
   const keys = listed.map(({ provingKey }) => provingKey);
   const { contributors, outcome } = await checkFiles(space, { ...ceremony, keys, phase: 2, isRehearsal: false }, watch);
   requireSameContributors(contributors, ceremony.contributors);
@@ -131,10 +147,14 @@ export async function checkNewKeys(
   if (!isDeepStrictEqual(found, listed)) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
 }
 
-function listedKeys({ circuits, ceremony }: TradeMarket) {
-  return marketCircuits.map((name) => {
-    const entry = circuits[name];
-    const transcript = ceremony?.transcripts[name];
+function kindOf(keys: ListedKeys): Pick<Hosted, 'isRehearsal' | 'isQuality'> {
+  return { isRehearsal: false, isQuality: 'circuits' in keys ? undefined : true };
+}
+
+function keysWithTranscripts(keys: ListedKeys) {
+  return circuitNamesOf(kindOf(keys)).map((name) => {
+    const entry = 'circuits' in keys ? keys.circuits[name] : keys.circuit;
+    const transcript = keys.ceremony?.transcripts[name];
     if (entry === undefined || transcript === undefined) throw ceremonyInvalid(say`a key is missing`);
     return { provingKey: entry.provingKey, verifyingKey: parseVerifyingKey(entry.verifyingKey), transcript };
   });

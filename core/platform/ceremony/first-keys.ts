@@ -24,10 +24,11 @@ import {
   type Hosted,
   usesPublicFile,
 } from '../rules/network/ceremony.ts';
+import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 import { ceremonyInvalid } from './errors.ts';
 import { during, type Workspace } from './workspace.ts';
 
-type Origin = Pick<Hosted, 'isRehearsal' | 'powers' | 'contributors'>;
+type Origin = Pick<Hosted, 'isRehearsal' | 'isQuality' | 'powers' | 'contributors'>;
 
 const firstKeysSchema = z.object({
   /** The contributors of phase 1. */
@@ -40,8 +41,13 @@ const fixedPartsSchema = firstKeysSchema.extend({ keys: z.array(z.object({ fixed
 export type FixedParts = z.infer<typeof fixedPartsSchema>;
 
 /** Returns the constraint files of the ceremony's circuits. */
-export function circuitsOf({ isRehearsal }: Pick<Hosted, 'isRehearsal'>): Promise<ArtifactFile[]> {
-  return Promise.all((isRehearsal ? ['small-readings'] : marketCircuits).map((circuit) => constraintsOf(circuit)));
+export function circuitsOf(ceremony: Pick<Hosted, 'isRehearsal' | 'isQuality'>): Promise<ArtifactFile[]> {
+  return Promise.all(circuitNamesOf(ceremony).map((circuit) => constraintsOf(circuit)));
+}
+
+export function circuitNamesOf({ isRehearsal, isQuality }: Pick<Hosted, 'isRehearsal' | 'isQuality'>): readonly string[] {
+  if (isRehearsal) return ['small-readings'];
+  return isQuality ? [QUALITY_CIRCUIT] : marketCircuits;
 }
 
 /** Returns the hashes and sizes of the first keys. Computes the keys if their hashes are neither pinned nor cached. */

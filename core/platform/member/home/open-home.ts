@@ -60,7 +60,7 @@ import type { CatalogueProxy, SaleProxy } from '../../rules/market/ports.ts';
 import type { ProxyPort, TransferOptions } from '../../rules/messages/service-ports.ts';
 import type { CeremonyWatch } from '../../rules/network/ceremony.ts';
 import type { AddressRecord } from '../../rules/network/network-addresses.ts';
-import { type Network, type NetworkProxy, readNetworkFile } from '../../rules/network/network-file.ts';
+import { type Network, type NetworkProxy, type QualityKeys, readNetworkFile } from '../../rules/network/network-file.ts';
 import { Outbox } from '../../rules/workflows/outbox.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { responseTimeout } from '../../system/timeout.ts';
@@ -291,14 +291,14 @@ export class OpenHome {
 
   /**
    * Members create the keys for proofs together, in a ceremony.
-   * This checks their contributions to a market's keys, by default the newest market's.
+   * This checks their contributions to a market's keys, by default the newest market's, and to the key for quality tests if one is given.
    * @throws AppError `CEREMONY_*`
    */
-  checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
+  checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1), quality?: QualityKeys): Promise<KeysOrigin> {
     return this.#checkingKeys(async () => {
       const { checkContributions } = await import('../../ceremony/checks.ts');
       const { Workspace } = await import('../../ceremony/workspace.ts');
-      return checkContributions(new Workspace(join(this.home, KEYS_CHECK_FOLDER), this.documents, this), market, watch);
+      return checkContributions(new Workspace(join(this.home, KEYS_CHECK_FOLDER), this.documents, this), market, quality, watch);
     });
   }
 

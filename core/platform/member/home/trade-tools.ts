@@ -10,6 +10,7 @@ import { isFree } from '../../../base/coins.ts';
 import type { ChainCall } from '../../rules/chain/chain.ts';
 import type { TradeTools } from '../../rules/market/tools.ts';
 import type { CeremonyWatch } from '../../rules/network/ceremony.ts';
+import type { QualityKeys } from '../../rules/network/network-file.ts';
 import { holdersOf } from '../../rules/network/network-proxies.ts';
 import type { Guard } from '../../rules/workflows/outbox.ts';
 import { transferOf, type Watch } from '../../rules/workflows/watch.ts';
@@ -52,6 +53,22 @@ export function tradeTools(
     performAgain: async (name, account, call, ...rest) => openHome.outbox.performAgain(name, account, await atMarket(call), ...rest),
   };
   return { documents, deployment, engine, parameters, chain, trade, outbox, pkg, proxies, holders, keysOf, random, transfer };
+}
+
+/**
+ * Checks a key for quality tests, and the keys of the market at `address`, against their ceremonies. A successful check is cached.
+ * An owner calls this before it proves a test, and a buyer before it publishes or pays.
+ * @throws AppError `CEREMONY_*`, also for a development key on a market that has had a ceremony
+ */
+export async function checkQualityKeys(
+  openHome: Pick<TradingHome, 'network' | 'checkKeys'>,
+  keys: QualityKeys,
+  address: Hex,
+  watch: Watch = {},
+): Promise<void> {
+  const market = openHome.network.markets.find((known) => known.address === address);
+  assert(market !== undefined, 'the address must be a version 2 market of this network');
+  await openHome.checkKeys(keysWatch(watch), market, keys);
 }
 
 function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {

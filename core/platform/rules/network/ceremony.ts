@@ -70,6 +70,8 @@ export const hostedSchema = z.object({
   replaces: hexOfLength(32),
   /** A rehearsal uses a small circuit and replaces no keys. */
   isRehearsal: z.boolean(),
+  /** Set if the only key is that for quality tests. Such a ceremony leaves the market's keys as they are. */
+  isQuality: z.literal(true).optional(),
   /** A closed ceremony accepts no contributions. */
   isClosed: z.boolean(),
   phase,
