@@ -42,6 +42,8 @@ import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import type { TestResult } from '../../proofs/quality/evaluate.ts';
+import { evaluateTests } from '../../proofs/quality/table-tests.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import type { Sealing, Seals } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
@@ -61,7 +63,7 @@ import { type KeyedFolder, readNote, storedFile, writeInDataset, writeNote } fro
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
-import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, writeCut } from './table-cut.ts';
+import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, cutTestsOf, writeCut } from './table-cut.ts';
 import {
   committedOriginal,
   holdsTable,
@@ -338,6 +340,31 @@ export class HomeTables extends HomeFolders {
     { signal }: TransferOptions = {},
   ): Promise<boolean> {
     return withTable(this.ownFiles(datasetId), (table) => hasCollidingText(table, requirement, positions), signal);
+  }
+
+  /**
+   * Evaluates a request's quality tests on one of the owner's datasets, or on a part of it that has not been created yet.
+   * `positions` always refers to the dataset's columns. The rows in the results count from the part's first row.
+   */
+  evaluateTests(
+    datasetId: Hex,
+    requirement: Requirement,
+    positions: readonly (number | null)[],
+    part: CutChoice | null,
+    { signal }: TransferOptions = {},
+  ): Promise<(TestResult | null)[]> {
+    const folder = this.ownFiles(datasetId);
+    if (part !== null) return cutTestsOf(folder, part, requirement, positions, signal);
+    return withTable(folder, (table) => evaluateTests(table, requirement, positions), signal);
+  }
+
+  evaluateReceivedTests(
+    offerId: string,
+    requirement: Requirement,
+    positions: readonly number[],
+    { signal }: TransferOptions = {},
+  ): Promise<(TestResult | null)[]> {
+    return withTable(this.receivedFiles(offerId), (table) => evaluateTests(table, requirement, positions), signal);
   }
 
   preview({ datasetId, seed }: TableFacts, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {

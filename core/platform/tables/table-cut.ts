@@ -8,8 +8,11 @@ import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { blocksWithin, type CutPlan, countBlankRows, planCut } from '../../dataset/table/cut-plan.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
+import type { TestResult } from '../../proofs/quality/evaluate.ts';
+import { evaluateTests } from '../../proofs/quality/table-tests.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { type KeyedFolder, storedFile } from './keyed-folder.ts';
@@ -64,6 +67,25 @@ export function cutFactsOf(
       return plan.columns.map(({ source }, position) => ({ ...(known[position] as KnownColumn), source }));
     },
     options.signal,
+  );
+}
+
+/** Evaluates a request's quality tests on the part. `positions` refers to the table's columns. Errors: see {@link cutContentsOf}. */
+export function cutTestsOf(
+  source: KeyedFolder,
+  choice: CutChoice,
+  requirement: Requirement,
+  positions: readonly (number | null)[],
+  signal?: AbortSignal,
+): Promise<(TestResult | null)[]> {
+  return withTable(
+    source,
+    async (table) => {
+      const plan = await planCut(table, choice);
+      const positionsInPart = positions.map((position) => plan.columns.findIndex((column) => column.source === position));
+      return evaluateTests(await cutView(table, plan), requirement, positionsInPart);
+    },
+    signal,
   );
 }
 

@@ -146,6 +146,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   received: { takes: [offerIdText] },
   extent: { takes: [id] },
   hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
+  evaluateTests: { takes: [id, requirement, z.array(position.nullable()).max(8), cutChoice.nullable()] },
+  evaluateReceivedTests: { takes: [offerIdText, requirement, z.array(position).max(8)] },
   preview: { takes: [datasetWithSeed, previewLevel] },
   cutPreview: { takes: [id, cutChoice, previewLevel] },
   receivedPreview: { takes: [offerIdText, previewLevel] },

@@ -11,7 +11,7 @@ import { quantityOf, SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { FIRST_MEASURE, indexOfFact, textNumber } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
-import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX, unitAsked } from './requirement.ts';
+import { CLAIMS_MAX, type Claim, parsePublished, type Requirement, type RequirementSlot, SLOTS_MAX, unitAsked } from './requirement.ts';
 
 /** One claim. `most` is true for an upper bound. All fields of an unused claim are zero. */
 export interface EncodedClaim {
@@ -117,10 +117,10 @@ function slotHash({ kind, quantity, claims }: EncodedSlot, hash: FieldHash): big
 /** Parses a published requirement. Returns null if it is malformed or does not match the hash stored in the market contract. */
 export function readPublishedRequirement(json: string, stored: bigint, hash: FieldHash): Requirement | null {
   try {
-    const read = parseRequirement(JSON.parse(json));
-    return 'requirement' in read && requirementHash(encodeSlots(read.requirement), hash) === stored ? read.requirement : null;
+    const requirement = parsePublished(json);
+    return requirement !== null && requirementHash(encodeSlots(requirement), hash) === stored ? requirement : null;
   } catch (error) {
-    if (error instanceof SyntaxError || error instanceof UnusableClaim) return null;
+    if (error instanceof UnusableClaim) return null;
     throw error;
   }
 }

@@ -6,6 +6,7 @@
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
+import { tryParseJson } from '../../base/json.ts';
 import { factNames } from '../../dataset/table/facts.ts';
 import type { ColumnKind } from '../../dataset/table/table.ts';
 import { type QualityTest, qualityTestShape, TESTS_MAX } from '../quality/tests.ts';
@@ -16,6 +17,8 @@ export const PUBLISHED_JSON_BYTES_MAX = 4096;
 export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
+/** Version 0.5.0 ignores quality tests, but shows keywords. A request with tests is published with this keyword, which we hide. */
+export const TESTS_KEYWORD = 'offers need Vouchsafe 0.6.0';
 
 /** Returns the schema of a requirement. The function `text` creates the schema of a string with a maximum length. */
 export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
@@ -32,6 +35,7 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
     kind: z.literal(kind),
     claims: z.array(claimOf(kind)).max(CLAIMS_MAX),
   });
+  const noTests = z.never('only a number column can have quality tests').exactOptional();
   // Unknown fields are ignored, so later versions can add fields.
   return z.object({
     version: z.literal(2),
@@ -40,13 +44,19 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
     slots: z
       .array(
         z.discriminatedUnion('kind', [
-          z.object({ ...slotOf('number'), unit: text(100), tests: z.array(qualityTestShape).max(TESTS_MAX).exactOptional() }),
-          z.object(slotOf('time')),
-          z.object(slotOf('text')).refine(asksForOneText, 'mostFrequent must have the same text in atLeast and atMost'),
+          z.object({ ...slotOf('number'), unit: text(100), tests: z.array(qualityTestShape).exactOptional() }),
+          z.object({ ...slotOf('time'), tests: noTests }),
+          z
+            .object({ ...slotOf('text'), tests: noTests })
+            .refine(asksForOneText, 'mostFrequent must have the same text in atLeast and atMost'),
         ]),
       )
       .min(1)
-      .max(SLOTS_MAX),
+      .max(SLOTS_MAX)
+      .refine(
+        (slots) => slots.flatMap(({ tests = [] }) => tests).length <= TESTS_MAX,
+        `must have at most ${TESTS_MAX} quality tests in all`,
+      ),
     keywords: z.array(text(KEYWORD_LENGTH_MAX).min(1)).max(KEYWORDS_MAX),
     /** Whether the buyer buys only from owners with a confirmed name. The hash does not cover it. */
     named: z.boolean().exactOptional(),
@@ -55,6 +65,8 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
       .string()
       .regex(/^0x[0-9a-f]{40}$/)
       .exactOptional(),
+    /** Set by `parsePublished` if the request has quality tests that this version cannot read. All its tests are then left out. */
+    hasUnknownTests: z.literal(true).exactOptional(),
   });
 }
 
@@ -88,6 +100,19 @@ export function testsAsked({ slots }: Pick<Requirement, 'slots'>): AskedTest[] {
   return slots.flatMap((each, slot) => (each.kind === 'number' ? (each.tests ?? []).map((test) => ({ slot, unit: each.unit, test })) : []));
 }
 
+/** Whether a request demands quality tests, including those that this version cannot read. */
+export function hasTests(requirement: Pick<Requirement, 'slots' | 'hasUnknownTests'>): boolean {
+  return requirement.hasUnknownTests === true || testsAsked(requirement).length > 0;
+}
+
+export const testChecks = ['proved', 'on-delivery'] as const;
+
+/** Returns whether a request's tests are proved before payment, or only checked on delivery. Returns null if it has none. */
+export function testCheckOf(requirement: Requirement): (typeof testChecks)[number] | null {
+  if (testsAsked(requirement).length === 0) return null;
+  return requirement.testRecords === undefined ? 'on-delivery' : 'proved';
+}
+
 /** Returns the unformatted bound of a claim. */
 export function boundOf(claim: Claim): string {
   return 'atMost' in claim ? claim.atMost : claim.atLeast;
@@ -104,6 +129,26 @@ export function parseRequirement(value: unknown): { readonly requirement: Requir
   if (read.success) return { requirement: read.data };
   const issue = read.error.issues[0];
   return { problem: `${issue?.path.join('.') || 'it'}: ${issue?.message ?? 'is malformed'}` };
+}
+
+/**
+ * Parses the JSON of a published request, and hides `TESTS_KEYWORD`. Returns null if the JSON is malformed.
+ * Malformed or unknown tests only set `hasUnknownTests`, because a judge must still check the request's other conditions.
+ */
+export function parsePublished(json: string): Requirement | null {
+  const { hasUnknownTests: _, ...published } = Object(tryParseJson(json)) as Record<string, unknown>;
+  const requirement = shape.safeParse(published).data ?? parseWithoutTests(published);
+  if (requirement === null || !hasTests(requirement)) return requirement;
+  return { ...requirement, keywords: requirement.keywords.filter((keyword) => keyword !== TESTS_KEYWORD) };
+}
+
+function parseWithoutTests({ testRecords: _, slots, ...rest }: Record<string, unknown>): Requirement | null {
+  if (!Array.isArray(slots)) return null;
+  const plainSlots = slots.map((slot) => {
+    const { tests: __, ...plain } = Object(slot);
+    return plain;
+  });
+  return shape.safeParse({ ...rest, slots: plainSlots, hasUnknownTests: true }).data ?? null;
 }
 
 /** Serializes a value as JSON for publishing. Returns null if the JSON is too long for the contract. */

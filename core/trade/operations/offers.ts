@@ -87,6 +87,8 @@ export const offerView = z.strictObject({
   possibleSteps: z.array(tradeStepName),
   obstacle: errorView.nullable(),
   received: z.boolean(),
+  /** Set if the received data fails a quality test. It is the index of that test in `testsAsked(words)`. */
+  failedTest: z.int().exactOptional(),
   /** The offer on its market. Missing if the offer is not recorded, if the chain was not read, and in version 1. */
   sale: z
     .strictObject({
@@ -137,6 +139,11 @@ export const statedView = z.strictObject({
   described: id32.exactOptional(),
   /** The level of the offer's preview. It is `unknown` if this program cannot check it. */
   preview: z.enum([...previewLevels, 'unknown']).exactOptional(),
+  /**
+   * Set if the request has quality tests. A `promised` offer is checked on delivery, because its request demands no proofs of the tests.
+   * An offer that is `not-promised` or `not-proved` cannot be bought.
+   */
+  tests: z.enum(['not-promised', 'promised', 'not-proved', 'proved']).exactOptional(),
 });
 export type StatedView = z.infer<typeof statedView>;
 

@@ -65,6 +65,7 @@ export const originView = z
     extent: extentShape,
     isAsStated: z.boolean().nullable(),
     hasFalsePreview: z.literal(true).exactOptional(),
+    failedTest: offerView.shape.failedTest,
     /** Set for a period that was sent without a trade of its own. `words` is then the request of the key trade. */
     isOnlySigned: z.literal(true).exactOptional(),
     terms: termsOfUseView,

@@ -22,7 +22,7 @@ import {
   seconds,
   wei,
 } from '../../platform/operations/shapes.ts';
-import { boundOf, requirementSchemaFor } from '../../proofs/conditions/requirement.ts';
+import { boundOf, requirementSchemaFor, testChecks } from '../../proofs/conditions/requirement.ts';
 import { columnView } from './datasets.ts';
 
 /** The JSON description of a request's conditions, as defined in core/proofs/conditions/requirement.ts. */
@@ -183,7 +183,15 @@ export const requestOperations = {
     pageView(requirementView).extend({ all: z.int(), open: z.int() }),
   ),
   'requirement.get': vault.query(requirementRef, requirementView),
-  'requirement.check': vault.query(z.strictObject({ words: typedRequirement }), z.strictObject({ problem: localizedText.nullable() })),
+  'requirement.check': vault.query(
+    z.strictObject({ words: typedRequirement, checkOnDelivery: termsView.shape.checkOnDelivery }),
+    z.strictObject({
+      /** Why publishing would be refused. With quality tests, it also names the judges that need an update. */
+      problem: localizedText.nullable(),
+      /** How the quality tests would be checked, if there are any. `reason` says why the network cannot give the demanded proofs. */
+      tests: z.strictObject({ check: z.enum(testChecks), reason: localizedText.nullable() }).exactOptional(),
+    }),
+  ),
   'requirement.publish': vault.task(
     z.strictObject({
       words: typedRequirement,

@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
 import { toHex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
@@ -13,7 +14,7 @@ import type { TradeTools } from '../../platform/rules/market/tools.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { Machine } from '../../platform/rules/workflows/workflow.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
-import { parseRequirement, type Requirement, serializeForPublishing } from '../../proofs/conditions/requirement.ts';
+import { parsePublished, type Requirement, serializeForPublishing } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
@@ -45,9 +46,9 @@ export type StoredTerms = RequestWork['terms'];
 export const requestDocument = documentFamily('request-', requestWorkSchema);
 
 export function requirementOf({ words }: Pick<RequestWork, 'words'>): Requirement {
-  const read = parseRequirement(JSON.parse(words));
-  if ('problem' in read) throw new TypeError(read.problem);
-  return read.requirement;
+  const requirement = parsePublished(words);
+  assert(requirement !== null, 'the description of a stored or verified request must be valid');
+  return requirement;
 }
 
 /** Creates the draft of a request. Nothing is stored or sent yet. @throws AppError `REQUIREMENT_INVALID`, `TERMS_INVALID` */

@@ -3,13 +3,12 @@
  * gives the range of prices that were paid for similar conditions. Both come from the local index of the chain.
  */
 
-import { tryParseJson } from '../../../base/json.ts';
 import { memoized, revisionsOf } from '../../../platform/member/home/memo.ts';
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
 import { matches, pageOf } from '../../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
 import type { IndexedRequest } from '../../../platform/rules/chain/chain-index.ts';
-import { parseRequirement, type Requirement } from '../../../proofs/conditions/requirement.ts';
+import { parsePublished, type Requirement } from '../../../proofs/conditions/requirement.ts';
 import { requestTexts } from '../../operations/requests.ts';
 import { similarPrices } from '../../rules/similar-prices.ts';
 import { verifiedRequirement } from './published-requests.ts';
@@ -26,7 +25,7 @@ const latest = memoized<PastRequests>();
  */
 export async function pastRequests(openHome: ReadingHome, { search, ...page }: RequestOf<'market.requests'>): Promise<PastRequests> {
   const { index } = openHome;
-  const isMatch = ({ requestId, words }: IndexedRequest) => matches(search, ...requestTexts(requestId, parseUnchecked(words)));
+  const isMatch = ({ requestId, words }: IndexedRequest) => matches(search, ...requestTexts(requestId, parsePublished(words)));
   const found = search ? pageOf((await index.requests({})).items.filter(isMatch), page) : await index.requests({}, page);
   const items: PastRequests['items'] = [];
   for (const request of found.items) {
@@ -35,11 +34,6 @@ export async function pastRequests(openHome: ReadingHome, { search, ...page }: R
     if (words !== null) items.push({ requestId, words, price: String(price), paid: (await index.offerCounts({ requestId })).paid ?? 0 });
   }
   return { items, total: found.total };
-}
-
-function parseUnchecked(description: string): Requirement | null {
-  const read = parseRequirement(tryParseJson(description));
-  return 'requirement' in read ? read.requirement : null;
 }
 
 export async function pastPrices(openHome: ReadingHome, requirement: Requirement): Promise<ResponseOf<'market.prices'>> {
