@@ -230,7 +230,7 @@ function createComponents(frame: WindowFrame) {
     log,
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });
-  const validators = new JoinedValidators({ services, installation, appFolders, serviceKey, onEvent, networks, networkText });
+  const validators = new JoinedValidators({ services, installation, appFolders, serviceKey, onEvent, networks, networkText, log });
   const warn = (error: unknown) => showWarning(viewOfError(error), translate);
   const stopDelegate = (profile: string) => delegates.stop(profile);
   const profiles = new Profiles({ services, installation, networks, appFolders, key, ask, onEvent, networkText, log, warn, stopDelegate });

@@ -10,7 +10,11 @@ import { systemRandom } from '../system/system-random.ts';
 
 const HASH_BYTES = 32;
 
-const loadNative = once(() => import('@node-rs/argon2').catch(() => undefined)); // after any failure, WebAssembly takes over
+const loadNative = once(() =>
+  import('@node-rs/argon2').catch((error: unknown) =>
+    process.emitWarning(`Unlocking is slower, because the native code for Argon2 did not load: ${String(error).split('\n')[0]}`),
+  ),
+);
 
 async function hashPassphrase(password: Uint8Array, salt: Uint8Array, cost: PassphraseCost): Promise<Uint8Array> {
   const native = await loadNative();

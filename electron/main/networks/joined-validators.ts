@@ -6,10 +6,11 @@
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { AppError } from '../../../core/base/app-error.ts';
-import { say } from '../../../core/base/sentence.ts';
+import { english, say } from '../../../core/base/sentence.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import { localValidatorsIn, storeLocalValidators } from '../../../core/network/company/local-validators.ts';
 import type { ValidatorsView } from '../../../core/network/operations/operator-views.ts';
+import { viewOfError } from '../../../core/platform/hosting/link.ts';
 import { poll } from '../../../core/platform/system/polling.ts';
 import { textFile } from '../../../core/platform/system/text-file.ts';
 import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
@@ -27,7 +28,7 @@ const heightPollMs = 500;
 /** How long a stop waits for the validator's last status. */
 const lastStatusMsMax = 5_000;
 
-export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'key' | 'onUpgraded' | 'changed' | 'log'> {
+export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'key' | 'onUpgraded' | 'changed'> {
   readonly networks: Networks;
   /** Reads a network file that the user chose. The window refers to a chosen file by a token instead of its path. */
   networkText(token: string): Promise<string>;
@@ -66,7 +67,11 @@ export class JoinedValidators {
   async #standing(id: string): Promise<JoinedValidatorView['standing']> {
     const { services } = this.#ports;
     if (services.stateOf(serviceId(id)) !== 'running') return null;
-    return services.call<JoinedValidatorView['standing']>(serviceId(id), 'standing', {}).catch(() => null); // it may have stopped meanwhile
+    return services.call<JoinedValidatorView['standing']>(serviceId(id), 'standing', {}).catch((error: unknown) => {
+      // The validator may have stopped meanwhile.
+      this.#logFailure("reading a validator's standing", error);
+      return null;
+    });
   }
 
   /**
@@ -80,11 +85,15 @@ export class JoinedValidators {
     const survey = await networks
       .operatorOf(network.id)
       .then((operator) => services.call<ValidatorsView>(operator, 'ownNetwork.validators', {}))
-      .catch(() => undefined); // the network's own screens show the error
+      .catch((error: unknown) => this.#logFailure("reading a validator's group", error));
     // If no validator answers, the survey lists the validators of the genesis document, which may be outdated.
     if (!survey?.groups.flat().some(({ height }) => height !== null)) return undefined;
     const group = survey.groups.findIndex((members) => members.some(({ key }) => key === listed.key));
     return group < 0 ? null : group;
+  }
+
+  #logFailure(step: string, error: unknown): undefined {
+    this.#ports.log(`${step} failed: ${english(viewOfError(error).what)}`);
   }
 
   /** Records a running validator's address for the surveys of its network, if this computer hosts that network. */

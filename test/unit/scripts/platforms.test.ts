@@ -136,7 +136,9 @@ test('a passphrase gives the same key without native code', () => {
       }`;
   const native = errorsOf(code);
   expect(native).toMatch(/^(?:[\da-f]{64}\n){4}$/);
-  expect(errorsOf(code, { NODE_OPTIONS: '--no-addons' })).toBe(native);
+  const fallback = errorsOf(code, { NODE_OPTIONS: '--no-addons' });
+  expect(fallback.match(/^[\da-f]{64}\n/gm)?.join('')).toBe(native);
+  expect(fallback.match(/the native code for Argon2 did not load: \S/g)).toHaveLength(1);
 });
 
 test('a validator says what to do if its database has no binary', () => {
