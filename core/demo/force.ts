@@ -26,7 +26,7 @@ export async function forceRefusals(
 ): Promise<void> {
   const owner = await unlockMemberHome({ home: join(plan.folder, 'owner'), lock: plan.lock });
   try {
-    const commitment = await (await owner.tables).commitment(await requireDataset(owner, datasetId));
+    const commitment = await (await owner.tables).commitment(await requireDataset(owner, datasetId), {});
     const { requirement } = await requirePublishedRequest(owner, requestId);
     const hash = await loadPoseidon();
     const prove = (asked: Requirement) => {

@@ -5,6 +5,7 @@
  */
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY_HIGH, HALF } from './frames.ts';
+import { type Interruptible, slicesOf } from './interruptible.ts';
 import { EMPTY, requireTable } from './table.ts';
 
 /** A column's encoded cells, and the totals that go into the column's `Summary` (commitment.ts). */
@@ -134,21 +135,29 @@ class Collector {
  * Returns the distances that would be at the indexes `ranks` if all distances were sorted in ascending order.
  * Uses radix selection (two passes of 16 bits) instead of sorting.
  */
-export function distancesAt(cells: Uint32Array, ranks: readonly number[]): number[] {
+export async function distancesAt(cells: Uint32Array, ranks: readonly number[], watch: Interruptible): Promise<number[]> {
   const high = new Uint32Array(2 ** 16);
+  for await (const slice of slicesOf(cells, watch)) countHigh(slice, high);
+  const found = ranks.map((rank) => bucketOf(high, rank));
+  const low = new Map(found.map(({ index }) => [index, new Uint32Array(2 ** 16)]));
+  for await (const slice of slicesOf(cells, watch)) countLow(slice, low);
+  return found.map(({ index, rest }) => index * 2 ** 16 + bucketOf(low.get(index) as Uint32Array, rest).index);
+}
+
+function countHigh(cells: Uint32Array, high: Uint32Array): void {
   for (let row = 0; row < cells.length; row++) {
     const distance = (cells[row] as number) - FIRST_VALUE;
     if (distance >= 0) count(high, distance >>> 16);
   }
-  const found = ranks.map((rank) => bucketOf(high, rank));
-  const low = new Map(found.map(({ index }) => [index, new Uint32Array(2 ** 16)]));
+}
+
+function countLow(cells: Uint32Array, low: ReadonlyMap<number, Uint32Array>): void {
   for (let row = 0; row < cells.length; row++) {
     const distance = (cells[row] as number) - FIRST_VALUE;
     if (distance < 0) continue;
     const counts = low.get(distance >>> 16);
     if (counts !== undefined) count(counts, distance & 0xffff);
   }
-  return found.map(({ index, rest }) => index * 2 ** 16 + bucketOf(low.get(index) as Uint32Array, rest).index);
 }
 
 function count(counts: Uint32Array, index: number): void {

@@ -142,7 +142,9 @@ async function commitColumn(
   }
   const read = () => table.integers(position);
   const cells = await (column.kind === 'number' ? numberCells(read, table.rows) : timeCells(read, table.rows));
-  const facts = column.kind === 'number' ? numberFacts(cells, table.rows) : timeFacts(cells, table.rows, column.decimals);
+  const facts = await (column.kind === 'number'
+    ? numberFacts(cells, table.rows, watch)
+    : timeFacts(cells, table.rows, column.decimals, watch));
   const segments: bigint[] = [];
   let cellsHash = 0n;
   while (segments.length < segmentCount(cells.cells.length)) {

@@ -106,7 +106,12 @@ async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sa
         row++;
       }
     }
-  } else for (let row = 0; row < table.rows; row++) take(BigInt(row), row);
+  } else {
+    // Count the rows by reading a column, because the work can be cancelled only between two blocks.
+    let row = 0;
+    for await (const block of table.columns[0]?.kind === 'text' ? table.texts(0) : table.integers(0))
+      for (const end = row + block.length; row < end; row++) take(BigInt(row), row);
+  }
   const compared = table.columns.flatMap((column, position) => (column.kind === 'time' ? [] : [{ ...column, position }]));
   const cells: (string | null)[][] = [];
   for (const { kind, decimals, position } of compared) {

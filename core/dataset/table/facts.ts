@@ -10,7 +10,7 @@ import { type Cells, distancesAt } from './cells.ts';
 import { FACTS } from './constants.ts';
 import { encodeTexts } from './frames.ts';
 import { ceilDivide, floorDivide, powerOfTen } from './integers.ts';
-import { checkpoint, type Interruptible } from './interruptible.ts';
+import { checkpoint, type Interruptible, slicesOf } from './interruptible.ts';
 import type { ColumnKind } from './table.ts';
 
 /** For each column kind, the name of each fact and the fact's index among the 16. */
@@ -53,32 +53,43 @@ export function factNames(kind: ColumnKind): readonly string[] {
   return Object.keys(names[kind]);
 }
 
-export function numberFacts({ cells, values: n, least, spread, sum }: Cells, rows: number): readonly bigint[] {
+export async function numberFacts(
+  { cells, values: n, least, spread, sum }: Cells,
+  rows: number,
+  watch: Interruptible,
+): Promise<readonly bigint[]> {
   const facts = countFacts(n, rows);
   const one = Math.floor((n - 1) / 100);
   const five = Math.floor((n - 1) / 20);
   const ranks = [one, five, Math.floor((n - 1) / 2), Math.floor(n / 2), n - 1 - five, n - 1 - one];
   facts[6] = least;
   facts[7] = least + BigInt(spread);
-  for (const [index, distance] of distancesAt(cells, ranks).entries()) facts[8 + index] = least + BigInt(distance);
+  for (const [index, distance] of (await distancesAt(cells, ranks, watch)).entries()) facts[8 + index] = least + BigInt(distance);
   facts[14] = least + floorDivide(sum, BigInt(n));
   facts[15] = least + ceilDivide(sum, BigInt(n));
   return facts;
 }
 
-export function timeFacts({ cells, values, least, spread, sum }: Cells, rows: number, decimals: number): readonly bigint[] {
+export async function timeFacts(
+  { cells, values, least, spread, sum }: Cells,
+  rows: number,
+  decimals: number,
+  watch: Interruptible,
+): Promise<readonly bigint[]> {
   const facts = countFacts(values + 1, rows);
   const hour = 3600 * 10 ** decimals;
   let different = 1;
   let hours = 1;
   let sinceHour = Number(least - BigInt(hour) * floorDivide(least, BigInt(hour)));
-  for (let index = 0; index < values; index++) {
-    const gap = (cells[index] as number) - 2;
-    if (gap > 0) different++;
-    sinceHour += gap;
-    if (sinceHour < hour) continue;
-    hours++;
-    sinceHour %= hour;
+  for await (const slice of slicesOf(cells.subarray(0, values), watch)) {
+    for (let index = 0; index < slice.length; index++) {
+      const gap = (slice[index] as number) - 2;
+      if (gap > 0) different++;
+      sinceHour += gap;
+      if (sinceHour < hour) continue;
+      hours++;
+      sinceHour %= hour;
+    }
   }
   facts[3] = BigInt(different);
   facts[4] = BigInt(hours);

@@ -62,7 +62,7 @@ export class DeliveryAlarms {
       signal.throwIfAborted();
       if (payment.isAdopted) store.update(fleet, (log) => markScanned(log, [payment.period]));
       else if (await this.#isAbsent(payment)) this.#absent.add(payment.period);
-      else await this.#scan(fleet, payment);
+      else await this.#scan(fleet, payment, signal);
     }
     await store.flush();
   }
@@ -72,19 +72,24 @@ export class DeliveryAlarms {
     return (await whyAbsent(this.#member.openHome, offerId, sealedForOf(this.#subscription.record.listing, period))) !== null;
   }
 
-  async #scan(machine: MachineRef, payment: PaidPeriod): Promise<void> {
+  async #scan(machine: MachineRef, payment: PaidPeriod, signal: AbortSignal): Promise<void> {
     const rules = this.#store.rulesOf(machine);
-    const evidence = payment.isEmpty ? emptyEvidence(payment.period) : await this.#read(machine, payment, rules.limits);
+    const evidence = payment.isEmpty ? emptyEvidence(payment.period) : await this.#read(machine, payment, rules.limits, signal);
     // If the limits have changed meanwhile, the next round reads the period again.
     if (evidence !== null && isDeepStrictEqual(rules.limits, this.limits))
       this.#store.update(machine, (log) => applyEvidence(log, evidence, rules));
   }
 
   /** Returns null if the data is unreadable. That must not keep other periods from the table, and the next round tries again. */
-  async #read({ template }: MachineRef, { offerId, period }: PaidPeriod, limits: readonly Limit[]): Promise<Evidence | null> {
+  async #read(
+    { template }: MachineRef,
+    { offerId, period }: PaidPeriod,
+    limits: readonly Limit[],
+    signal: AbortSignal,
+  ): Promise<Evidence | null> {
     const { openHome, host } = this.#member;
     try {
-      return await (await openHome.tables).periodEvidence(offerId, period, template, limits);
+      return await (await openHome.tables).periodEvidence(offerId, period, template, limits, { signal });
     } catch (error) {
       if (!isAppError(error)) throw error;
       host.log(`${error.code} ${error.text.what}`);

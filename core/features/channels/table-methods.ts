@@ -20,11 +20,12 @@ export function channelTableMethods(tables: HomeTables) {
     },
 
     /** Returns a dataset's sealed payload, for a message of a channel. */
-    async seal({ datasetId, seed }: TableFacts, sealing: Sealing): Promise<Uint8Array> {
+    async seal({ datasetId, seed }: TableFacts, sealing: Sealing, { signal }: TransferOptions): Promise<Uint8Array> {
       const { bytes, source } = await payloadOf(tables.ownFiles(datasetId), seed);
       const sealed = new Uint8Array(sealedLength(bytes));
       let offset = 0;
       for await (const piece of sealPayload(nodeAead, sealing, { bytes, pieces: source() })) {
+        signal?.throwIfAborted();
         sealed.set(piece, offset);
         offset += piece.length;
       }

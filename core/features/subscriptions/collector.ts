@@ -14,6 +14,7 @@ import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
 import type { Caller } from '../../platform/member/work/progress.ts';
 import { isCsvPath } from '../../platform/operations/destination.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { transientErrors } from '../../platform/rules/messages/service-ports.ts';
 import { PeriodMap } from '../../platform/rules/periods/period-map.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
@@ -334,7 +335,7 @@ export class Collector implements TableWriter {
     while (batched.length > 0) {
       const queued: QueuedDelivery[] = [];
       for (const payment of batched.splice(0, BATCH_MAX)) {
-        const delivery = await describeDelivery(openHome, payment, checkOf);
+        const delivery = await describeDelivery(openHome, payment, { checkOf, signal });
         queued.push({ writer: this, target, delivery, rewrites: merged.has(payment.period) });
       }
       // A one-off command must not leave deliveries waiting.
@@ -409,18 +410,19 @@ export class Collector implements TableWriter {
     record: SubscriptionRecord,
     fleet?: FleetRequirements,
   ): Promise<LocalizedText | null> {
-    const { openHome } = this.#member;
+    const { openHome, closing } = this.#member;
+    const options = { signal: closing };
     const { offerId, period, version } = payment;
     const absence = await whyAbsent(openHome, offerId, sealedForOf(record.listing, period));
     if (absence !== null) return this.failures.get(offerId) ?? absence;
     const supplied = fleet && suppliedColumns(fleet.template, record.listing);
-    const title = supplied === undefined ? null : await (await openHome.tables).misfitColumn(offerId, supplied);
+    const title = supplied === undefined ? null : await (await openHome.tables).misfitColumn(offerId, supplied, options);
     if (title !== null) return say`The delivery lacks the column "${title}" with the kind and unit of the fleet's template.`;
     // A data message was checked against the accepted version when it arrived.
     if (payment.isSent) return fleet ? misfitIn(fleet, record.listing) : null;
 
     const refusalUnder = async (listing: Listing) =>
-      (await (payment.kept ? refusalOfKept : refusalOfSale)(openHome, payment, snapshot, listing)) ??
+      (await (payment.kept ? refusalOfKept : refusalOfSale)(openHome, payment, snapshot, listing, options)) ??
       (fleet ? misfitIn(fleet, listing) : null);
     // The period may have been bought under another version of the listing.
     // Most versions differ only in price or terms, so check against the current version first, which needs no call to the storage nodes.
@@ -454,11 +456,12 @@ async function refusalOfSale(
   { offerId, subscriptionId }: PaidPeriod,
   snapshot: SubscriptionSnapshot,
   listing: Listing,
+  options: TransferOptions,
 ) {
   const offer = await openHome.index.read((tables) => {
     const indexed = tables.offer(BigInt(offerId));
     assert(indexed !== undefined, 'a paid delivery must have an offer');
     return feedOffer(tables, indexed, subscriptionId);
   });
-  return refusalOfPaid(offer, snapshot, listing) ?? refusalOfSealed(openHome, offer, listing);
+  return refusalOfPaid(offer, snapshot, listing) ?? refusalOfSealed(openHome, offer, listing, options);
 }

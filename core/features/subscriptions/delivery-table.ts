@@ -50,25 +50,26 @@ export async function writeDeliveries(
   openHome: ReadingHome,
   target: GrowingTarget,
   paid: readonly Paid[],
-  { signal, onProgress, checkOf }: WriteOptions = {},
+  options: WriteOptions = {},
 ): Promise<void> {
+  const { signal, onProgress } = options;
   const sorted = paid.toSorted((left, right) => left.period - right.period);
   for (let done = 0; done < sorted.length; done += BATCH) {
     onProgress?.(done, sorted.length);
     const batch: PaidDelivery[] = [];
-    for (const payment of sorted.slice(done, done + BATCH)) batch.push(await describeDelivery(openHome, payment, checkOf));
+    for (const payment of sorted.slice(done, done + BATCH)) batch.push(await describeDelivery(openHome, payment, options));
     await withTableLock(openHome, target, (tables) => tables.addDeliveries(target, batch, signal ? { signal } : {}));
   }
 }
 
 /** Returns what the table records of a delivery besides its rows. */
-export async function describeDelivery(openHome: ReadingHome, payment: Paid, checkOf: WriteOptions['checkOf']): Promise<PaidDelivery> {
+export async function describeDelivery(openHome: ReadingHome, payment: Paid, { checkOf, signal }: WriteOptions): Promise<PaidDelivery> {
   const { offerId, period, kept, isSent, revision, isEmpty } = payment;
   if (isEmpty) return { offerId, period, revision, isEmpty, root: EMPTY_ROOT, terms: null };
   const check = await checkOf?.({ offerId, period });
   if (isSent) return { offerId, period, check, ...(await describeMessage(openHome, offerId)) };
   const ownerName = (await nameAtPayment(openHome, offerId))?.name;
-  const { root, terms } = await (kept ? describeKept : describeSale)(openHome, offerId);
+  const { root, terms } = await (kept ? describeKept(openHome, offerId, signal ? { signal } : {}) : describeSale(openHome, offerId));
   return { offerId, period, ownerName, check, root, terms };
 }
 

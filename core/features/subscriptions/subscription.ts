@@ -108,7 +108,7 @@ export class Subscription {
     this.keys = keys;
     this.receiver = receiver;
     this.#alarms = alarms;
-    this.contents = new Contents(member.openHome, this.versions);
+    this.contents = new Contents(member, this.versions);
     this.#events = new DeliveryEvents(member, this);
     this.checks = new TemplateChecks(member, this);
     this.collector = new Collector(member, this.checks, alarms, (currentSnapshot) => this.#events.send(currentSnapshot));

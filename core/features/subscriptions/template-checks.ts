@@ -111,6 +111,7 @@ export class TemplateChecks {
   async #check({ offerId, period }: Delivered, template: Template): Promise<Miss | null> {
     const absent = absentIn(template, this.#subscription.record.listing);
     const extremes = this.#subscription.record.fleet?.checkedExtremes ?? [];
-    return (await this.#member.openHome.tables).checkTemplate(offerId, template, period, absent, extremes);
+    const { openHome, closing } = this.#member;
+    return (await openHome.tables).checkTemplate(offerId, template, period, absent, extremes, { signal: closing });
   }
 }

@@ -26,9 +26,9 @@ export function defaultArtifactFolder(): string {
 }
 
 /** Computes the SHA-256 of a file without loading the whole file into memory. */
-export async function sha256OfFile(path: string): Promise<Hex> {
+export async function sha256OfFile(path: string, signal?: AbortSignal): Promise<Hex> {
   const hash = createHash('sha256');
-  await pipeline(createReadStream(path, { highWaterMark: 1 << 20 }), hash);
+  await pipeline(createReadStream(path, { highWaterMark: 1 << 20 }), hash, { signal });
   return toHex(hash.digest());
 }
 

@@ -155,7 +155,10 @@ export type PlainTables = Pick<HomeTables, Exclude<keyof HomeTables, 'hash'>>;
  */
 export interface TableWorker extends PlainTables {}
 
-/** Manages the files of all tables in one home. */
+/**
+ * Manages the files of all tables in one home.
+ * A method that reads a whole table requires `options`. Pass the signal of the operation or task, or the program's `closing`.
+ */
 export class HomeTables extends HomeFolders {
   readonly hash: () => Promise<FieldHash>;
   readonly #seals: Seals;
@@ -232,23 +235,23 @@ export class HomeTables extends HomeFolders {
   }
 
   /** Finds the rows and columns of a part. @throws AppError `PART_INVALID`, `PART_EMPTY` */
-  cutPlan(datasetId: Hex, choice: CutChoice, { signal }: TransferOptions = {}): Promise<CutPlan> {
+  cutPlan(datasetId: Hex, choice: CutChoice, { signal }: TransferOptions): Promise<CutPlan> {
     return withTable(this.ownFiles(datasetId), (table) => planCut(table, choice), signal);
   }
 
-  emptyCells(datasetId: Hex, position: number, firstRow: number, endRow: number, { signal }: TransferOptions = {}): Promise<number> {
+  emptyCells(datasetId: Hex, position: number, firstRow: number, endRow: number, { signal }: TransferOptions): Promise<number> {
     return countEmptyCells(this.ownFiles(datasetId), position, { firstRow, endRow }, signal);
   }
 
-  cutContents(datasetId: Hex, choice: CutChoice, { signal }: TransferOptions = {}): Promise<CutContents> {
+  cutContents(datasetId: Hex, choice: CutChoice, { signal }: TransferOptions): Promise<CutContents> {
     return cutContentsOf(this.ownFiles(datasetId), choice, signal);
   }
 
-  cutBlankRows(datasetId: Hex, choice: CutChoice, { signal }: TransferOptions = {}): Promise<number> {
+  cutBlankRows(datasetId: Hex, choice: CutChoice, { signal }: TransferOptions): Promise<number> {
     return withTable(this.ownFiles(datasetId), async (table) => countBlankRows(table, await planCut(table, choice)), signal);
   }
 
-  cutFacts(datasetId: Hex, choice: CutChoice, options: TransferOptions = {}): ReturnType<typeof cutFactsOf> {
+  cutFacts(datasetId: Hex, choice: CutChoice, options: TransferOptions): ReturnType<typeof cutFactsOf> {
     return cutFactsOf(this.ownFiles(datasetId), choice, options);
   }
 
@@ -267,7 +270,7 @@ export class HomeTables extends HomeFolders {
   }
 
   /** Returns the readings that an earlier import removed. Concurrent calls wait for each other, so only the first reads the file. */
-  removedReadings(datasetId: Hex, earlier: EarlierImport, options: TransferOptions = {}): Promise<readonly RemovedReadings[]> {
+  removedReadings(datasetId: Hex, earlier: EarlierImport, options: TransferOptions): Promise<readonly RemovedReadings[]> {
     return this.#checking(datasetId, () => removedReadingsIn(this.ownFiles(datasetId), earlier, options), options.signal);
   }
 
@@ -313,8 +316,8 @@ export class HomeTables extends HomeFolders {
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */
-  header(source: Inputs, importOptions: ImportOptions): Promise<readonly string[]> {
-    return readHeader(source, importOptions);
+  header(source: Inputs, importOptions: ImportOptions, { signal }: TransferOptions): Promise<readonly string[]> {
+    return readHeader(source, importOptions, signal);
   }
 
   document(datasetId: Hex): Promise<TableDocument> {
@@ -325,7 +328,7 @@ export class HomeTables extends HomeFolders {
     return readTableDocument(this.receivedFiles(offerId));
   }
 
-  extent(datasetId: Hex, { signal }: TransferOptions = {}): Promise<Extent> {
+  extent(datasetId: Hex, { signal }: TransferOptions): Promise<Extent> {
     return withTable(this.ownFiles(datasetId), extentOf, signal);
   }
 
@@ -337,7 +340,7 @@ export class HomeTables extends HomeFolders {
     datasetId: Hex,
     requirement: Requirement,
     positions: readonly number[],
-    { signal }: TransferOptions = {},
+    { signal }: TransferOptions,
   ): Promise<boolean> {
     return withTable(this.ownFiles(datasetId), (table) => hasCollidingText(table, requirement, positions), signal);
   }
@@ -375,7 +378,7 @@ export class HomeTables extends HomeFolders {
    * Returns the preview of a part that has not been created yet.
    * The part has no random seed yet, so the preview's salt is only a placeholder.
    */
-  cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel, { signal }: TransferOptions = {}): Promise<string> {
+  cutPreview(datasetId: Hex, choice: CutChoice, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
     return withTable(
       this.ownFiles(datasetId),
       async (table) => previewOf(await cutView(table, await planCut(table, choice)), new Uint8Array(32), level),
@@ -387,8 +390,8 @@ export class HomeTables extends HomeFolders {
     return previewOfReceived(this.receivedFiles(offerId), level, signal);
   }
 
-  receivedExtent(offerId: string): Promise<Extent> {
-    return withTable(this.receivedFiles(offerId), extentOf);
+  receivedExtent(offerId: string, { signal }: TransferOptions): Promise<Extent> {
+    return withTable(this.receivedFiles(offerId), extentOf, signal);
   }
 
   /**
@@ -424,7 +427,7 @@ export class HomeTables extends HomeFolders {
    * Returns the stored commitment, or computes it if there is none, as after a restore.
    * Concurrent calls wait for each other, so only the first hashes the table. A call that waits can be cancelled too.
    */
-  commitment(facts: TableFacts, options: TransferOptions = {}): Promise<Commitment> {
+  commitment(facts: TableFacts, options: TransferOptions): Promise<Commitment> {
     return this.#committing(facts.datasetId, () => this.#commitment(facts, options), options.signal);
   }
 
@@ -465,7 +468,7 @@ export class HomeTables extends HomeFolders {
    * Returns the facts of each column. The facts are the column statistics that are part of the commitment.
    * This method writes nothing, so it can run while other code works on the dataset.
    */
-  async facts(dataset: TableFacts, options: TransferOptions = {}): Promise<(readonly bigint[])[]> {
+  async facts(dataset: TableFacts, options: TransferOptions): Promise<(readonly bigint[])[]> {
     const folder = this.ownFiles(dataset.datasetId);
     const columns = existsSync(join(folder.path, commitmentName))
       ? (await this.commitment(dataset, options)).columns
@@ -474,7 +477,7 @@ export class HomeTables extends HomeFolders {
   }
 
   /** Returns the cells of a number or time column, encoded for proofs. */
-  cells(datasetId: Hex, position: number, { signal }: TransferOptions = {}): Promise<Uint32Array> {
+  cells(datasetId: Hex, position: number, { signal }: TransferOptions): Promise<Uint32Array> {
     return withTable(
       this.ownFiles(datasetId),
       async (table, { columns, rows }) => {
@@ -540,7 +543,7 @@ export class HomeTables extends HomeFolders {
     const ciphertext = this.ciphertextPath(datasetId);
     const verdict = await openTable(this.#seals, ciphertext, checkingFolderOf(folder), key, expected, await this.hash(), options);
     // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
-    if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
+    if (!verdict.ok && (await sha256OfFile(ciphertext, options.signal)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
       throw new AppError('RECEIVED_DATA_DAMAGED', {
         what: 'The encrypted file has changed on this disk since it was downloaded.',

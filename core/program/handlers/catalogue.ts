@@ -72,12 +72,13 @@ export function catalogueHandlers(
       const listing = await ownEntryContent(openHome, datasetId as Hex);
       return listing && withTerms(listing);
     },
-    'catalogue.proposal': async ({ datasetId }) => withTerms(await proposedEntryContent(openHome, datasetId as Hex)),
+    'catalogue.proposal': async ({ datasetId }, { signal }) =>
+      withTerms(await proposedEntryContent(openHome, datasetId as Hex, { signal })),
     'catalogue.add': async ({ datasetId, title, keywords }, context) => {
       // Text that was pasted into a form can contain invisible characters.
       const clean = (text: string) => (context.isCommand ? text : visibleText(text));
       const chosen = { keywords: keywords.map(clean), ...(title !== undefined && { title: clean(title) }) };
-      return withTerms(await applyChange(context, () => listDataset(openHome, datasetId as Hex, chosen)));
+      return withTerms(await applyChange(context, () => listDataset(openHome, datasetId as Hex, chosen, { signal: context.signal })));
     },
     'catalogue.remove': async ({ datasetId }, context) => {
       await applyChange(context, () => unlistDataset(openHome, datasetId as Hex));

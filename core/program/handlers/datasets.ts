@@ -56,9 +56,12 @@ export function datasetHandlers(
       const published = request.requestId === undefined ? undefined : await requirePublishedRequest(openHome, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
       const { work, report } = await importDataset(openHome, request, watch, published?.requirement);
-      member.changed('datasets');
-      for (const file of [request.path, ...(request.morePaths ?? [])])
-        if (typeof file === 'string') await watched.note(file, work.datasetId);
+      try {
+        for (const file of [request.path, ...(request.morePaths ?? [])])
+          if (typeof file === 'string') await watched.note(file, work.datasetId, signal);
+      } finally {
+        member.changed('datasets');
+      }
       return { ...(await datasetView(member, work)), report };
     },
     'dataset.cut': (request, caller) => cutDataset(member, request, caller),
@@ -80,8 +83,8 @@ export function datasetHandlers(
       return {};
     },
     'dataset.removedReadings': ({ datasetId }, { signal }) => removedReadings(openHome, datasetId as Hex, { signal }),
-    'dataset.confirm-gaps': async ({ datasetId }) => {
-      await confirmGaps(openHome, datasetId as Hex);
+    'dataset.confirm-gaps': async ({ datasetId }, { signal }) => {
+      await confirmGaps(openHome, datasetId as Hex, { signal });
       member.changed('datasets');
       return {};
     },

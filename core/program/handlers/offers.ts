@@ -11,6 +11,7 @@ import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded, tradesByVersion2 } from '../../platform/network-file/upgraded.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { depositOf } from '../../platform/rules/market/market.ts';
+import { unlessAborted } from '../../platform/system/polling.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { otherPreviewError } from '../../trade/market/previews/previews.ts';
@@ -36,15 +37,15 @@ export function offerHandlers(member: MemberContext) {
         await openHome.trade.timeSeconds();
         await removeCopies(openHome, signal);
       }
-      return tradesByVersion2(openHome) ? openRequests(member, query) : { items: [], total: 0, open: 0 };
+      return tradesByVersion2(openHome) ? unlessAborted(openRequests(member, query), signal) : { items: [], total: 0, open: 0 };
     },
-    'requirement.matches': (query) => requestMatches(member, query),
-    'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
+    'requirement.matches': (query, { signal }) => unlessAborted(requestMatches(member, query), signal),
+    'requirement.wanted': async ({ datasetIds }, { isCommand, signal }) => {
       if (isCommand) {
         for (const datasetId of datasetIds) await requireDataset(openHome, datasetId as Hex);
         await openHome.trade.timeSeconds();
       }
-      return wantedCounts(member, datasetIds);
+      return unlessAborted(wantedCounts(member, datasetIds), signal);
     },
     'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
       requireUpgraded(openHome);

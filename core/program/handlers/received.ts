@@ -27,7 +27,7 @@ import { listedTrades } from '../history/trades/offer-list.ts';
 import { isReceived, listedView } from '../history/trades/offer-views.ts';
 import { requireNotDeleted } from '../received/deletion.ts';
 import { columnNotes, originOf } from '../received/origin.ts';
-import { type SavedFile, writeOriginNote } from '../received/origin-note.ts';
+import { type NoteLocalization, type SavedFile, writeOriginNote } from '../received/origin-note.ts';
 
 export function receivedHandlers(member: MemberContext): Omit<Handlers<'received.' | 'market.origin'>, 'received.delete'> {
   const { openHome } = member;
@@ -53,8 +53,8 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
       const { bytes, description, notes } = await exportReceived(openHome, offerId, target, watchFor(caller, 'copy'));
       return withNote(member, request, { path, bytes, description, notes: [...notes] });
     },
-    'market.origin': async ({ offerId }) => {
-      const origin = isReceived(member, offerId) ? await originOf(openHome, offerId) : null;
+    'market.origin': async ({ offerId }, { signal }) => {
+      const origin = isReceived(member, offerId) ? await originOf(openHome, offerId, { signal }) : null;
       if (origin === null) return null;
       const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
       return {
@@ -161,14 +161,13 @@ async function readFileMetadata({ openHome }: MemberContext, offerId: string): P
 
 /** Writes a note next to the saved file. The note says where the data comes from. */
 export async function withNote<Saved extends SavedFile>(
-  { openHome, host }: MemberContext,
+  { openHome, host, closing }: MemberContext,
   { offerId, note }: { readonly offerId: string; readonly note?: RequestOf<'received.save'>['note'] },
   saved: Saved,
 ): Promise<Saved> {
-  if (note !== undefined)
-    await writeOriginNote(openHome, offerId, saved, {
-      spoken: (message) => host.translate(message, note.language),
-      conditions: note.conditions,
-    });
+  if (note === undefined) return saved;
+  const spoken: NoteLocalization['spoken'] = (message) => host.translate(message, note.language);
+  // The file is already saved, so only the end of the program cancels its note.
+  await writeOriginNote(openHome, offerId, saved, { spoken, conditions: note.conditions }, { signal: closing });
   return saved;
 }

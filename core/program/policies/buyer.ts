@@ -5,17 +5,18 @@ import { sealedPurchase } from '../../features/listings/purchases/sealed-purchas
 import { FALSE_DELIVERY } from '../../features/listings/rules/delivery.ts';
 import { agreedSize, requireSize } from '../../features/subscriptions/purchases/agreed-size.ts';
 import { sealedListingOf } from '../../features/subscriptions/purchases/sealed-listing.ts';
-import type { TradingHome } from '../../platform/member/home/ports.ts';
+import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { deliveredPeriod, deliveryIn } from '../../platform/rules/market/delivery-claim.ts';
-import type { Watch } from '../../platform/rules/workflows/watch.ts';
-import type { ChooseBuyerPolicy } from '../../trade/buyer/policy.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
+import type { BuyerPolicy, ChooseBuyerPolicy, Purchase } from '../../trade/buyer/policy.ts';
 import { advanceBoughtWork, type BuyingDecision } from '../../trade/buyer/purchases.ts';
 import type { BoughtWork } from '../../trade/rules/purchase-workflow.ts';
 
-export const chooseBuyerPolicy: ChooseBuyerPolicy = async (openHome, purchase) => {
+export async function chooseBuyerPolicy(openHome: LocalHome, purchase: Purchase, options: TransferOptions = {}): Promise<BuyerPolicy> {
   const { work, requestDescription, offerDescription, isChosen } = purchase;
   const sealedListing = await sealedListingOf(openHome, work.requestId, requestDescription);
-  const seal = sealedListing === null ? null : sealedPurchase(openHome, purchase, sealedListing);
+  const seal = sealedListing === null ? null : sealedPurchase(openHome, purchase, sealedListing, options);
   // An offer that the user has chosen to buy needs no bound.
   const bound = isChosen ? undefined : await agreedSize(openHome, work.requestId, requestDescription, offerDescription);
   return {
@@ -29,12 +30,13 @@ export const chooseBuyerPolicy: ChooseBuyerPolicy = async (openHome, purchase) =
     },
     async checkAfterDelivery(soldDescription, origin) {
       const reason = seal === null ? null : await seal.checkAfterDelivery(soldDescription, origin);
-      return reason ?? ((await isAsDelivered(openHome, work.offerId, soldDescription)) ? null : FALSE_DELIVERY);
+      return reason ?? ((await isAsDelivered(openHome, work.offerId, soldDescription, options)) ? null : FALSE_DELIVERY);
     },
   };
-};
+}
 
 /** Runs {@link advanceBoughtWork} with the checks of all features. */
 export function advanceBuying(openHome: TradingHome, offerId: bigint, decided: BuyingDecision, watch: Watch = {}): Promise<BoughtWork> {
-  return advanceBoughtWork(openHome, chooseBuyerPolicy, offerId, decided, watch);
+  const choosePolicy: ChooseBuyerPolicy = (home, purchase) => chooseBuyerPolicy(home, purchase, transferOf(openHome, watch));
+  return advanceBoughtWork(openHome, choosePolicy, offerId, decided, watch);
 }

@@ -12,6 +12,7 @@ import { visibleLine, visibleText } from '../../base/visible-text.ts';
 import { findMessage } from '../../features/listings/purchases/stored-messages.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
 import { recordedBy } from '../../platform/operations/confirmed-names.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { writeFileAtomically } from '../../platform/system/atomic-file.ts';
 import { termsText } from '../../trade/datasets/terms-of-use.ts';
 import { notePathOf, onlySigned } from '../../trade/operations/purchases.ts';
@@ -22,7 +23,7 @@ import { columnNotes, originOf } from './origin.ts';
  * The parts of a note that depend on the user's language: `spoken` translates a message, and `conditions` is the translated text of the
  * request's conditions.
  */
-interface NoteLocalization {
+export interface NoteLocalization {
   readonly spoken: (message: LocalizedText) => string;
   readonly conditions: string;
 }
@@ -46,8 +47,9 @@ export async function writeOriginNote(
   offerId: string,
   file: SavedFile,
   localization: NoteLocalization,
+  options: TransferOptions,
 ): Promise<void> {
-  const origin = await originOf(openHome, offerId);
+  const origin = await originOf(openHome, offerId, options);
   const message = findMessage(openHome, offerId);
   const terms = origin?.stated.terms ?? message?.terms ?? null;
   const paragraphs = [

@@ -14,6 +14,7 @@ import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts
 import type { ConfirmedNameView } from '../../platform/operations/confirmed-names.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { outlierNotes } from '../../platform/rules/market/stated-outliers.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { askedColumns } from '../../proofs/conditions/as-requested.ts';
 import { loadOrigin, originDocument, provedPositions, type StoredOrigin } from '../../trade/buyer/origin.ts';
 import { nameOfPurchase } from '../../trade/buyer/owner-names.ts';
@@ -38,13 +39,13 @@ export interface Origin extends StoredOrigin, KnownRequest {
  * Returns the origin of received data.
  * Returns null for data that was bought with the older version 1 of the trade protocol, which stored no origin.
  */
-export async function originOf(openHome: TradingHome, offerId: string): Promise<Origin | null> {
+export async function originOf(openHome: TradingHome, offerId: string, options: TransferOptions): Promise<Origin | null> {
   const message = findMessage(openHome, offerId);
-  const stored = await (message ? originOfMessage(openHome, message) : openHome.documents.load(originDocument(offerId)));
+  const stored = await (message ? originOfMessage(openHome, message, options) : openHome.documents.load(originDocument(offerId)));
   if (stored === undefined) return null;
   const { stated } = stored;
   const tables = await openHome.tables;
-  const extent = await tables.receivedExtent(offerId);
+  const extent = await tables.receivedExtent(offerId, options);
   const { columns, seal } = await tables.received(offerId);
   const isSealed = seal !== undefined;
   // A sealed (end-to-end encrypted) offer states no row count or period.
@@ -57,11 +58,11 @@ export async function originOf(openHome: TradingHome, offerId: string): Promise<
 }
 
 /** A data message has no stored origin. Its request is that of its key trade. */
-async function originOfMessage(openHome: LocalHome, message: ArchivedMessage): Promise<StoredOrigin | undefined> {
+async function originOfMessage(openHome: LocalHome, message: ArchivedMessage, options: TransferOptions): Promise<StoredOrigin | undefined> {
   const { offerId, keyOfferId, owner, terms, datasetId, arrivedMs } = message;
   const requestId = (await loadOrigin(openHome, keyOfferId))?.requestId;
   if (requestId === undefined || datasetId === null) return undefined;
-  const stated = { terms, ...(await statedInSeal(openHome, offerId)) };
+  const stated = { terms, ...(await statedInSeal(openHome, offerId, options)) };
   return { version: 1, owner, requestId, datasetId, stated, receivedAtMs: arrivedMs };
 }
 

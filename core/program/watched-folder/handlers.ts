@@ -73,7 +73,7 @@ export async function openWatched(member: MemberContext, onFault: (error: unknow
       changed();
       task.resume();
     },
-    note: (path, datasetId) => watched.note(path, datasetId),
+    note: (path, datasetId, signal) => watched.note(path, datasetId, signal),
     close: () => watched.close(),
     cancelTask(id) {
       for (const { name } of watched.files) if (taskId(home, name) === id) watched.cancel(name);

@@ -162,10 +162,10 @@ export class WatchedFolder {
   }
 
   /** Records that the user has imported a file by hand, so the watcher skips that file until it changes. */
-  async note(path: string, datasetId: Hex): Promise<void> {
+  async note(path: string, datasetId: Hex, signal: AbortSignal): Promise<void> {
     if (dirname(path) !== this.#stored.folder) return;
     const name = basename(path);
-    const repeats = await adoptWatched(this.#ports.openHome, this.#folderFile(dirname(path), name), datasetId);
+    const repeats = await adoptWatched(this.#ports.openHome, this.#folderFile(dirname(path), name), datasetId, signal);
     await this.#saveKnown({ name, datasetId, ...(repeats === undefined ? {} : { repeats }) });
   }
 
@@ -188,7 +188,7 @@ export class WatchedFolder {
       if (folder === null || signal.aborted) return;
       try {
         await requireNoBacklog(this.#ports.openHome.documents);
-        await this.#resume(folder);
+        await this.#resume(folder, signal);
         if (!this.#stored.knowsLinks) await this.#skipIgnored(folder);
         const ready = this.#filesReady(await this.#filesChanged(folder, signal));
         this.#error = null;
@@ -215,12 +215,12 @@ export class WatchedFolder {
     await this.#save((stored) => ({ ...stored, known: [...stored.known, ...ignored], knowsArchives: true, knowsLinks: true }));
   }
 
-  async #resume(folder: string): Promise<void> {
+  async #resume(folder: string, signal: AbortSignal): Promise<void> {
     const { begun } = this.#stored;
     if (begun === null) return;
     const { openHome, publish } = this.#ports;
     try {
-      const datasetId = await resumeWatched(openHome, this.#folderFile(folder, begun.name), begun.atMs, publish);
+      const datasetId = await resumeWatched(openHome, this.#folderFile(folder, begun.name), begun.atMs, publish, signal);
       if (datasetId !== undefined) await this.#saveKnown({ name: begun.name, datasetId });
     } finally {
       await this.#save((stored) => ({ ...stored, begun: null }));

@@ -13,6 +13,7 @@ import { say } from '../../base/sentence.ts';
 import { acceptedBy } from '../../dataset/import/doubts.ts';
 import { optionsOfPreset, presetFor } from '../../dataset/import/preset.ts';
 import { repeatsRows } from '../../dataset/table/repeated-rows.ts';
+import type { Table } from '../../dataset/table/table.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { hashesOfFile } from '../../platform/tables/import/file-hashes.ts';
@@ -59,7 +60,7 @@ export async function importWatched(
   if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
   await requireNoDeletedRows(openHome, file, await fileDatasets(openHome), signal);
 
-  const header = await (await openHome.tables).header(path, {});
+  const header = await (await openHome.tables).header(path, {}, signal ? { signal } : {});
   const preset = presetFor(await importPresets(openHome.documents), header);
   if (preset === undefined)
     throw new AppError('PRESET_MISSING', {
@@ -89,7 +90,7 @@ export async function importWatched(
       remedy: 'The import starts again when the file has stopped changing.',
     });
   }
-  await checkAndPublish(openHome, file, datasetId, publish);
+  await checkAndPublish(openHome, file, datasetId, publish, signal);
   return datasetId;
 }
 
@@ -104,10 +105,16 @@ async function earlierNotation(openHome: LocalHome, header: readonly string[]): 
 }
 
 /** Finishes an import that began at `sinceMs` and was interrupted. Does nothing unless the import produced a dataset. */
-export async function resumeWatched(openHome: TradingHome, file: FolderFile, sinceMs: number, publish: Publish): Promise<Hex | undefined> {
+export async function resumeWatched(
+  openHome: TradingHome,
+  file: FolderFile,
+  sinceMs: number,
+  publish: Publish,
+  signal: AbortSignal,
+): Promise<Hex | undefined> {
   const made = newestWithSameName(file, await fileDatasets(openHome));
   if (made === undefined || made.createdAtMs < sinceMs) return undefined;
-  if (made.state === 'imported') await checkAndPublish(openHome, file, made.datasetId, publish);
+  if (made.state === 'imported') await checkAndPublish(openHome, file, made.datasetId, publish, signal);
   return made.datasetId;
 }
 
@@ -115,23 +122,44 @@ export async function resumeWatched(openHome: TradingHome, file: FolderFile, sin
  * Treats a dataset that the owner imported by hand as if the watcher had imported it.
  * Returns the name of the dataset whose rows it repeats, if any.
  */
-export async function adoptWatched(openHome: LocalHome, file: FolderFile, datasetId: Hex): Promise<string | undefined> {
+export function adoptWatched(openHome: TradingHome, file: FolderFile, datasetId: Hex, signal: AbortSignal): Promise<string | undefined> {
+  return removingIfCancelled(openHome, datasetId, signal, adopt(openHome, file, datasetId, signal));
+}
+
+/** Removes a new dataset if its check for repeated rows is cancelled. Unchecked, it could be sold despite an exclusive sale of its rows. */
+async function removingIfCancelled<Result>(
+  openHome: TradingHome,
+  datasetId: Hex,
+  signal: AbortSignal | undefined,
+  check: Promise<Result>,
+): Promise<Result> {
+  try {
+    return await check;
+  } catch (error) {
+    if (signal?.aborted) await removeDataset(openHome, datasetId);
+    throw error;
+  }
+}
+
+async function adopt(openHome: LocalHome, file: FolderFile, datasetId: Hex, signal: AbortSignal): Promise<string | undefined> {
   const { made, others } = await findDatasetAndOthers(openHome, datasetId);
   await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));
   const earlier =
-    (await findContainedDatasets(file, others)).contained[0] ?? (await repeatedBy(openHome, made, newestWithSameName(file, others)));
+    (await findContainedDatasets(file, others, signal)).contained[0] ??
+    (await repeatedBy(openHome, made, newestWithSameName(file, others), signal));
   if (earlier === undefined) return undefined;
   const related = (await overlapFinder(openHome))(await lineageOf(openHome, earlier.datasetId)).yes;
   const shared = [earlier];
   for (const other of others)
-    if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(openHome, made, other))) shared.push(other);
+    if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(openHome, made, other, signal))) shared.push(other);
   await saveSharedRows(openHome, made, shared);
   return earlier.name;
 }
 
-async function checkAndPublish(openHome: TradingHome, file: FolderFile, datasetId: Hex, publish: Publish) {
+async function checkAndPublish(openHome: TradingHome, file: FolderFile, datasetId: Hex, publish: Publish, signal: AbortSignal | undefined) {
   const { made, others } = await findDatasetAndOthers(openHome, datasetId);
-  const earlier = await repeatedBy(openHome, made, newestWithSameName(file, others));
+  const checking = repeatedBy(openHome, made, newestWithSameName(file, others), signal);
+  const earlier = await removingIfCancelled(openHome, datasetId, signal, checking);
   if (earlier !== undefined) {
     await removeDataset(openHome, datasetId);
     throw repeatedRowsError(earlier);
@@ -159,13 +187,16 @@ async function findContainedDatasets({ path, names }: FolderFile, datasets: read
 }
 
 /** Returns `earlier` if `made` repeats its rows. This also detects a workbook that has grown, and an export of the last few days. */
-async function repeatedBy(openHome: LocalHome, made: FileDataset, earlier: FileDataset | undefined): Promise<FileDataset | undefined> {
+async function repeatedBy(
+  openHome: LocalHome,
+  made: FileDataset,
+  earlier: FileDataset | undefined,
+  signal: AbortSignal | undefined,
+): Promise<FileDataset | undefined> {
   if (earlier === undefined) return undefined;
   const tables = await openHome.tables;
-  const isRepeated = await withTable(tables.ownFiles(made.datasetId), (table) =>
-    withTable(tables.ownFiles(earlier.datasetId), (other) => repeatsRows(table, other)),
-  );
-  return isRepeated ? earlier : undefined;
+  const repeatsEarlier = (table: Table) => withTable(tables.ownFiles(earlier.datasetId), (other) => repeatsRows(table, other), signal);
+  return (await withTable(tables.ownFiles(made.datasetId), repeatsEarlier, signal)) ? earlier : undefined;
 }
 
 /**

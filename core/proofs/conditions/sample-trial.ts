@@ -16,7 +16,8 @@ export async function sampleColumns(table: Table, watch: Interruptible = {}): Pr
   const factsOf = async ({ kind, decimals }: Column, position: number) => {
     const read = () => table.integers(position);
     if (kind === 'text') return (await textFacts(table.texts(position), rows, watch)).facts;
-    return kind === 'time' ? timeFacts(await timeCells(read, rows), rows, decimals) : numberFacts(await numberCells(read, rows), rows);
+    if (kind === 'time') return timeFacts(await timeCells(read, rows), rows, decimals, watch);
+    return numberFacts(await numberCells(read, rows), rows, watch);
   };
   const columns: KnownColumn[] = [];
   for (const [position, column] of table.columns.entries()) columns.push({ ...column, facts: await factsOf(column, position) });

@@ -38,7 +38,7 @@ export async function importDataset(
     const earlier = (await importPresets(openHome.documents)).find((preset) => preset.name === name);
     await savePreset(openHome.documents, {
       name,
-      header: await tables.header(files, answers),
+      header: await tables.header(files, answers, {}),
       answers: report.answers,
       units: Object.fromEntries([...units, ...Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit])]),
       columns: report.chosen,

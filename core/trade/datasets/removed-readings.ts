@@ -42,8 +42,8 @@ function importOptionsIn({ reading }: Lineage): ImportOptions {
 }
 
 /** Stores that the owner accepts the removed readings as gaps. @throws AppError `DATASET_UNKNOWN` */
-export async function confirmGaps(openHome: LocalHome, datasetId: Hex): Promise<void> {
-  if ((await removedReadings(openHome, datasetId)).length > 0) await (await openHome.tables).confirmGaps(datasetId);
+export async function confirmGaps(openHome: LocalHome, datasetId: Hex, options: TransferOptions): Promise<void> {
+  if ((await removedReadings(openHome, datasetId, options)).length > 0) await (await openHome.tables).confirmGaps(datasetId);
 }
 
 /**

@@ -89,7 +89,7 @@ export async function offerContents(
     cut: planned.cut,
     asked: [...data.asked],
     offeredId: existing?.datasetId ?? null,
-    provingSeconds: await provingSecondsFor(openHome, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }),
+    provingSeconds: await provingSecondsFor(openHome, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }, options),
     isRecorded: existing?.state === 'ready',
     original: await originalOf(openHome, planned),
     becomesPublic: [

@@ -2,14 +2,16 @@
  * Finds out which of an owner's datasets meet the conditions of a buyer's request. No data leaves this machine.
  * If a dataset fails and has rows outside the requested time range, the part within that range is tried too.
  * Requests and datasets never change, so each pair is matched only once.
+ * All callers share the reading of a dataset, so only the end of the program cancels it. A cancelled caller just stops waiting.
  */
 
 import { setImmediate as pause } from 'node:timers/promises';
-import { isAppError } from '../../base/app-error.ts';
+import { isAppError, isCancelled } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { createQueue, mapConcurrently, type TaskQueue } from '../../base/task-queue.ts';
 import { memoized } from '../../platform/member/home/memo.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
+import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { holdsTable } from '../../platform/tables/table-folder.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
@@ -48,6 +50,7 @@ const matchers = new WeakMap<LocalHome, Matcher>();
 
 export class Matcher {
   readonly #openHome: LocalHome;
+  readonly #options: { readonly signal: AbortSignal };
   readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
   /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
   readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
@@ -57,14 +60,15 @@ export class Matcher {
   readonly #candidates = memoized<readonly Candidate[]>();
 
   /** Returns the matcher of an open home, the folder with the member's keys and data. Each home has a single matcher. */
-  static of(openHome: LocalHome): Matcher {
-    const matcher = matchers.get(openHome) ?? new Matcher(openHome);
+  static of({ openHome, closing }: MemberContext): Matcher {
+    const matcher = matchers.get(openHome) ?? new Matcher(openHome, closing);
     matchers.set(openHome, matcher);
     return matcher;
   }
 
-  constructor(openHome: LocalHome) {
+  constructor(openHome: LocalHome, closing: AbortSignal) {
     this.#openHome = openHome;
+    this.#options = { signal: closing };
   }
 
   /**
@@ -112,7 +116,7 @@ export class Matcher {
       const tableIndex = matches.push(match(columns)) - 1;
       if (matches[tableIndex]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
       const tryPart = async () => {
-        const part = await matchOfPart(this.#openHome, datasetId, columns, requirement).catch((error: unknown) => {
+        const part = await matchOfPart(this.#openHome, datasetId, columns, requirement, this.#options).catch((error: unknown) => {
           // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
           if (!isAppError(error)) throw error;
         });
@@ -131,7 +135,7 @@ export class Matcher {
 
   /** Caches {@link readKnownColumns}. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
-    const known = this.#columns.get(work.datasetId) ?? readKnownColumns(this.#openHome, work);
+    const known = this.#columns.get(work.datasetId) ?? readKnownColumns(this.#openHome, work, this.#options);
     this.#columns.set(work.datasetId, known);
     known.catch(() => this.#columns.delete(work.datasetId));
     return known;
@@ -143,8 +147,9 @@ export class Matcher {
     const { tables, documents } = this.#openHome;
     if (!holdsTable((await tables).ownFolder(datasetId)))
       return version !== 2 && !(await hasDocument(documents, renewedDocument(datasetId))) ? 'unchecked' : undefined;
-    // One damaged dataset must not hide all requests, so this does not throw. A dry run of that dataset shows the error.
+    // One damaged dataset must not hide all requests, so only a cancellation throws. A dry run of that dataset shows the error.
     const [read] = await Promise.allSettled([this.columnsOf(work)]);
+    if (read.status === 'rejected' && isCancelled(read.reason)) throw read.reason;
     if (read.status === 'rejected') return 'unreadable';
     const headings = JSON.stringify(read.value.map(({ kind, title, unit, decimals }) => [kind, title, unit, decimals]));
     if (!this.#indexes.has(datasetId)) this.#indexes.set(datasetId, this.#tables.push({ datasetId, headings, columns: read.value }) - 1);

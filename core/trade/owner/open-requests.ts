@@ -68,7 +68,7 @@ export async function requestMatches(
 ): Promise<ResponseOf<'requirement.matches'>> {
   const known = await requirePublishedRequest(member.openHome, query.requestId as Hex);
   const context = await matchContext(member, await timeNow(member), query.datasetId as Hex | undefined);
-  const matchOf = await Matcher.of(member.openHome).matches(known);
+  const matchOf = await Matcher.of(member).matches(known);
   const candidates = isOwn(member, known.request.buyer) ? [] : context.candidates;
   const views = candidates.map((candidate) => candidateView(candidate, matchOf(candidate), known, context));
   views.sort((left, right) => rankOf(left.verdict) - rankOf(right.verdict));
@@ -86,7 +86,7 @@ export async function wantedCounts(member: MemberContext, datasetIds: readonly s
   const counted = candidates.filter(({ datasetId }) => counts.has(datasetId));
   for (const { request, requirement } of others) {
     if (requirement === null) continue;
-    const matchOf = await Matcher.of(member.openHome).matches({ request, requirement });
+    const matchOf = await Matcher.of(member).matches({ request, requirement });
     for (const candidate of counted) {
       const { datasetId } = candidate;
       if (isOfferable(request, datasetId, uses.verdictOf({ request, requirement }, datasetId, matchOf(candidate), now).verdict, uses))
@@ -117,10 +117,10 @@ async function requestsOpenAt({ openHome, ownerPolicy }: MemberContext, now: big
   return Promise.all(copies.map(async (request) => ({ request, requirement: await verifiedRequirement(request) })));
 }
 
-async function matchContext({ openHome }: MemberContext, now: bigint, only?: Hex): Promise<MatchContext> {
-  const all = await Matcher.of(openHome).candidates();
+async function matchContext(member: MemberContext, now: bigint, only?: Hex): Promise<MatchContext> {
+  const all = await Matcher.of(member).candidates();
   const candidates = only === undefined ? all : all.filter(({ datasetId }) => datasetId === only);
-  return { candidates, uses: await loadDatasetUses(openHome), now };
+  return { candidates, uses: await loadDatasetUses(member.openHome), now };
 }
 
 /** Sorts the requests by fit, and then by deadline. Omits requests whose description does not match their hash on the chain. */
@@ -129,7 +129,7 @@ async function ranking(member: MemberContext, open: Open, now: bigint, only?: He
   const context = await matchContext(member, now, only);
   const inputs = [open, context.candidates, context.uses, now / RANKING_SECONDS, only];
   return rankings[only === undefined ? 'all' : 'ofDataset'](member.openHome, inputs, async () => {
-    Matcher.of(member.openHome).retainOnly(new Set(open.map(({ request }) => request.requestId)));
+    Matcher.of(member).retainOnly(new Set(open.map(({ request }) => request.requestId)));
     const rows: Row[] = [];
     for (const { request, requirement } of open)
       if (requirement !== null)
@@ -147,7 +147,7 @@ async function findBestFit(member: MemberContext, known: KnownRequest, context: 
   const { candidates, uses } = context;
   const { request } = known;
   if (isOwn(member, request.buyer)) return { fit: 'no', best: null, isOffered: false } as const;
-  const matchOf = await Matcher.of(member.openHome).matches(known);
+  const matchOf = await Matcher.of(member).matches(known);
   const isOffered = uses.hasOffer(request.requestId, only);
 
   let best: MatchView | undefined;

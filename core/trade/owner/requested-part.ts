@@ -81,14 +81,19 @@ export async function matchOfPart(
   datasetId: Hex,
   columns: readonly Column[],
   requirement: Requirement,
+  options: TransferOptions,
 ): Promise<Match> {
   const tables = await openHome.tables;
   const period = askedPeriod(requirement);
   const named = columnsAsked(requirement, columns);
   const unnamed = encodeSlots(requirement).filter((_, slot) => named[slot] === null);
-  const filled = (await tables.cutPlan(datasetId, period)).columns;
+  const filled = (await tables.cutPlan(datasetId, period, options)).columns;
   const others = filled.filter(({ column }) => unnamed.some((slot) => claimTest(slot, column) !== null)).map(({ source }) => source);
-  const part = await tables.cutFacts(datasetId, { ...period, columns: [...named.filter((position) => position !== null), ...others] });
+  const part = await tables.cutFacts(
+    datasetId,
+    { ...period, columns: [...named.filter((position) => position !== null), ...others] },
+    options,
+  );
   const { verdict, columns: chosen } = matchOf(requirement, part);
   return { verdict, columns: chosen.map((position) => part[position ?? -1]?.source ?? null) };
 }

@@ -11,6 +11,7 @@ import { tradeTools } from '../../platform/member/home/trade-tools.ts';
 import type { Agenda } from '../../platform/member/work/agenda/agenda.ts';
 import { whileOnline } from '../../platform/member/work/member-context.ts';
 import type { TradeRequest } from '../../platform/rules/market/market.ts';
+import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { provingSeconds } from '../../proofs/conditions/proving-time.ts';
 import { datasets, requireDataset } from '../datasets/datasets.ts';
 import { requirePublishedRequest } from '../market/requests/published-requests.ts';
@@ -29,11 +30,16 @@ interface Offered {
  * Estimates how many seconds this computer needs to prove an offer's readings.
  * While the chain is unreachable, no column counts as already proved.
  */
-export async function provingSecondsFor(openHome: TradingHome, request: TradeRequest, offered: Offered): Promise<number> {
+export async function provingSecondsFor(
+  openHome: TradingHome,
+  request: TradeRequest,
+  offered: Offered,
+  options: TransferOptions,
+): Promise<number> {
   if (!request.everyReading) return 0;
   const { datasetId, rows, columns, positions } = offered;
   const dataset = datasetId === null ? undefined : await requireDataset(openHome, datasetId);
-  const commitment = dataset?.state === 'ready' ? await (await openHome.tables).commitment(dataset) : undefined;
+  const commitment = dataset?.state === 'ready' ? await (await openHome.tables).commitment(dataset, options) : undefined;
   const { trade } = tradeTools(openHome, {}, request.market);
   let unproved = 0;
   for (const position of new Set(positions)) {

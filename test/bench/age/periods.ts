@@ -62,7 +62,7 @@ export async function templatesOf(owner: OpenHome, all: readonly RealOffer[]): P
     const delivery = deliveryIn(offers[0]?.words ?? '');
     assert(dataset?.state === 'ready' && delivery !== null, 'each real sale must be a delivery');
     const payload = await buffer((await payloadOf(tables.ownFiles(datasetId), dataset.seed)).source());
-    templates.push({ dataset, offers, delivery, payload, commitment: await tables.commitment(dataset) });
+    templates.push({ dataset, offers, delivery, payload, commitment: await tables.commitment(dataset, {}) });
   }
   return templates;
 }

@@ -211,7 +211,7 @@ describe('restoring a lost home', () => {
       const shown = await previewHandlers({ openHome } as MemberContext)['offer.preview']({ offerId: left }, {} as never);
       expect(shown).toMatchObject({ preview: { rows: 60 }, isChecked: true });
       await saveBought(openHome, paid, at('received.csv'));
-      await writeOriginNote(openHome, paid, { path: at('received.csv') }, { spoken: english, conditions: '' });
+      await writeOriginNote(openHome, paid, { path: at('received.csv') }, { spoken: english, conditions: '' }, {});
       expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);
       expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
       expect(await advanceBuying(openHome, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });

@@ -121,7 +121,7 @@ test('ranks open requests by fit and deadline, and searches and filters all page
 
 test('does not match again while nothing changes', async () => {
   await fitsOf(owner);
-  const matches = vi.spyOn(Matcher.of(owner.member.openHome), 'matches');
+  const matches = vi.spyOn(Matcher.of(owner.member), 'matches');
   await pass(1);
   await fitsOf(owner);
   expect(matches).not.toHaveBeenCalled();

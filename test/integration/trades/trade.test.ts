@@ -183,7 +183,7 @@ async function withFalseFact(): Promise<Hex> {
   const id = await imported();
   const tables = await owner.tables;
   const hash = await loadPoseidon();
-  const honest = await tables.commitment(await requireDataset(owner, id));
+  const honest = await tables.commitment(await requireDataset(owner, id), {});
   const columns = honest.columns.map((column) => {
     const changed = column.summary === null ? { ...column, facts: column.facts.with(5, 1_000_000n) } : column;
     return { ...changed, leaf: leafHash(changed, hash) };
@@ -608,7 +608,7 @@ describe('terms of use', () => {
     const terms = termsHash('Use for a day.');
     await agreeToTerms(buyer, String(offerId), terms);
     await advanceBuying(buyer, offerId, all);
-    expect(await originOf(buyer, String(offerId))).toMatchObject({ stated: { terms }, isAsStated: false, extent: { rows: 300 } });
+    expect(await originOf(buyer, String(offerId), {})).toMatchObject({ stated: { terms }, isAsStated: false, extent: { rows: 300 } });
   });
 
   test('are set by the owner, accepted by the buyer and saved next to the exported data, all on the command line', async () => {
@@ -767,7 +767,7 @@ describe('a preview', () => {
     expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
     expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
     await saveBought(buyer, String(offerId), join(net.folder, `${offerId}.csv`));
-    expect(await originOf(buyer, String(offerId))).toMatchObject({ hasFalsePreview: true });
+    expect(await originOf(buyer, String(offerId), {})).toMatchObject({ hasFalsePreview: true });
   });
 
   test('of a part is known to the owner before the part exists, also together with the previews sent before', async () => {

@@ -7,6 +7,7 @@ import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import type { ArchivedMessages, ReceivedFeed } from '../../../platform/home/archive-messages.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
+import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { PeriodMap, partOf } from '../../../platform/rules/periods/period-map.ts';
 import type { SentRevision } from '../../../platform/rules/periods/sent-revision.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
@@ -26,14 +27,22 @@ import { surplusRevisions } from '../rules/receiver-rules.ts';
 
 export class Holdings {
   readonly #openHome: OpenHome;
+  readonly #closing: AbortSignal;
   readonly #collector: Collector;
   readonly #snapshot: SubscriptionSnapshot;
   readonly #feed: ReceivedFeed;
   readonly #firstRevisable: number;
   readonly #messages: ArchivedMessages;
 
-  constructor(openHome: OpenHome, collector: Collector, snapshot: SubscriptionSnapshot, buyer: Hex, firstRevisable: number) {
+  constructor(
+    { openHome, closing }: MemberContext,
+    collector: Collector,
+    snapshot: SubscriptionSnapshot,
+    buyer: Hex,
+    firstRevisable: number,
+  ) {
     this.#openHome = openHome;
+    this.#closing = closing;
     this.#collector = collector;
     this.#snapshot = snapshot;
     this.#feed = { buyer, listingId: snapshot.subscribed.listingId };
@@ -127,7 +136,10 @@ export class Holdings {
   async #rootOf({ offerId, isSent, kept }: PaidPeriod): Promise<Hex | undefined> {
     const { trade, chain } = this.#openHome;
     if (isSent) return this.#messages.find(offerId)?.root;
-    if (kept) return hasReceived(this.#openHome, offerId) ? (await describeKept(this.#openHome, offerId)).root : undefined;
+    if (kept)
+      return hasReceived(this.#openHome, offerId)
+        ? (await describeKept(this.#openHome, offerId, { signal: this.#closing })).root
+        : undefined;
     const offer = await trade.offer(BigInt(offerId));
     const record = offer && (await chain.dataRecord(offer.datasetId));
     return record ? toHex(toBigEndian(record.datasetRoot, 32)) : undefined;

@@ -163,7 +163,7 @@ export class Receiver {
       takesRevisions: await collector.takesRevisions(record),
     };
     const buyer = openHome.keysOf(record.pseudonymIndex).account.address;
-    return { snapshot, terms, caller, holdings: new Holdings(openHome, collector, snapshot, buyer, terms.firstRevisable) };
+    return { snapshot, terms, caller, holdings: new Holdings(this.#member, collector, snapshot, buyer, terms.firstRevisable) };
   }
 
   async #adoptTable({ holdings }: Round): Promise<void> {

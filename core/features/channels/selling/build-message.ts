@@ -61,7 +61,7 @@ async function sealTable({ openHome, closing }: MemberContext, feed: StoredFeed,
 
   const origin = signOrigin(openHome.keysOf(feed.pseudonymIndex).account, sealed, { datasetId, datasetRoot, manifestHash });
   const sealing = { innerKey: payloadKeyOf(channel, datasetId), salt: openHome.random.bytes(SEAL_SALT_BYTES), origin, owner };
-  const payload = await tables.seal({ datasetId, seed }, sealing);
+  const payload = await tables.seal({ datasetId, seed }, sealing, { signal: closing });
   return { root: toHex(toBigEndian(datasetRoot, 32)), rows: (await tables.document(datasetId)).rows, payload };
 }
 

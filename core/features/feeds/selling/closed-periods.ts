@@ -96,8 +96,9 @@ export class ClosedPeriods extends PeriodDocuments {
   async check(period: number, promised: PeriodPromise): Promise<Omit<PeriodCheck, 'known'>> {
     const datasetId = (await this.get(period))?.datasetId;
     if (!datasetId) return { miss: null, columns: [] };
+    const { openHome, closing } = this.#member;
     try {
-      return await (await this.#member.openHome.tables).checkPeriod(datasetId, promised, period);
+      return await (await openHome.tables).checkPeriod(datasetId, promised, period, { signal: closing });
     } catch (error) {
       if (!isAppError(error)) throw error;
       return { miss: sentenceOf(error.sentences.what), columns: [] };

@@ -30,16 +30,16 @@ import type { Batch, CompactChoice, GrowingTarget, Holdings, ListedSeries, PaidD
 
 export function feedTableMethods(tables: HomeTables) {
   return {
-    checkPeriod(datasetId: Hex, promised: PeriodPromise, period: number): Promise<PeriodCheck> {
-      return withTable(tables.ownFiles(datasetId), (table) => checkPeriod(table, promised, period));
+    checkPeriod(datasetId: Hex, promised: PeriodPromise, period: number, { signal }: TransferOptions): Promise<PeriodCheck> {
+      return withTable(tables.ownFiles(datasetId), (table) => checkPeriod(table, promised, period), signal);
     },
 
-    receivedCoverage(offerId: string, promised: PeriodPromise, period: number): Promise<ColumnCoverage[]> {
-      return withTable(tables.receivedFiles(offerId), (table) => coverageOfPeriod(table, promised, period));
+    receivedCoverage(offerId: string, promised: PeriodPromise, period: number, { signal }: TransferOptions): Promise<ColumnCoverage[]> {
+      return withTable(tables.receivedFiles(offerId), (table) => coverageOfPeriod(table, promised, period), signal);
     },
 
-    isRoundedToFit(offerId: string): Promise<boolean> {
-      return withTable(tables.receivedFiles(offerId), isRoundedToFit);
+    isRoundedToFit(offerId: string, { signal }: TransferOptions): Promise<boolean> {
+      return withTable(tables.receivedFiles(offerId), isRoundedToFit, signal);
     },
 
     checkTemplate(
@@ -48,8 +48,9 @@ export function feedTableMethods(tables: HomeTables) {
       period: number,
       absent: readonly string[],
       extremes: readonly string[],
+      { signal }: TransferOptions,
     ): Promise<Miss | null> {
-      return withTable(tables.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent, extremes));
+      return withTable(tables.receivedFiles(offerId), (table) => checkTemplate(table, template, period, absent, extremes), signal);
     },
 
     /** Returns which of `periods` are missing from the table that collects a subscription's deliveries. */
@@ -69,8 +70,8 @@ export function feedTableMethods(tables: HomeTables) {
       return deliveryFiles(target, period, signal);
     },
 
-    misfitColumn(offerId: string, columns: readonly ListedSeries[]): Promise<string | null> {
-      return withTable(tables.receivedFiles(offerId), (table) => misfitColumn(columns, table));
+    misfitColumn(offerId: string, columns: readonly ListedSeries[], { signal }: TransferOptions): Promise<string | null> {
+      return withTable(tables.receivedFiles(offerId), (table) => misfitColumn(columns, table), signal);
     },
 
     checkTable(target: GrowingTarget, { signal }: TransferOptions): Promise<TableStatus> {

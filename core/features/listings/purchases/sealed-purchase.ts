@@ -8,6 +8,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { NOT_SEALED } from '../../../platform/rules/market/sealed-payload.ts';
+import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { readTableDocument } from '../../../platform/tables/table-folder.ts';
 import { saveOrigin } from '../../../trade/buyer/origin.ts';
 import type { BuyerPolicy, Purchase } from '../../../trade/buyer/policy.ts';
@@ -21,6 +22,7 @@ export function sealedPurchase(
   openHome: LocalHome,
   { work, offerDescription }: Purchase,
   listingId: Hex,
+  options: TransferOptions,
 ): Omit<BuyerPolicy, 'requireAgreedSize'> {
   const { offerId, pseudonymIndex } = work;
   const innerKeyIn = (description: string) =>
@@ -37,7 +39,8 @@ export function sealedPurchase(
     },
     async checkAfterDelivery(soldDescription, origin) {
       if (!(await isReceivedFor(openHome, offerId, sealedForIn(soldDescription)))) return NOT_SEALED;
-      await saveOrigin(openHome, offerId, { ...origin, stated: { ...origin.stated, ...(await statedInSeal(openHome, offerId)) } });
+      const stated = { ...origin.stated, ...(await statedInSeal(openHome, offerId, options)) };
+      await saveOrigin(openHome, offerId, { ...origin, stated });
       return null;
     },
   };
@@ -60,8 +63,8 @@ export async function isReceivedFor({ folders }: LocalHome, offerId: string, sea
  * Returns the extent, rounding and outliers of received sealed data.
  * An ordinary offer states these publicly, but here they are read from the decrypted table.
  */
-export async function statedInSeal(openHome: LocalHome, offerId: string): Promise<Omit<Stated, 'terms'>> {
+export async function statedInSeal(openHome: LocalHome, offerId: string, options: TransferOptions): Promise<Omit<Stated, 'terms'>> {
   const tables = await openHome.tables;
   const { columns, seal } = await tables.received(offerId);
-  return { extent: await tables.receivedExtent(offerId), rounding: roundingOf(columns), outliers: seal?.outliers };
+  return { extent: await tables.receivedExtent(offerId, options), rounding: roundingOf(columns), outliers: seal?.outliers };
 }

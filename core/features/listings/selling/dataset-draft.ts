@@ -37,7 +37,7 @@ import { meetsConditions, suggestedConditions } from '../rules/suggestion.ts';
 import { invalidListing, type ListingDraft, listingsOf, saltOf } from './own-listings.ts';
 import type { RequireAgreementFor } from './ports.ts';
 
-async function knownColumns(openHome: LocalHome, datasetId: Hex, options: TransferOptions = {}) {
+async function knownColumns(openHome: LocalHome, datasetId: Hex, options: TransferOptions) {
   await requireVersion2Dataset(openHome, datasetId);
   return readKnownColumns(openHome, await requireDataset(openHome, datasetId), options);
 }
@@ -45,18 +45,22 @@ async function knownColumns(openHome: LocalHome, datasetId: Hex, options: Transf
 const notPublished = (code: ErrorCode, what: Sentence, remedy: Sentence) =>
   new AppError(code, { what, consequence: 'Nothing was published.', remedy });
 
-export async function suggestListing(openHome: LocalHome, datasetId: Hex): Promise<ResponseOf<'listing.suggest'>> {
-  const columns = await knownColumns(openHome, datasetId);
+export async function suggestListing(
+  openHome: LocalHome,
+  datasetId: Hex,
+  options: TransferOptions,
+): Promise<ResponseOf<'listing.suggest'>> {
+  const columns = await knownColumns(openHome, datasetId, options);
   const conditions = suggestedConditions(columns);
   const source = await requireDataset(openHome, datasetId);
-  const entry: Entry = JSON.parse(serializeEntryContent(await describeDataset(openHome, source)));
+  const entry: Entry = JSON.parse(serializeEntryContent(await describeDataset(openHome, source, options)));
   const listed = await runningListing(openHome, datasetId);
   const sellsFile = listed !== undefined && newestListing(listed).datasetId === datasetId;
   const outliers = statedOutliers((await lineageOf(openHome, datasetId)).outliers, columnsAsked(conditions, columns) as number[]);
   return {
     conditions,
     proofs: Math.ceil(entry.rows / SEGMENT_CELLS) * conditions.slots.filter(({ kind }) => kind !== 'text').length,
-    original: await originalOf(openHome, await planPart(openHome, source, {}, sellsFile)),
+    original: await originalOf(openHome, await planPart(openHome, source, {}, sellsFile, options)),
     entry: { ...entry, terms: termsView(entry.terms) },
     outliers: outlierNotes(outliers, (position) => entry.columns[position]?.title),
   };
@@ -91,11 +95,7 @@ async function soldDataset(openHome: LocalHome, request: RequestOf<'listing.add'
  * Returns a listing's conditions, and the positions of their columns. Proofs compare texts by their short hashes, so a dataset is also
  * refused if one of its texts collides with a promised text (`hasTextOfSameNumber`). Works offline. @throws AppError `LISTING_NOT_MET`
  */
-export async function checkedConditions(
-  openHome: MemberContext['openHome'],
-  request: RequestOf<'listing.add'>,
-  options: TransferOptions = {},
-) {
+export async function checkedConditions(openHome: MemberContext['openHome'], request: RequestOf<'listing.add'>, options: TransferOptions) {
   const sourceId = request.datasetId as Hex;
   const columns = await knownColumns(openHome, sourceId, options);
   const conditions = request.conditions ?? suggestedConditions(columns);
@@ -157,7 +157,7 @@ export async function draftOfDataset(
   caller.signal.throwIfAborted();
 
   // Serialise and parse the catalogue entry, which drops the columns that do not fit into it.
-  const entry: Entry = JSON.parse(serializeEntryContent(await proposedEntryContent(openHome, datasetId)));
+  const entry: Entry = JSON.parse(serializeEntryContent(await proposedEntryContent(openHome, datasetId, { signal: caller.signal })));
   const earlier = partnersOnly ? undefined : await runningListing(openHome, datasetId);
   const { outliers } = await lineageOf(openHome, datasetId);
   return {

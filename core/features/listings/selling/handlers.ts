@@ -72,7 +72,7 @@ export function listingHandlers(member: MemberContext, seller: Seller, requireAg
         return trackRecord(listingId, feed, sales, nowMs, calendar, subscriberDemands(tables, listingId, known.owner, sales));
       });
     },
-    'listing.suggest': ({ datasetId }) => suggestListing(openHome, datasetId as Hex),
+    'listing.suggest': ({ datasetId }, { signal }) => suggestListing(openHome, datasetId as Hex, { signal }),
     'listing.add': async (request, caller) => {
       requireUpgraded(openHome);
       await renewFirst(member, caller.signal);

@@ -50,14 +50,14 @@ export class QueuedSales {
     return (await queuedSales(this.#member.openHome)).map(describeSale);
   }
 
-  async addShare(request: QueuedShare): Promise<{ id: string }> {
+  async addShare(request: QueuedShare, signal: AbortSignal): Promise<{ id: string }> {
     const { openHome } = this.#member;
     const { plan, ...choice } = request;
     let sealed: QueuedSale['sealed'] = null;
     if (choice.datasetId !== undefined && plan.sealed) {
       const source = await requireDataset(openHome, choice.datasetId as Hex);
       const cut = { columns: choice.columns, fromMs: choice.fromMs, toMs: choice.untilMs };
-      const { footprint } = await planPart(openHome, source, cut, choice.original);
+      const { footprint } = await planPart(openHome, source, cut, choice.original, { signal });
       sealed = (await footprintComparer(openHome))(footprint);
       await openHome.membership.noteSeals();
     }
@@ -68,12 +68,12 @@ export class QueuedSales {
    * Queues a listing. It first runs the checks that work offline, so the owner can still correct the form.
    * @throws AppError `LISTING_NOT_MET`, `READINGS_SEALED`
    */
-  async addListing(request: QueuedListing): Promise<{ id: string }> {
+  async addListing(request: QueuedListing, signal: AbortSignal): Promise<{ id: string }> {
     const { openHome } = this.#member;
     const datasetId = request.datasetId as Hex;
     const dataset = await requireDataset(openHome, datasetId);
     requirePlainDataset(dataset);
-    await checkedConditions(openHome, request);
+    await checkedConditions(openHome, request, { signal });
     if (request.replaces === null || request.preview !== undefined)
       await requireAgreement(this.#member, request.acceptUnsealed, [await lineageOf(openHome, datasetId)]);
     const exposure = await this.#exposureOf(datasetId);

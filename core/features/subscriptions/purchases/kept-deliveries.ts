@@ -8,6 +8,7 @@ import { assert } from '../../../base/assert.ts';
 import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
+import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { loadOrigin, storedPositions } from '../../../trade/buyer/origin.ts';
 import { requestDocument } from '../../../trade/rules/request-workflow.ts';
@@ -58,11 +59,12 @@ export async function refusalOfKept(
   { offerId, period }: PaidPeriod,
   { subscribed, books }: SubscriptionSnapshot,
   listing: Listing,
+  options: TransferOptions,
 ): Promise<Sentence | null> {
   const { owner, listingId, cadence } = subscribed;
   if (!books.paidOffersOf(owner, listingId).has(offerId)) return otherOwner;
   const tables = await home.tables;
-  if (!(await tables.matchesDelivery(offerId, deliveryOf(listingId, period, periodRange(cadence, period), listing.columns))))
+  if (!(await tables.matchesDelivery(offerId, deliveryOf(listingId, period, periodRange(cadence, period), listing.columns), options)))
     return say`The delivery has other times or columns than this period of the feed has.`;
 
   const { columns } = await tables.received(offerId);
@@ -77,9 +79,13 @@ export async function refusalOfKept(
  * Returns the root hash and the terms of use that the buyer's table records for a kept delivery.
  * The root is recomputed from the data, because after a restore the same dataset id can be recorded with other content (rule L5).
  */
-export async function describeKept(home: LocalHome, offerId: string): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
+export async function describeKept(
+  home: LocalHome,
+  offerId: string,
+  options: TransferOptions,
+): Promise<Pick<PaidDelivery, 'root' | 'terms'>> {
   const origin = await loadOrigin(home, offerId);
   assert(origin !== undefined, 'a kept delivery has an origin');
-  const { root } = await (await home.tables).recompute(offerId, origin.datasetId, {});
+  const { root } = await (await home.tables).recompute(offerId, origin.datasetId, options);
   return { root: toHex(toBigEndian(root, 32)), terms: origin.stated.terms };
 }

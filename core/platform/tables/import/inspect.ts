@@ -56,8 +56,8 @@ export async function inspectTable(inputs: Inputs, options: InspectOptions = {},
  * That lookup must also work if the user has not chosen any settings yet. This function therefore tries the default settings first.
  * It applies the user's `importOptions` only if reading with the defaults fails. Throws the same errors as {@link inspectTable}.
  */
-export async function readHeader(inputs: Inputs, importOptions?: ImportOptions): Promise<readonly string[]> {
-  const read = (given: ImportOptions) => withSources(inputs, {}, given, async (files) => headerOf(files, given));
+export async function readHeader(inputs: Inputs, importOptions?: ImportOptions, signal?: AbortSignal): Promise<readonly string[]> {
+  const read = (given: ImportOptions) => withSources(inputs, signal ? { signal } : {}, given, async (files) => headerOf(files, given));
   try {
     return await read({});
   } catch (error) {

@@ -86,7 +86,7 @@ async function selectPurchases(member: MemberContext, requestId: Hex, signal: Ab
     signal.throwIfAborted();
     if (!isBought(view)) continue;
     const { offerId } = view;
-    const purchase = reasonToLeaveOut(view) ?? (await receivedPurchase(member, offerId, requestId));
+    const purchase = reasonToLeaveOut(view) ?? (await receivedPurchase(member, offerId, requestId, signal));
     if (typeof purchase === 'string') leftOut.push({ offerId, reason: purchase, text: leftOutText[purchase](offerId) });
     else found.push(purchase);
   }
@@ -112,9 +112,14 @@ function reasonToLeaveOut({ outcome, workState, received, record }: OfferView): 
   return workState === 'ended' ? 'disputed' : 'not-received';
 }
 
-async function receivedPurchase({ openHome }: MemberContext, offerId: string, requestId: Hex): Promise<ReceivedPurchase | Reason> {
+async function receivedPurchase(
+  { openHome }: MemberContext,
+  offerId: string,
+  requestId: Hex,
+  signal: AbortSignal,
+): Promise<ReceivedPurchase | Reason> {
   const positions = await provedPositions(openHome, offerId, (await requirePublishedRequest(openHome, requestId)).requirement);
-  const origin = await originOf(openHome, offerId);
+  const origin = await originOf(openHome, offerId, { signal });
   return positions === null || origin === null ? 'columns-unknown' : { offerId, positions, origin };
 }
 

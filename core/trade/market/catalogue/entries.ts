@@ -18,6 +18,7 @@ import {
   serializeEntryContent,
   signEntry,
 } from '../../../platform/rules/market/catalogue.ts';
+import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../proofs/conditions/requirement.ts';
 import { requireDataset } from '../../datasets/datasets.ts';
 import { requireReadyDataset } from '../../datasets/tables.ts';
@@ -62,20 +63,24 @@ export async function entryOf(openHome: TradingHome, dataset: OwnedDataset): Pro
 }
 
 /** Previews the catalogue entry of one of the user's datasets. Nothing is sent. @throws AppError `DATASET_NOT_READY` */
-export async function proposedEntryContent(openHome: LocalHome, datasetId: Hex): Promise<EntryContent> {
+export async function proposedEntryContent(openHome: LocalHome, datasetId: Hex, options: TransferOptions): Promise<EntryContent> {
   await requireVersion2Dataset(openHome, datasetId);
-  return describeDataset(openHome, await requireReadyDataset(openHome, datasetId));
+  return describeDataset(openHome, await requireReadyDataset(openHome, datasetId), options);
 }
 
 /** Returns what an entry says about a dataset, which need not be recorded yet. */
-export async function describeDataset(openHome: LocalHome, { datasetId, name }: DatasetWork): Promise<EntryContent> {
+export async function describeDataset(
+  openHome: LocalHome,
+  { datasetId, name }: DatasetWork,
+  options: TransferOptions,
+): Promise<EntryContent> {
   const tables = await openHome.tables;
   const { columns } = await tables.document(datasetId);
   return {
     title: name.slice(0, TITLE_LENGTH_MAX).toWellFormed(),
     columns: columns.map(({ kind, title, unit }) => ({ kind, title, unit: kind === 'number' ? unit : '' })),
     moreColumns: 0,
-    ...(await tables.extent(datasetId)),
+    ...(await tables.extent(datasetId, options)),
     keywords: [],
     terms: await termsOfDataset(openHome, datasetId),
   };
@@ -86,8 +91,9 @@ export async function listDataset(
   openHome: TradingHome,
   datasetId: Hex,
   chosen: Partial<Pick<EntryContent, 'title' | 'keywords'>>,
+  options: TransferOptions = {},
 ): Promise<EntryContent> {
-  const words = serializeEntryContent({ ...(await proposedEntryContent(openHome, datasetId)), ...chosen });
+  const words = serializeEntryContent({ ...(await proposedEntryContent(openHome, datasetId, options)), ...chosen });
   const content = entryContentIn(words);
   if (content === null)
     throw new AppError('LISTING_INVALID', {

@@ -7,10 +7,13 @@ import { afterAll, expect, test } from 'vitest';
 import type { TableDestination } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
 import { blocksOf } from '../../../../../core/dataset/table/exported.ts';
+import { numberFacts, timeFacts } from '../../../../../core/dataset/table/facts.ts';
+import type { PeriodPromise } from '../../../../../core/features/listings/rules/coverage.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import type { Delivery } from '../../../../../core/platform/rules/market/delivery-claim.ts';
 import { copyTable } from '../../../../../core/platform/tables/table-copy.ts';
 import { writeTableFolder } from '../../../../../core/platform/tables/table-folder.ts';
-import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
+import { openTables } from '../../../../../core/program/table-worker/table-datasets.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
 import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/tables/small-table.ts';
@@ -24,7 +27,7 @@ const table = tableOf([
   { ...head, kind: 'number', title: 'speed', unit: '', cells: [1n, 2n] },
   { ...head, kind: 'text', title: 'state', unit: '', cells: ['on', 'off'] },
 ]);
-const tables = new TableDatasets(home, loadPoseidon, testKeys);
+const tables = openTables(home, loadPoseidon, testKeys);
 const dataset = { datasetId: '0x01', seed: `0x${'11'.repeat(32)}` } as const;
 const { datasetId } = dataset;
 const offerId = '1';
@@ -36,6 +39,8 @@ for (const folder of [tables.ownFiles(datasetId), tables.receivedFiles(offerId)]
 
 const slot = { asks: 'state', kind: 'text', unit: '', claims: [{ fact: 'mostFrequent', atLeast: 'on' }] };
 const requirement = { version: 2, slots: [slot], keywords: [] } as unknown as Requirement;
+const promised = {} as PeriodPromise;
+const sealing = { innerKey: new Uint8Array(32), salt: new Uint8Array(32), origin: '', owner: `0x${'22'.repeat(20)}` } as const;
 const target = { path: join(home, 'export.csv'), format: 'csv', replaces: false } as const;
 const files = () => readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 
@@ -54,6 +59,11 @@ test.for<[string, (options: { signal: AbortSignal }) => Promise<unknown>]>([
   ['a preview', (options) => tables.preview(dataset, 'rows', options)],
   ['the preview of a part', (options) => tables.cutPreview(datasetId, {}, 'rows', options)],
   ['the check of received data', (options) => tables.recompute(offerId, datasetId, options)],
+  ['the extent of received data', (options) => tables.receivedExtent(offerId, options)],
+  ['the check of a period', (options) => tables.checkPeriod(datasetId, promised, 0, options)],
+  ['the coverage of a delivery', (options) => tables.receivedCoverage(offerId, promised, 0, options)],
+  ['the check of a delivery', (options) => tables.matchesDelivery(offerId, {} as Delivery, options)],
+  ['the sealing of a message', (options) => tables.seal(dataset, sealing, options)],
   ['an export', (options) => tables.export(offerId, target, options)],
 ])('cancels %s', async ([, work]) => {
   const before = files().length;
@@ -62,6 +72,16 @@ test.for<[string, (options: { signal: AbortSignal }) => Promise<unknown>]>([
   cancel.abort(new Error('cancelled'));
   await expect(working).rejects.toThrow('cancelled');
   expect(files()).toHaveLength(before);
+});
+
+test('pauses within the facts of a long column, and counts across the pause', async () => {
+  const rows = 2 ** 22 + 2;
+  const column = { cells: new Uint32Array(rows).fill(3, 1), values: rows - 1, least: 0n, spread: 1, sum: BigInt(rows - 1) };
+  const cancelled = { signal: AbortSignal.abort(new Error('cancelled')) };
+  await expect(numberFacts(column, rows, cancelled)).rejects.toThrow('cancelled');
+  await expect(timeFacts(column, rows, 0, cancelled)).rejects.toThrow('cancelled');
+  column.cells[0] = 3;
+  expect((await timeFacts(column, rows, 0, {})).slice(3, 5)).toEqual([BigInt(rows), BigInt(Math.ceil(rows / 3600))]);
 });
 
 test('writes a block of a wide table in several pieces, between which an export can be cancelled', async () => {

@@ -44,7 +44,7 @@ async function tableWith({ time, heat, last = 22n }: Change) {
   const cells = [BigInt64Array.of(1_767_225_600n, 1_767_225_660n), BigInt64Array.of(21n, last)];
   await tables.writeTable(facts.datasetId, { columns, rows: 2, cells }, {});
   await tables.finishImport(facts.datasetId);
-  return { home, root: (await tables.commitment(facts)).root, ...(await payloadOf(tables.ownFiles(facts.datasetId), facts.seed)) };
+  return { home, root: (await tables.commitment(facts, {})).root, ...(await payloadOf(tables.ownFiles(facts.datasetId), facts.seed)) };
 }
 
 /** Seals a changed table with the origin of the true one, and records whichever root it has. */

@@ -27,7 +27,7 @@ async function imported(text: string, answers: ImportOptions, isNew = false) {
   const { areGapsChecked: _, ...document } = await tables.document(id);
   if (!isNew) await writeTableDocument(tables.ownFiles(id), document);
   const known = { answers: {}, presets: [], outliers: source.outliers ?? [], leftOut: source.beyond.columns };
-  return { home, tables, check: (more: Partial<EarlierImport> = {}) => tables.removedReadings(id, { ...known, ...more }) };
+  return { home, tables, check: (more: Partial<EarlierImport> = {}) => tables.removedReadings(id, { ...known, ...more }, {}) };
 }
 
 test('counts once the gaps that a new import would keep as readings, and reports them until the owner confirms', async () => {
@@ -64,6 +64,6 @@ test("does not report gaps that the owner's preset or import options explain", a
 test('raises no alarm for an outlier, also if the lineage is lost', async () => {
   const text = csv('heat,quality', ...Array.from({ length: 40 }, (_, row) => `${row === 9 ? 765_432_198_765 : 20 + row / 10},Good`));
   const { tables, check } = await imported(text, { outliers: { heat: 'missing' } });
-  expect(await tables.emptyCells(id, 1, 0, 40)).toBe(1);
+  expect(await tables.emptyCells(id, 1, 0, 40, {})).toBe(1);
   expect(await check({ outliers: [], leftOut: null })).toEqual([]);
 });

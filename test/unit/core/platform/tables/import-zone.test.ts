@@ -21,5 +21,5 @@ test.each([
   const datasetId = `0x${'01'.repeat(32)}` as const;
   await tables.importTable(file, datasetId, { units: new Map(), answers: importOptions }, {});
   await tables.finishImport(datasetId);
-  expect((await tables.extent(datasetId)).period).toEqual([dayInUtc, dayInUtc]);
+  expect((await tables.extent(datasetId, {})).period).toEqual([dayInUtc, dayInUtc]);
 });

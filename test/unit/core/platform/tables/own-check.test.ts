@@ -36,7 +36,7 @@ test('hashes a table only once', async () => {
 test('hashes a table without a stored commitment once for concurrent callers', async () => {
   const { facts, folder } = await committed(2.6);
   rmSync(join(folder.path, 'commitment.json'));
-  const [first, second] = await Promise.all([tables.commitment(facts), tables.commitment(facts)]);
+  const [first, second] = await Promise.all([tables.commitment(facts, {}), tables.commitment(facts, {})]);
   expect(second.root).toBe(first.root);
   expect(hash).toHaveBeenCalledOnce();
 });

@@ -94,10 +94,10 @@ const touch = (name: string) => utimes(join(folder, name), nowMs / 1000, nowMs /
 const reasonOf = ({ files }: WatchedFolder) => (files[0]?.error as AppError | undefined)?.message;
 const newestOf = ({ files }: WatchedFolder) => files[0]?.datasetId as Hex;
 
-async function byHand(name: string, watched?: WatchedFolder): Promise<Hex> {
+async function byHand(name: string, watched?: WatchedFolder, signal = new AbortController().signal): Promise<Hex> {
   const path = join(folder, name);
   const { datasetId } = await importTable(openHome, path, { name: parse(name).name, pseudonymIndex: 0, units: new Map() });
-  await watched?.note(path, datasetId);
+  await watched?.note(path, datasetId, signal);
   return datasetId;
 }
 
@@ -280,7 +280,7 @@ test('imports files that raise a warning which the owner already saw when saving
   await write('first.csv', doubtful(1));
   expect(await later(watched)).toEqual(['first.csv waiting']);
   const request = { path: join(folder, 'first.csv'), columns: null, savePreset: { name: 'Tanks' }, pseudonymIndex: 0 };
-  await watched.note(request.path, (await importDataset(openHome, request, {})).work.datasetId);
+  await watched.note(request.path, (await importDataset(openHome, request, {})).work.datasetId, new AbortController().signal);
   await write('second.csv', doubtful(5));
   expect(await later(watched)).toEqual(['second.csv imported', 'first.csv imported']);
 });
@@ -288,8 +288,8 @@ test('imports files that raise a warning which the owner already saw when saving
 test('discards an import during which the file grew', async () => {
   const tables = await openHome.tables;
   const { header } = tables;
-  vi.spyOn(tables, 'header').mockImplementationOnce((path, importOptions) =>
-    appendFile(join(folder, 'log.csv'), rows(3)).then(() => header(path, importOptions)),
+  vi.spyOn(tables, 'header').mockImplementationOnce((path, importOptions, options) =>
+    appendFile(join(folder, 'log.csv'), rows(3)).then(() => header(path, importOptions, options)),
   );
   const watched = await watching();
   await write('log.csv');
@@ -436,4 +436,21 @@ test('opens without a folder if its record is damaged, and reports the damage', 
   Object.assign(openHome, recordReader(documents, onUnreadable));
   expect((await open()).folder).toBeNull();
   expect(onUnreadable.mock.calls).toEqual([[damaged]]);
+});
+
+test('keeps no dataset whose check for repeated rows is cancelled', async () => {
+  const watched = await watching();
+  await write('log.csv', rows(1, 2));
+  await later(watched);
+  await write('log.csv', rows(3, 4));
+  const tables = await openHome.tables;
+  const finishImport = tables.finishImport.bind(tables);
+  vi.spyOn(tables, 'finishImport').mockImplementationOnce((datasetId) => {
+    watched.cancel('log.csv');
+    return finishImport(datasetId);
+  });
+  expect(await later(watched)).toEqual(['log.csv failed']);
+  await expect(byHand('log.csv', watched, AbortSignal.abort())).rejects.toThrow(/cancelled|aborted/);
+  expect(await datasets(openHome)).toHaveLength(1);
+  expect(published).toEqual(['log']);
 });
