@@ -1,7 +1,7 @@
 /** Reads the list of circuits from circuits.json, and gives its entries TypeScript types. */
 import catalogue from './circuits.json' with { type: 'json' };
 
-/** The name of a statement that can be proved: `requirement` or `readings`. */
+/** The name of a statement that can be proved: `requirement`, `readings` or `quality`. */
 export type StatementName = keyof typeof catalogue.statements;
 
 /** A circuit is the circom template of a statement, together with values for the template's parameters. */
@@ -18,6 +18,9 @@ const circuits = catalogue.circuits as readonly CircuitEntry[];
 
 /** The circuits that every network needs. */
 export const defaultCircuits: readonly string[] = ['requirement', 'readings'];
+
+/** The circuits that come with Vouchsafe. Only a network that proves quality tests needs `quality`. */
+export const releasedCircuits: readonly string[] = [...defaultCircuits, 'quality'];
 
 export function circuitNamed(name: string): CircuitEntry {
   const circuit = circuits.find((entry) => entry.name === name);

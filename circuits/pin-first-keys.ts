@@ -8,13 +8,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { checkPowers, computeFirstKeys } from '../core/platform/proving/ceremony/ceremony.ts';
 import { constraintsOf } from '../core/platform/proving/circuit-artifacts.ts';
-import { defaultCircuits } from './catalogue.ts';
+import { releasedCircuits } from './catalogue.ts';
 import pins from './first-keys.json' with { type: 'json' };
 
 async function pin(powers: string | undefined): Promise<void> {
   if (powers === undefined || !(await checkPowers({ powers })).isPublic)
     throw new Error('Only keys from a public file can be pinned. Pass the path of a file that docs/operate/ceremony.md lists.');
-  const files = await Promise.all(defaultCircuits.map(constraintsOf));
+  const files = await Promise.all(releasedCircuits.map(constraintsOf));
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-first-keys-'));
   try {
     const circuits = files.map(({ path, sha256 }) => ({ constraints: path, out: join(folder, sha256) }));

@@ -1,7 +1,7 @@
 /**
  * Generates DEVELOPMENT keys, using a lock so that only one process generates the keys of a circuit.
  * Other processes wait for the lock, and meanwhile show the progress of the process that has the lock. If that process dies, a waiting
- * process takes over. When run as a program, this file generates the keys of the default circuits.
+ * process takes over. When run as a program, this file generates the keys of the circuits in its arguments, or of the default ones.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -62,4 +62,7 @@ export async function twoAtATime(circuits: readonly string[], make: (circuit: st
   await Promise.all([makeNext(), makeNext()]);
 }
 
-if (import.meta.main) await twoAtATime(defaultCircuits, (circuit) => preparedKeys(circuit, (text) => process.stdout.write(`${text}\n`)));
+if (import.meta.main) {
+  const circuits = process.argv.length > 2 ? process.argv.slice(2) : defaultCircuits;
+  await twoAtATime(circuits, (circuit) => preparedKeys(circuit, (text) => process.stdout.write(`${text}\n`)));
+}

@@ -53,7 +53,7 @@ async function completeArchive() {
 }
 
 const headlessSteps = [...commandLineSteps, 'circuits'];
-const allSteps = [...headlessSteps, 'services', 'windows'];
+const allSteps = [...headlessSteps, 'quality', 'services', 'windows'];
 
 const commands = {
   // The app opens before the circuits are built (start.mjs).

@@ -29,7 +29,7 @@ export async function openApp(args, { electronWords = [], ...options } = {}) {
     if (code !== 0) return code;
   }
   const { ELECTRON_RUN_AS_NODE: _, ...env } = electronNodeEnvironment();
-  const endCircuits = isBuilt('circuits') ? () => {} : makeCircuits();
+  const endCircuits = makeCircuits();
   const { code } = await run(electronExecutable(), [...electronWords, projectRoot, ...(isRoot ? ['--no-sandbox'] : []), ...args], {
     ...options,
     env,
@@ -38,7 +38,7 @@ export async function openApp(args, { electronWords = [], ...options } = {}) {
   return code;
 }
 
-/** Builds the circuits at a lower priority than the app. Returns a function that stops the build. */
+/** Builds the missing circuits at a lower priority than the app. Returns a function that stops the build. */
 function makeCircuits() {
   let maker;
   const onStart = (processId) => {
@@ -46,8 +46,11 @@ function makeCircuits() {
     os.setPriority(processId, os.constants.priority.PRIORITY_BELOW_NORMAL);
   };
   const isWindows = process.platform === 'win32';
-  // A detached child gets its own process group. One signal to that group stops all processes of the build.
-  build('circuits', { onStart, detached: !isWindows })
+  const buildMissing = async () => {
+    // A detached child gets its own process group. One signal to that group stops all processes of the build.
+    for (const name of ['circuits', 'quality']) if (!isBuilt(name)) await build(name, { onStart, detached: !isWindows });
+  };
+  buildMissing()
     .catch((error) => {
       if (maker !== undefined) console.error(`\n${error.message}\nThe app keeps running. It retries this build when you create a network.`);
     })

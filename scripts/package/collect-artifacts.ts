@@ -9,7 +9,7 @@ import { copyFile, link, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildCircuits, circuitFolder } from '../../circuits/build.ts';
-import { defaultCircuits } from '../../circuits/catalogue.ts';
+import { releasedCircuits } from '../../circuits/catalogue.ts';
 import { developmentKeys } from '../../circuits/development-keys.ts';
 import { type ArtifactManifest, manifestName, packagedFolderName } from '../../core/platform/proving/built-artifacts.ts';
 import { circuitArtifactNames } from '../../core/platform/proving/circuit-artifacts.ts';
@@ -37,7 +37,7 @@ rmSync(folder, { recursive: true, force: true });
 const contracts = path.join(root, 'build', 'contracts');
 for (const file of (await readdir(contracts)).filter((name) => /^[A-Z]\w*\.json$/.test(name)))
   await collect(path.join(contracts, file), `contracts/${file}`);
-for (const circuit of defaultCircuits) {
+for (const circuit of releasedCircuits) {
   const names = circuitArtifactNames(circuit);
   const { provingKeyPath, verifyingKey, sha256, r1cs } = await developmentKeys(circuit);
   await collect(path.join(circuitFolder(circuit), 'circuit.wasm'), names.witnessCalculator);
@@ -51,7 +51,7 @@ for (const circuit of defaultCircuits) {
 }
 // The package needs the circuits' constraints, because a ceremony computes its first proving keys from the constraints.
 // The circuit `small-readings` is included because a practice run of a ceremony (`--rehearsal`) uses it.
-for (const circuit of [...defaultCircuits, 'small-readings']) {
+for (const circuit of [...releasedCircuits, 'small-readings']) {
   await buildCircuits([circuit]);
   await collect(path.join(circuitFolder(circuit), 'circuit.r1cs'), circuitArtifactNames(circuit).constraints);
 }

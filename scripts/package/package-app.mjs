@@ -38,7 +38,7 @@ export async function packageApp(args) {
   const refusal = whyNoRelease({ named: namedVersion(), installed: installedVersion(), today });
   if (refusal !== undefined && !check) throw noRelease(refusal);
   const version = `${projectVersion()}${refusal === undefined ? '' : '-trial'}`;
-  await prepare({ steps: ['contracts', 'circuits'] });
+  await prepare({ steps: ['contracts', 'circuits', 'quality'] });
   await rm(outputFolder, { recursive: true, force: true });
 
   await ended('building the desktop app', () => runElectronNode(['electron/build.ts', '--package']));

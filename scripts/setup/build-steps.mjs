@@ -11,7 +11,7 @@ import { cacheFolder, projectRoot, setUpFolder } from './places.mjs';
 import { runElectronNode } from './processes.mjs';
 import { step } from './progress.mjs';
 
-/** @typedef {'contracts' | 'circuits' | 'commands' | 'services' | 'windows'} BuildStep */
+/** @typedef {'contracts' | 'circuits' | 'quality' | 'commands' | 'services' | 'windows'} BuildStep */
 
 /** core/cli/build.ts adds these programs to both the command line and the app's services. */
 const childPrograms = [
@@ -19,6 +19,8 @@ const childPrograms = [
   'core/features/sources/connectors/source-process.ts',
   'core/network/authority/keeper/keeper-process.ts',
 ];
+
+const keysFolder = path.relative(projectRoot, path.join(cacheFolder(), 'keys'));
 
 /**
  * Each step has a program. The field `reads` holds the paths that the program reads without importing them.
@@ -35,7 +37,15 @@ const buildSteps = {
     text: 'building the circuits and making the development proving keys',
     program: 'circuits/prepared-keys.ts',
     reads: ['circuits'],
-    writes: ['build/circuits', path.relative(projectRoot, path.join(cacheFolder(), 'keys'))],
+    writes: ['build/circuits/requirement', 'build/circuits/readings', keysFolder],
+  },
+  // Only the app needs this key in advance. The demo and the headless tests make it when a network first needs it.
+  quality: {
+    text: 'making the development proving key for quality tests',
+    program: 'circuits/prepared-keys.ts',
+    args: ['quality'],
+    reads: ['circuits'],
+    writes: ['build/circuits/quality', keysFolder],
   },
   commands: {
     text: 'bundling the command line',
@@ -87,11 +97,11 @@ export function filesOf(name) {
 
 /** Runs a step's program, which rebuilds only outdated files. Passes `options` to `run` in processes.mjs. */
 export async function build(name, options) {
-  const { text, program, writes } = buildSteps[name];
+  const { text, program, args = [], writes } = buildSteps[name];
   const inputs = hashInputs(name);
   forgetBuild(name);
   const runProgram = async () => {
-    const code = await runElectronNode([program], options);
+    const code = await runElectronNode([program, ...args], options);
     if (code === 0) return;
     throw new SetUpError(
       `${program} ended with code ${code}.`,

@@ -28,7 +28,7 @@ interface Entry {
   readonly sha256: string;
 }
 
-/** The window of 128 MiB spans both circuits, which share the constants of Poseidon. */
+/** The window of 128 MiB reaches back to the earlier circuits, which have the same constants of Poseidon. */
 const compression = {
   [constants.ZSTD_c_compressionLevel]: 19,
   [constants.ZSTD_c_windowLog]: 27,

@@ -1,6 +1,6 @@
 /**
- * Lists attacks on the circuit `readings`. An attack is a set of signal values that a dishonest prover would try if one constraint were
- * missing. `AttackedCircuit` discards an attack that also breaks another constraint.
+ * Lists attacks on the circuits `readings` and `quality`. An attack is a set of signal values that a dishonest prover would try if one
+ * constraint were missing. `AttackedCircuit` discards an attack that also breaks another constraint.
  */
 import { inverse, modulo } from './constraint-values.ts';
 import type { Attack, AttackedCircuit } from './false-witness.ts';
@@ -24,8 +24,11 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   }
   const bit = /^(.*\.out)\[(\d+)\]$/.exec(own);
   if (bit !== null) yield* shiftedBits(circuit, bit[1] as string, Number(bit[2]));
-  const cell = signals.map((name) => /^each\[(\d+)\]\./.exec(name)?.[1]).find((index) => index !== undefined);
-  if (cell !== undefined) yield* miscountedCell(circuit, Number(cell), signals);
+  const cell = /^(.*each\[(\d+)\])\./.exec(own);
+  if (cell !== null) yield* miscountedCell(circuit, cell[1] as string, Number(cell[2]), signals);
+  const flag = /^(.*flag\[\d+\])\./.exec(own);
+  if (flag !== null) yield* falseFlag(circuit, flag[1] as string, signals);
+  if (own.startsWith('OneHot') || signals.includes('part')) yield* otherThirds(circuit);
   if (own.endsWith('.unit')) yield* otherSteps(own);
   if (own === 'first') yield { first: 2n, before: modulo(-circuit.honest('from')) };
   if (own === 'last') yield { last: 2n, after: modulo(-circuit.honest('to')) };
@@ -37,9 +40,8 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
 }
 
 /** Yields attacks that make the circuit miscount one cell. An honest cell adds 0 or 1 to the number of rows and to the number of values. */
-function* miscountedCell(circuit: AttackedCircuit, index: number, signals: readonly string[]): Generator<Attack> {
+function* miscountedCell(circuit: AttackedCircuit, cell: string, index: number, signals: readonly string[]): Generator<Attack> {
   const part = signals.length === 2 ? signals.find((name) => name.includes('.parts[')) : undefined;
-  const cell = `each[${index}]`;
   const u = circuit.honest(`u[${index}]`);
   if (part !== undefined) yield { [part]: STRANGE };
   const nothing: Record<string, bigint> = {};
@@ -51,6 +53,34 @@ function* miscountedCell(circuit: AttackedCircuit, index: number, signals: reado
   // Count the cell as `u` values, but not as a row.
   yield { ...nothing, [`${cell}.row`]: 0n, [`${cell}.value`]: u };
   yield { [`u[${index}]`]: STRANGE };
+}
+
+/** Yields attacks on the flag of a cell that lies in no window, so that all of its signals `parts` are 0. */
+function* falseFlag(circuit: AttackedCircuit, flag: string, signals: readonly string[]): Generator<Attack> {
+  const part = signals.find((name) => name.includes('.parts['));
+  const other = part === `${flag}.parts[0]` ? 1 : 0;
+  const step = circuit.honest(`${flag}.steps[${other}]`);
+  if (part !== undefined) {
+    // Two parts cancel each other, or the parts do not add up to 0.
+    yield { [part]: modulo(-step), [`${flag}.parts[${other}]`]: step };
+    yield { [`${flag}.parts[${other}]`]: step };
+  }
+  // Move the second window to the cell, and count the cell twice.
+  const tested = circuit.honest(`${flag}.tested`);
+  yield { [`${flag}.good`]: 2n, 'starts[1]': tested, 'intervals[2]': tested };
+}
+
+/** Yields attacks on the three bits that select a third of a segment. The first selects another third, and the others select two. */
+function* otherThirds(circuit: AttackedCircuit): Generator<Attack> {
+  const names = circuit.signalsMatching(/^OneHot\w+\.hot\[/);
+  const minusOne = modulo(-1n);
+  for (const bits of [
+    [0n, 1n, 0n],
+    [minusOne, 1n, 1n],
+    [1n, minusOne, 1n],
+    [1n, 1n, minusOne],
+  ])
+    yield Object.fromEntries(names.map((name, index) => [name, bits[index] as bigint]));
 }
 
 /**

@@ -25,7 +25,9 @@ type Step =
  * Matches the names of hints, except bits and the signals `parts`. A hint is a signal that the circuit assigns with `<--`. The matched
  * hints keep their honest values unless the attack sets them.
  */
-const hinted = /(?:^|\.)(?:first|last|unit|inverse|row|value)$/;
+const hinted = /^(?:first|last)$|\.(?:unit|inverse|second)$|^OneHot\w+\.hot\[|each\[\d+\]\.(?:row|value)$|flag\[\d+\]\.good$/;
+/** Matches the signals that are computed from a constraint `a * b = c` although they are in a or b: a summary's inputs, and inverses. */
+const solvedAsFactor = /^(?:cells|values|empty|sum)$|\.runInverse\[/;
 /** Matches the output bits of `Num2Bits`, circomlib's range check. */
 const bitName = /^(.*)\.out\[(\d+)\]$/;
 
@@ -54,7 +56,7 @@ export class AttackedCircuit {
     simplified: ConstraintValues,
     names: readonly string[],
     simplifiedWire: readonly (number | undefined)[],
-    follows: RegExp,
+    isGiven: (name: string) => boolean,
   ) {
     this.#plain = plain;
     this.#simplified = simplified;
@@ -64,7 +66,7 @@ export class AttackedCircuit {
     this.#stepOfConstraint = new Int32Array(plain.count).fill(-1);
     this.#constraintOf = new Int32Array(names.length).fill(-1);
     this.#stepsOf = names.map(() => []);
-    this.#order(follows);
+    this.#order(isGiven);
     this.#checks = new Uint8Array(plain.count);
     for (let constraint = 0; constraint < plain.count; constraint++)
       this.#checks[constraint] = this.#stepOfConstraint[constraint] === -1 || this.#idle.has(constraint) ? 1 : 0;
@@ -91,7 +93,7 @@ export class AttackedCircuit {
       simplifiedForm.system,
       plainForm.names,
       plainForm.names.map((name) => wireOf.get(name)),
-      follows,
+      (name) => hinted.test(name) || (Object.hasOwn(inputs, name.replace(/\[\d+\]$/, '')) && !follows.test(name)),
     );
   }
 
@@ -121,6 +123,10 @@ export class AttackedCircuit {
   /** Returns the value of a signal in the honest witness. */
   honest(name: string): bigint {
     return this.#plain.honest(this.#wire(name));
+  }
+
+  signalsMatching(pattern: RegExp): string[] {
+    return this.#names.filter((name) => pattern.test(name));
   }
 
   has(name: string): boolean {
@@ -194,7 +200,7 @@ export class AttackedCircuit {
   }
 
   /** Finds the order in which signals can be computed from inputs and hints. */
-  #order(follows: RegExp): void {
+  #order(isGiven: (name: string) => boolean): void {
     const plain = this.#plain;
     const unknown = new Uint8Array(this.#names.length).fill(1);
     unknown[0] = 0;
@@ -206,7 +212,7 @@ export class AttackedCircuit {
         const bits = inputOfBits.get(input) ?? [];
         bits[Number(bit[2])] = wire;
         inputOfBits.set(input, bits);
-      } else if (hinted.test(name) || (isInput(name) && !follows.test(name))) {
+      } else if (isGiven(name)) {
         unknown[wire] = 0;
       }
     }
@@ -226,14 +232,10 @@ export class AttackedCircuit {
       if (missing[next] !== 1) continue;
       const constraint = next;
       const wire = wiresOf(constraint).find((candidate) => unknown[candidate] === 1) as number;
-      // Solve a constraint `a * b = c` only for a wire in c, not for a wire in a or b. The exceptions are the summary's inputs `cells`,
-      // `values`, `empty` and `sum`.
-      if (
-        plain.isProduct(constraint) &&
-        !plain.isResult(constraint, wire) &&
-        !/^(?:cells|values|empty|sum)$/.test(this.#names[wire] as string)
-      )
-        continue;
+      const name = this.#names[wire] as string;
+      // Solve a constraint `a * b = c` only for a wire in c. A signal `parts[i]` follows its step, and never a constraint.
+      if (plain.isProduct(constraint) && !plain.isResult(constraint, wire) && !solvedAsFactor.test(name)) continue;
+      if (name.includes('.parts[')) continue;
       if (plain.solve(constraint, wire) === undefined) continue;
       this.#stepOfConstraint[constraint] = this.#steps.length;
       this.#constraintOf[wire] = constraint;
@@ -290,11 +292,6 @@ export class AttackedCircuit {
     if (wire === undefined) throw new Error(`the circuit has no signal ${name}`);
     return wire;
   }
-}
-
-/** Whether a signal is an input of the circuit `readings`. */
-function isInput(name: string): boolean {
-  return /^(?:summary|before|after|cells|values|empty|least|spread|sum|salt|(?:hash|values|empty|sum)Before|u\[\d+\])$/.test(name);
 }
 
 /** Returns the signal name of each wire, without the `main.` prefix. Wire 0 is the constant 1. */

@@ -34,6 +34,17 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
   }
 }
 
+/** Returns whether the inputs satisfy every constraint. Any other failure of the calculator is thrown. */
+export async function isAccepted(circuit: string, inputs: WitnessInputs): Promise<boolean> {
+  try {
+    await calculateWitness(circuit, inputs);
+    return true;
+  } catch (error) {
+    if (/assert/i.test(String(error))) return false;
+    throw error;
+  }
+}
+
 /** The witness calculator's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
 

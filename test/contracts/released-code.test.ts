@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { buildCircuits, circuitFolder } from '../../circuits/build.ts';
-import { defaultCircuits } from '../../circuits/catalogue.ts';
+import { releasedCircuits } from '../../circuits/catalogue.ts';
 import { buildContracts, type CompiledContract } from '../../contracts/build.ts';
 import { releasedPrograms } from '../../core/proofs/released-programs.ts';
 import { projectRoot, readProjectFile } from '../tidy/project.ts';
@@ -26,8 +26,8 @@ test('every contract has the released bytecode', async () => {
 });
 
 test('every circuit has the released constraints and witness calculator', async () => {
-  await buildCircuits(defaultCircuits);
-  const hashes = defaultCircuits.map((name) => {
+  await buildCircuits(releasedCircuits);
+  const hashes = releasedCircuits.map((name) => {
     const hashOf = (file: string) => sha256(readFileSync(path.join(circuitFolder(name), file)));
     return [name, { r1cs: hashOf('circuit.r1cs'), wasm: hashOf('circuit.wasm') }];
   });
@@ -35,5 +35,5 @@ test('every circuit has the released constraints and witness calculator', async 
 });
 
 test('the prover accepts the released witness calculators', () => {
-  for (const name of defaultCircuits) expect(releasedPrograms.get(name)).toBe(`0x${released.circuits[name].wasm}`);
+  for (const name of releasedCircuits) expect(releasedPrograms.get(name)).toBe(`0x${released.circuits[name].wasm}`);
 });

@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildCircuits, circuitFolder, readDescription } from '../../../circuits/build.ts';
-import { defaultCircuits } from '../../../circuits/catalogue.ts';
+import { releasedCircuits } from '../../../circuits/catalogue.ts';
 import { SECRET_BYTES, writeProvingKey } from '../../../circuits/proving-key-writer.ts';
 import { stopSharingProvers } from './shared-provers.ts';
 
@@ -24,8 +24,8 @@ const HEAD_BYTES = 12;
 
 /** Gives quick keys to every network that this process or one of its children creates from now on. */
 export async function enableQuickProofs(): Promise<void> {
-  await buildCircuits(defaultCircuits);
-  for (const circuit of defaultCircuits) writeQuickKey(circuit);
+  await buildCircuits(releasedCircuits);
+  for (const circuit of releasedCircuits) writeQuickKey(circuit);
   process.env.XDG_CACHE_HOME = quickCache;
 }
 

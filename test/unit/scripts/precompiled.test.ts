@@ -5,7 +5,7 @@ import path from 'node:path';
 import { zstdCompressSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { precompiledCircuits, sourcesHash } from '../../../circuits/build.ts';
-import { circuitNamed, defaultCircuits } from '../../../circuits/catalogue.ts';
+import { circuitNamed, releasedCircuits } from '../../../circuits/catalogue.ts';
 import { inputsHash, precompiledContracts } from '../../../contracts/build.ts';
 import { Precompiled, sha256 } from '../../../scripts/setup/precompiled.ts';
 import { readProjectFile } from '../../tidy/project.ts';
@@ -22,7 +22,7 @@ test('the contracts are precompiled from the current sources, and have the relea
   }
 });
 
-test.each(defaultCircuits)('the circuit %s is precompiled from the current sources, and has the released hashes', async (name) => {
+test.each(releasedCircuits)('the circuit %s is precompiled from the current sources, and has the released hashes', async (name) => {
   const sources = sourcesHash(circuitNamed(name));
   expect(precompiledCircuits.has(sources), outdated).toBe(true);
   const files = await precompiledCircuits.unpack(sources);
