@@ -1,4 +1,4 @@
-// This WebAssembly module does the ceremony's arithmetic on lists of points. core/adapters/ceremony/arithmetic.ts
+// This WebAssembly module does the ceremony's arithmetic on lists of points. core/platform/proving/ceremony/arithmetic.ts
 // uses it. Points are encoded as in a proving key. Scalars are below the group order r, and are not in Montgomery form.
 // Each arithmetic function takes these arguments: the address of scratch memory, the address for the result, the
 // number of points, and the addresses of the inputs.

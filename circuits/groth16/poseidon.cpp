@@ -1,4 +1,4 @@
-// This WebAssembly module computes Poseidon hashes, two at a time. core/adapters/proving/poseidon.ts calls it.
+// This WebAssembly module computes Poseidon hashes, two at a time. core/platform/proving/poseidon.ts calls it.
 #include "lanes.h"
 #include "module.h"
 

@@ -1,4 +1,4 @@
-// This WebAssembly module is the prover. core/adapters/proving/wasm-prover.ts calls it. All threads share one memory.
+// This WebAssembly module is the prover. core/platform/proving/wasm-prover.ts calls it. All threads share one memory.
 // Each thread has its own instance of the module and its own stack, and calls work().
 #include "module.h"
 #include "prover.h"
