@@ -34,7 +34,8 @@ import {
 } from '../../core/program/evidence/rules/document.ts';
 import { evidenceFiles } from '../../core/program/evidence/rules/files.ts';
 import { describeConditions } from '../../core/program/evidence/rules/report.ts';
-import { checkTrade } from '../../core/program/evidence/rules/trade.ts';
+import { type CheckTools, checkTrade } from '../../core/program/evidence/rules/trade.ts';
+import type { CheckedChain } from '../../core/program/evidence/rules/transactions.ts';
 import { verifyEvidence } from '../../core/program/evidence/verify.ts';
 import { certificateFor } from '../kit/ledger/certified-proposer.ts';
 import { operatorKey } from '../kit/networks/network-file.ts';
@@ -77,6 +78,8 @@ async function repack(document: { table?: unknown }, original: Files): Promise<F
 /** Returns null for a refusal in words. Any other error fails the test. */
 const verifyOrNull = (files: Files | Buffer) =>
   verify(files).catch((error: unknown) => (isAppError(error) && error.code.startsWith('EVIDENCE_') ? null : Promise.reject(error)));
+
+const checkSteps = (steps: CheckedChain['steps'], tools: CheckTools) => checkTrade({ steps, testRecords: [] }, { readings: [] }, tools);
 
 const genuine = [await verify(paid), await verify(refunded)];
 
@@ -174,7 +177,7 @@ test('damaged and oversized files are refused with a clear message', async () =>
     expect([null, genuine[1]]).toContainEqual(await verifyOrNull(damaged));
   }
   await expect(verify({ 'evidence.json': ' '.repeat(DOCUMENT_BYTES_MAX + 1) })).rejects.toThrow('too large');
-  await expect(verify({ 'evidence.json': JSON.stringify({ ...documentIn(paid), version: 2 }) })).rejects.toThrow('newer version');
+  await expect(verify({ 'evidence.json': JSON.stringify({ ...documentIn(paid), version: 3 }) })).rejects.toThrow('newer version');
 });
 
 const billionsOfCells = { rows: 128 * BLOCK_ROWS, textColumns: 1000, text: '' };
@@ -214,13 +217,11 @@ test("a failed transaction, another contract's event, or another version of the 
   for (const name of stepNames) {
     const { block } = steps[name];
     for (const logs of [[], block?.logs.map((log) => ({ ...log, address: steps.offer.sender }))])
-      expect(() => checkTrade({ ...steps, [name]: { ...steps[name], block: { ...block, logs } } }, [], tools)).toThrow(
-        /refused|does not end/,
-      );
+      expect(() => checkSteps({ ...steps, [name]: { ...steps[name], block: { ...block, logs } } }, tools)).toThrow(/refused|does not end/);
   }
   const made = marketCodec.call('offer', steps.offer.data)?.made as OfferCall;
   const data = encodeCall('tradeMarket', 'offer', [{ ...made, words: made.words.replace('"terms":null', `"terms":"${made.grantHash}"`) }]);
-  expect(() => checkTrade({ ...steps, offer: { ...steps.offer, data } }, [], tools)).toThrow('bought another offer');
+  expect(() => checkSteps({ ...steps, offer: { ...steps.offer, data } }, tools)).toThrow('bought another offer');
 });
 
 test('an offer binds its price, and the owner alone cannot call a sale sealed', async () => {
@@ -231,7 +232,7 @@ test('an offer binds its price, and the owner alone cannot call a sale sealed', 
     const words = JSON.stringify({ ...JSON.parse(made.words), ...fields });
     const offer = { ...steps.offer, data: encodeCall('tradeMarket', 'offer', [{ ...made, words }]) };
     const purchase = { ...steps.purchase, data: encodeCall('tradeMarket', 'buy', [offerId, describedHash(made.statement.answer, words)]) };
-    return checkTrade({ ...steps, offer, purchase }, [], tools);
+    return checkSteps({ ...steps, offer, purchase }, tools);
   };
   expect(() => checkWith({ price: '10' })).toThrow('another price');
   const { isSealed, offerDescription } = checkWith({ seal: { version: 1, box: toHex(new Uint8Array(32 + boxOverheadBytes)) } });

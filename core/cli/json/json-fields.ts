@@ -333,7 +333,7 @@ const protection = object(
     offerId,
     conditions: textOrNull,
     ...renamed(protectionView, { isOffline: 'offline' }),
-    ...pick(protectionView, 'isKeyTrade', 'isOnlySigned', 'parties', 'limits'),
+    ...pick(protectionView, 'isKeyTrade', 'isOnlySigned', 'testAssurance', 'parties', 'limits'),
     steps: list({
       ...omit(protectionStep, 'block'),
       block: object({ number: int, atSeconds: named('time', seconds) }).nullable(),
@@ -341,7 +341,7 @@ const protection = object(
     }),
     results: z.array(checkResult).optional(),
   },
-  'With `--check`, the exit status is 1 unless both `results` have passed. A `certificate` counts its groups from 0.',
+  'With `--check`, the exit status is 1 unless all `results` have passed. A `certificate` counts its groups from 0.',
 );
 
 const systemService = {

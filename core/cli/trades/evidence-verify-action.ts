@@ -56,17 +56,21 @@ async function verifyAfterAsking(verification: Verification): Promise<EvidenceVi
   }
 }
 
-function printTrade({ network, networkCode, offerId, owner, buyer, price, terms, conditions, columns, rows, steps }: EvidenceView): void {
+function printTrade(view: EvidenceView): void {
+  const { network, networkCode, offerId, owner, buyer, price, terms, licence, conditions, columns, rows, tests, steps } = view;
   printFields({
     Network: `${visibleLine(network)} (code ${networkCode})`,
     Offer: offerId,
     Owner: owner,
     Buyer: buyer,
     Price: isFree(price) ? 'free' : `${formatCoins(BigInt(price))} coins`,
-    'Terms of use': terms === null ? 'none specified' : `the text with the SHA-256 ${terms.slice(2)}`,
+    'Terms of use': licence ?? (terms === null ? 'none specified' : `the text with the SHA-256 ${terms.slice(2)}`),
     Data: rows === null ? 'not included' : `included (rows: ${rows})`,
   });
   print('', 'Conditions:', ...describeConditions(conditions, columns));
+  if (tests.length > 0) print('', 'Quality tests:');
+  for (const { test, holds } of tests)
+    print(`  ${visibleLine(english(test))}${holds === null ? '' : `. The included table ${holds ? 'passes' : 'FAILS'} this test.`}`);
   const lines = steps.map(({ step, time, block, transaction }) => [
     step,
     time === null ? '' : `${formatSeconds(time)}, block ${block}`,

@@ -10,13 +10,13 @@ import { say } from '../../base/sentence.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
 import type { RandomBytes } from '../../platform/tables/import/input-bytes.ts';
 import { isZipBomb, Zip } from '../../platform/tables/import/zip.ts';
-import { DOCUMENT_BYTES_MAX, READINGS_PROOFS_MAX } from './rules/document.ts';
+import { DOCUMENT_BYTES_MAX, PROOFS_MAX } from './rules/document.ts';
 import { DOCUMENT_NAME, TABLE_NAME } from './rules/files.ts';
 import { unreadableEvidence } from './rules/refusals.ts';
 import { isUnambiguousZip } from './zip-layout.ts';
 
-/** The most entries that an archive may have: two files for each proof, and a few other files. */
-const ENTRIES_MAX = 2 * READINGS_PROOFS_MAX + 10;
+/** The most entries that an archive may have: two files for each proof, and ten other files. Version 0.5.0 has the same limit. */
+const ENTRIES_MAX = 2 * PROOFS_MAX + 10;
 const NAME_BYTES_MAX = 200;
 /** A larger archive would need the extra fields of ZIP64, which the reader refuses. */
 export const TABLE_BYTES_MAX = 4e9;

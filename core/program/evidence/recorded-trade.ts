@@ -13,8 +13,8 @@ import { checkTrade, type RecordedTrade } from './rules/trade.ts';
 import { checkTransactions } from './rules/transactions.ts';
 
 /** @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */
-export async function readRecordedTrade({ chain, readings }: Evidence, network: Network): Promise<RecordedTrade> {
+export async function readRecordedTrade(evidence: Evidence, network: Network): Promise<RecordedTrade> {
   const { chainId, genesisHash } = network.chain;
   const verifier = genesisHash === null ? null : await loadVerifier({ chainId, genesisHash });
-  return checkTrade(checkTransactions(chain, network, verifier), readings, { network, codec: marketCodec, hash: await loadPoseidon() });
+  return checkTrade(checkTransactions(evidence, network, verifier), evidence, { network, codec: marketCodec, hash: await loadPoseidon() });
 }

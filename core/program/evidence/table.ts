@@ -25,8 +25,10 @@ import { cellsFile, openCells, pausing, readTableDocument, writeCells } from '..
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import { isMet, tryColumns } from '../../proofs/conditions/trial.ts';
+import { evaluateTests } from '../../proofs/quality/table-tests.ts';
 import { TABLE_BYTES_MAX } from './archive.ts';
 import { evidenceNotAvailable } from './rules/refusals.ts';
+import { failedAmong } from './rules/tests.ts';
 import type { RecordedTrade } from './rules/trade.ts';
 
 /** Checking a table beyond one of these sizes can take more than a minute, so the user must agree first. */
@@ -111,4 +113,20 @@ export async function requireTraded(table: Table, seed: Hex, { trade, originalSh
   const meetsConditions =
     isMet(tryColumns(requirement, columns, positions), true) && !(await hasCollidingText(table, requirement, positions));
   if (!meetsConditions) throw new VerificationError(say`the table does not meet the conditions`);
+}
+
+/**
+ * Returns the indexes of the quality tests that the traded table fails. A failed test is a finding about the trade, so the evidence is
+ * false only if it has `stated` other results. A file of version 1 states none. @throws VerificationError
+ */
+export async function findFailedTests(
+  table: Table,
+  { requirement, mapping }: RecordedTrade,
+  stated: readonly number[] | undefined,
+): Promise<number[]> {
+  const positions = mapping.columns.map(({ position }) => position);
+  const failed = failedAmong(await evaluateTests(table, requirement, positions));
+  if (stated !== undefined && !isDeepStrictEqual(stated, failed))
+    throw new VerificationError(say`the report states other results of the quality tests than the table gives`);
+  return failed;
 }

@@ -10,6 +10,7 @@ import { say } from '../../base/sentence.ts';
 import { readJoiningFile } from '../../features/fleets/rules/joining-file.ts';
 import { VerificationError } from '../../ledger/chain-verifier.ts';
 import { verifyProof } from '../../platform/proving/snarkjs-prover.ts';
+import { licenceOf } from '../../platform/rules/market/terms-of-use.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { readNetworkFile, type SignedNetwork } from '../../platform/rules/network/network-file.ts';
 import { signerCode } from '../../platform/rules/network/signer-code.ts';
@@ -26,8 +27,9 @@ import { type Evidence, parseEvidence, stepNames } from './rules/document.ts';
 import { evidenceFiles } from './rules/files.ts';
 import { describeChecks, describeLimits, describeOutcome } from './rules/findings.ts';
 import { falseEvidence } from './rules/refusals.ts';
-import type { RecordedTrade } from './rules/trade.ts';
-import { requireTraded, withUnpackedTable } from './table.ts';
+import { describeTests } from './rules/tests.ts';
+import { type RecordedTrade, verifyingKeyOf } from './rules/trade.ts';
+import { findFailedTests, requireTraded, withUnpackedTable } from './table.ts';
 
 export interface Verification {
   readonly path: string;
@@ -57,17 +59,18 @@ export async function verifyEvidence(verification: Verification, options: Transf
     await archive.compare(evidenceFiles(evidence, trade), evidence.table !== null);
     if (evidence.table === null) {
       await verifyProofs(trade, options);
-      return { ...describeEvidence(evidence, trade, signed), rows: null };
+      return describeEvidence(evidence, trade, signed, null);
     }
     const expected = { trade, ...evidence.table };
     // The table is unpacked before the proofs are checked, because thousands of proofs would delay the question about its size.
-    const rows = await withUnpackedTable(archive.table(), { acceptLarge, signal: options.signal }, async (table, seed) => {
+    const checked = await withUnpackedTable(archive.table(), { acceptLarge, signal: options.signal }, async (table, seed) => {
       await verifyProofs(trade, options);
       await requireTraded(table, seed, expected, options);
+      const failed = await findFailedTests(table, trade, evidence.quality?.failed);
       if (saveData !== undefined) await exportTable(table, saveData, `Offer ${trade.offerId}, from its evidence`, options);
-      return table.rows;
+      return { rows: table.rows, failed };
     });
-    return { ...describeEvidence(evidence, trade, signed), rows };
+    return describeEvidence(evidence, trade, signed, checked);
   } catch (error) {
     throw error instanceof VerificationError ? falseEvidence(error.reason) : error;
   } finally {
@@ -79,11 +82,12 @@ export async function verifyEvidence(verification: Verification, options: Transf
  * Verifies each proof with the keys from the auditor's network file.
  * The keys inside the evidence are not trusted, and exist only for checks with snarkjs.
  */
-async function verifyProofs({ proofs, market }: RecordedTrade, { signal, onProgress }: TransferOptions): Promise<void> {
+async function verifyProofs(trade: RecordedTrade, { signal, onProgress }: TransferOptions): Promise<void> {
+  const { proofs } = trade;
   for (const [index, { name, circuit, publicSignals, proof }] of proofs.entries()) {
     await setImmediate(); // lets a cancellation arrive
     signal?.throwIfAborted();
-    const key = parseVerifyingKey(market.circuits[circuit]?.verifyingKey);
+    const key = parseVerifyingKey(verifyingKeyOf(trade, circuit));
     const isValid = isInField(proof) && (await verifyProof(key, publicSignals, proof));
     if (!isValid) throw new VerificationError(say`the proof "${name}" is not valid`);
     onProgress?.(index + 1, proofs.length);
@@ -98,8 +102,20 @@ function isInField({ pi_a, pi_b, pi_c }: Groth16Proof): boolean {
   return [...pi_a, ...pi_b.flat(), ...pi_c].every((coordinate) => BigInt(coordinate) < bn254.fields.Fp.ORDER);
 }
 
-function describeEvidence(evidence: Evidence, trade: RecordedTrade, { network, signer }: SignedNetwork): Omit<EvidenceView, 'rows'> {
+interface CheckedTable {
+  readonly rows: number;
+  readonly failed: readonly number[];
+}
+
+function describeEvidence(
+  evidence: Evidence,
+  trade: RecordedTrade,
+  { network, signer }: SignedNetwork,
+  table: CheckedTable | null,
+): EvidenceView {
   const { requestId, datasetId, owner, buyer, outcome, terms } = trade;
+  const failed = table?.failed ?? [];
+  const termsOfUse = statedIn(trade.offerDescription).terms;
   return {
     verdict: outcome === null ? 'needs-chain' : 'verified',
     network: network.name,
@@ -110,18 +126,22 @@ function describeEvidence(evidence: Evidence, trade: RecordedTrade, { network, s
     owner,
     buyer,
     price: String(terms.price),
-    terms: statedIn(trade.offerDescription).terms,
+    terms: termsOfUse,
+    licence: termsOfUse && licenceOf(termsOfUse),
     outcome,
-    summary: describeOutcome(trade),
+    summary: describeOutcome(trade, failed),
     // Omit the request's title, its keywords and its demand for a confirmed name, because no proof covers them.
     conditions: { version: trade.requirement.version, slots: trade.requirement.slots, keywords: [] },
     columns: trade.mapping.columns,
+    rows: table?.rows ?? null,
+    tests: describeTests(trade.requirement).map((test, index) => ({ test, holds: table && !failed.includes(index) })),
+    testAssurance: trade.tests?.assurance ?? null,
     steps: stepNames.map((step) => {
       const { hash, block } = trade.steps[step];
       return { step, transaction: hash, block: block?.height ?? null, time: block?.atSeconds ?? null };
     }),
-    checks: describeChecks(evidence, trade),
-    notProved: describeLimits(evidence, trade, network),
+    checks: describeChecks(evidence, trade, failed),
+    notProved: describeLimits(evidence, trade),
   };
 }
 

@@ -4,9 +4,10 @@
  * verification's result. Verifying is not among the calls, because it needs no member's home.
  */
 import { z } from 'zod';
+import { licenceNames } from '../../base/licences.ts';
 import { address, id32, line, localizedText, offerIdText, path, savedFile, seconds, wei } from '../../platform/operations/shapes.ts';
 import { requirementDescriptionView } from '../../trade/operations/requests.ts';
-import { holder, tradeRef } from './protection.ts';
+import { holder, testAssurance, tradeRef } from './protection.ts';
 
 export const evidenceView = z.strictObject({
   /** With `needs-chain`, all checks have passed, but only an external chain shows whether the transactions took effect. */
@@ -21,6 +22,8 @@ export const evidenceView = z.strictObject({
   price: wei,
   /** The hash of the terms of use. */
   terms: id32.nullable(),
+  /** The SPDX identifier, if the terms of use are a standard licence. */
+  licence: z.enum(licenceNames).nullable(),
   outcome: z.enum(['paid', 'at-fault', 'no-verdict']).nullable(),
   summary: localizedText,
   conditions: requirementDescriptionView,
@@ -28,6 +31,9 @@ export const evidenceView = z.strictObject({
   columns: z.array(z.strictObject({ position: z.int(), title: line(300), unit: line(100), decimals: z.int(), rounded: z.boolean() })),
   /** Null if the table is not included. */
   rows: z.int().nullable(),
+  /** The request's quality tests. `holds` is the result on the included table, and null without one. */
+  tests: z.array(z.strictObject({ test: localizedText, holds: z.boolean().nullable() })),
+  testAssurance: testAssurance.nullable(),
   steps: z.array(
     z.strictObject({
       step: z.enum(['request', 'record', 'offer', 'purchase', 'ending']),

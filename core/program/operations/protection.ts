@@ -12,7 +12,7 @@ import { checksView } from '../../trade/operations/purchases.ts';
 import { requirementDescriptionView } from '../../trade/operations/requests.ts';
 
 export const protectionStep = z.strictObject({
-  id: z.enum(['request', 'encryption', 'record', 'proof', 'verification', 're-encryption', 'decryption', 'payment']),
+  id: z.enum(['request', 'encryption', 'record', 'proof', 'verification', 'tests', 're-encryption', 'decryption', 'payment']),
   /** A step is `done` only if a record shows it, and `unknown` if it may have happened without a record on this computer. */
   state: z.enum(['done', 'waiting', 'skipped', 'failed', 'unknown']),
   title: localizedText,
@@ -26,6 +26,13 @@ export const protectionStep = z.strictObject({
 });
 export type ProtectionStep = z.infer<typeof protectionStep>;
 
+/**
+ * How far a trade's quality tests were guaranteed before the payment. With `on-delivery`, the request demands only a promise.
+ * With `unproved`, it demands proofs, but no record shows them. With `unknown`, the chain that would show them cannot be read.
+ */
+export const testAssurance = z.enum(['proved', 'on-delivery', 'unproved', 'unknown', 'not-promised']);
+export type TestAssurance = z.infer<typeof testAssurance>;
+
 export const keyTradeNote = say`This trade delivers a key, and no readings. The machine's periods are sent under that key for some weeks. Each period has its owner's signature, but no proof or record of its own.`;
 
 export const protectionView = z.strictObject({
@@ -35,6 +42,8 @@ export const protectionView = z.strictObject({
   words: requirementDescriptionView.nullable(),
   /** Whether the contract has accepted a proof of every reading. */
   provesEveryReading: z.boolean(),
+  /** Set if the request has quality tests. */
+  testAssurance: testAssurance.exactOptional(),
   /** Whether the network has validators of its own, whose signatures `protection.block` can verify. */
   hasValidators: z.boolean(),
   /** Whether the trade has ended in a way for which `evidence.save` works. */
@@ -54,7 +63,7 @@ export const protectionView = z.strictObject({
 export type ProtectionView = z.infer<typeof protectionView>;
 
 export const checkResult = z.strictObject({
-  subject: z.enum(['proof', 'data']),
+  subject: z.enum(['proof', 'data', 'tests']),
   outcome: z.enum(['passed', 'failed', 'not-checked']),
   text: localizedText,
 });
@@ -71,7 +80,7 @@ export type TradeRef = z.infer<typeof tradeRef>;
 export const protectionOperations = {
   /** Describes how the trade was protected. Works offline, in the app and on the command line. */
   'protection.get': holder.query(tradeRef, protectionView),
-  /** Verifies the offer's proof and the data again. `checks` has the values with which the data was compared. */
+  /** Verifies the offer's proof, the data and any quality tests again. `checks` has the values with which the data was compared. */
   'protection.check': holder.task(tradeRef, checksView.extend({ results: z.array(checkResult) })),
   /** Verifies that a block is final. Returns null while offline, and on an external chain. */
   'protection.block': vault.query(z.strictObject({ number: z.int().min(1) }), blockProofView.nullable()),

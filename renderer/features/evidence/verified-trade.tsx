@@ -12,7 +12,8 @@ import { SentenceList } from './sentence-list.tsx';
 export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
   const t = useTexts('evidence');
   const localize = useLocalizedText();
-  const { price, rows, terms, columns } = view;
+  const { price, rows, terms, licence, columns } = view;
+  const failedTests = view.tests.filter(({ holds }) => holds === false).map(({ test }) => test);
   const copyable = (key: string, text: string) => ({ label: t(key), value: <Copyable text={text} label={t(key)} /> });
   const facts = [
     { label: t('network'), value: view.network, help: t('network.code', { code: view.networkCode }) },
@@ -20,7 +21,7 @@ export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
     copyable('owner', view.owner),
     copyable('buyer', view.buyer),
     { label: t('price'), value: <Price wei={price} /> },
-    terms === null ? { label: t('terms'), value: t('terms.none') } : copyable('terms.hash', terms),
+    terms === null || licence !== null ? { label: t('terms'), value: licence ?? t('terms.none') } : copyable('terms.hash', terms),
     { label: t('data'), value: rows === null ? t('data.none') : t('data.rows', { count: rows }) },
   ];
   const steps = view.steps.map(({ step, transaction, block, time }) => ({
@@ -37,10 +38,15 @@ export function VerifiedTrade({ view }: { readonly view: EvidenceView }) {
     columns[index] && <Text tone="quiet">{t('column', { name: nameForPeople(columns[index]) })}</Text>;
   return (
     <Stack gap={4}>
-      {/* A refunded trade has valid evidence too, but it must not look like a success. */}
-      <Notice kind={view.outcome === 'paid' ? 'success' : 'warning'} title={t(`verdict.${view.verdict}`)}>
+      {/* A refund or a failed test has valid evidence too, but it must not look like a success. */}
+      <Notice kind={view.outcome === 'paid' && failedTests.length === 0 ? 'success' : 'warning'} title={t(`verdict.${view.verdict}`)}>
         {localize(view.summary)}
       </Notice>
+      {failedTests.length > 0 && (
+        <Notice kind="warning" title={t('failedTests')}>
+          <SentenceList sentences={failedTests} />
+        </Notice>
+      )}
       <KeyValueList items={facts} />
       <Section title={t('conditions')}>
         <ConditionRows words={view.conditions} belowName={ownersColumn} />

@@ -5,6 +5,7 @@
 import { Check, ChevronRight, Clock, EyeOff, Minus, X } from 'lucide-react';
 import { useState } from 'react';
 import type { ProtectionStep, ProtectionView } from '../../../core/program/operations/protection.ts';
+import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
@@ -85,13 +86,17 @@ function StepDetails({ step: { id, details, block }, view }: { readonly step: Pr
     <div className={styles.details}>
       <Stack gap={4}>
         {id === 'request' && words && <ConditionRows words={words} />}
-        {/* No proof covers the keywords or the owner's name. */}
-        {id === 'proof' && words && <ConditionRows words={{ ...words, keywords: [], named: false }} isProved={provesEveryReading} />}
+        {id === 'proof' && words && <ConditionRows words={provedConditions(words)} isProved={provesEveryReading} />}
         {items.length > 0 && <KeyValueList items={items} />}
         {block && <Block number={block.number} view={view} />}
       </Stack>
     </div>
   );
+}
+
+/** The offer's proof covers neither the keywords nor the owner's name, and the quality tests have a step of their own. */
+function provedConditions(words: RequirementDescriptionView): RequirementDescriptionView {
+  return { ...words, slots: words.slots.map(({ tests: _, ...slot }) => slot), keywords: [], named: false };
 }
 
 function Block({ number, view: { hasValidators, isOffline } }: { readonly number: number; readonly view: ProtectionView }) {

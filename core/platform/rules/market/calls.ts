@@ -8,7 +8,7 @@ import type { ContractProof } from '../../../proofs/proof.ts';
 import type { RequestTerms, SaleState } from './market.ts';
 import type { OfferCall, SentStatement } from './offer-call.ts';
 
-/** The arguments of each function. `record` belongs to the contract `DataRecords`, and the others to the market. */
+/** The arguments of each function. `record` belongs to the contract `DataRecords`, `proveTests` to `QualityRecords`, and the others to the market. */
 export interface CallArguments {
   readonly publish: {
     salt: Hex;
@@ -29,6 +29,7 @@ export interface CallArguments {
     signature: Hex;
   };
   readonly proveReadings: { proofs: { summary: bigint; before: bigint; next: bigint; proof: ContractProof }[] };
+  readonly proveTests: { proofs: { subject: bigint; before: bigint; next: bigint; proof: ContractProof }[] };
   readonly offer: { made: OfferCall };
   readonly buy: { offerId: bigint; described: Hex };
   readonly confirm: { offerId: bigint };
@@ -39,4 +40,6 @@ export interface MarketCodec {
   call<Method extends keyof CallArguments>(method: Method, data: Hex): CallArguments[Method] | null;
   /** Returns null if the log is not the event `Ended`. The caller must check which contract has emitted it. */
   ending(log: Log): { readonly offerId: bigint; readonly state: SaleState } | null;
+  /** Returns the subject if the log is the event `TestProved` of a last proof, and otherwise null. The caller must check the contract. */
+  provedTest(log: Log): bigint | null;
 }

@@ -13,15 +13,16 @@ import { certificateBytesMax, headerBytesMax } from '../../../ledger/block.ts';
 import { transactionBytesMax } from '../../../ledger/limits.ts';
 import { hexOfLength, hexUpTo } from '../../../platform/rules/membership/enrolment.ts';
 import { proofShape } from '../../../proofs/proof.ts';
+import { TESTS_MAX } from '../../../proofs/quality/tests.ts';
 import { unreadableEvidence } from './refusals.ts';
 
-export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 1 } as const;
+export const EVIDENCE_FORMAT = { format: 'vouchsafe-evidence', version: 2 } as const;
 export const DOCUMENT_BYTES_MAX = 16 * 2 ** 20;
 /**
- * The most proofs of readings that evidence can hold, which is enough for 15 million readings.
- * The evidence of a larger table omits these proofs, and says so.
+ * The most proofs of readings and of quality tests that evidence can hold together. The evidence of a larger table omits some, and says so.
+ * Never raise this limit or the one above: version 0.5.0 calls a larger file damaged, instead of advising an update.
  */
-export const READINGS_PROOFS_MAX = 5000;
+export const PROOFS_MAX = 5000;
 const VALIDATOR_CHANGES_MAX = 1000;
 const GENESIS_LENGTH_MAX = 2 ** 20;
 const TRIE_DEPTH_MAX = 8;
@@ -54,6 +55,8 @@ const certifiedTransaction = z.strictObject({
   transactionProof: trieNodes,
 });
 export type CertifiedTransaction = z.infer<typeof certifiedTransaction>;
+const certifiedStep = certifiedTransaction.extend({ receiptProof: trieNodes });
+export type CertifiedStep = z.infer<typeof certifiedStep>;
 
 const ownChain = z.strictObject({
   kind: z.literal('own'),
@@ -61,7 +64,7 @@ const ownChain = z.strictObject({
   genesis: z.string().max(GENESIS_LENGTH_MAX),
   /** The transactions that changed the set of validators before the trade's last step, oldest first. */
   validatorChanges: listOf(certifiedTransaction, VALIDATOR_CHANGES_MAX),
-  steps: stepsOf(certifiedTransaction.extend({ receiptProof: trieNodes })),
+  steps: stepsOf(certifiedStep),
 });
 export type OwnChainEvidence = z.infer<typeof ownChain>;
 
@@ -73,19 +76,32 @@ const externalChain = z.strictObject({ kind: z.literal('external'), steps: steps
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 const readingsProof = z.strictObject({ summary: decimal, before: decimal, next: decimal, proof: proofShape });
-export type ReadingsProof = z.infer<typeof readingsProof>;
+/** One proof in a chain of proofs about `subject`, which is a column's summary or the subject of a quality test. */
+const chainedProof = readingsProof.omit({ summary: true }).extend({ subject: decimal });
+export type ChainedProof = z.infer<typeof chainedProof>;
+
+const quality = z.strictObject({
+  /** Either the transactions that recorded all tests as proved, or none. An external chain has none, because it certifies nothing. */
+  records: listOf(certifiedStep, TESTS_MAX),
+  /** Either all proofs of the tests, subject by subject and in order, or none. */
+  proofs: listOf(chainedProof, PROOFS_MAX),
+  /** The indexes of the tests that the included table fails. The report needs them, and the verifier compares them with the table. */
+  failed: listOf(z.int().min(0), TESTS_MAX),
+});
 
 const documentSchema = z.strictObject({
   format: z.literal(EVIDENCE_FORMAT.format),
-  version: z.literal(EVIDENCE_FORMAT.version),
+  version: z.literal([1, EVIDENCE_FORMAT.version]),
   chain: z.discriminatedUnion('kind', [ownChain, externalChain]),
   /** Either all proofs of the offered columns' readings, column by column and in order, or none. */
-  readings: listOf(readingsProof, READINGS_PROOFS_MAX),
+  readings: listOf(readingsProof, PROOFS_MAX),
   /**
    * Null if the evidence does not include the traded table. `originalSha256` is the hash of the file from which the owner imported the
    * table. The verifier needs it because the table's root hash covers it.
    */
   table: z.strictObject({ originalSha256: hexOfLength(32).nullable() }).nullable(),
+  /** Every document of version 2 has this field, and none of version 1. */
+  quality: quality.exactOptional(),
 });
 export type Evidence = z.infer<typeof documentSchema>;
 
@@ -103,6 +119,11 @@ export function parseEvidence(text: string): Evidence {
       remedy: 'Update Vouchsafe, and verify the file again.',
     });
   const parsed = documentSchema.safeParse(json);
-  if (!parsed.success) throw unreadableEvidence(say`evidence.json is malformed`);
+  if (!parsed.success || !isConsistent(parsed.data)) throw unreadableEvidence(say`evidence.json is malformed`);
   return parsed.data;
+}
+
+function isConsistent({ version, chain, table, quality }: Evidence): boolean {
+  if (quality === undefined) return version === 1;
+  return version > 1 && (chain.kind === 'own' || quality.records.length === 0) && (table !== null || quality.failed.length === 0);
 }

@@ -6,7 +6,7 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import { toHex, utf8 } from '../../../base/bytes.ts';
 import { canonicalJson, type Evidence } from './document.ts';
 import { writeReport } from './report.ts';
-import type { RecordedTrade } from './trade.ts';
+import { type RecordedTrade, verifyingKeyOf } from './trade.ts';
 
 export const DOCUMENT_NAME = 'evidence.json';
 export const TABLE_NAME = 'table.bin';
@@ -16,7 +16,7 @@ export function evidenceFiles(evidence: Evidence, trade: RecordedTrade): Map<str
   const files = new Map([[DOCUMENT_NAME, canonicalJson(evidence)]]);
   const keyHashes = new Map<string, string>();
   for (const circuit of new Set(trade.proofs.map((proof) => proof.circuit))) {
-    const key = canonicalJson(trade.market.circuits[circuit]?.verifyingKey);
+    const key = canonicalJson(verifyingKeyOf(trade, circuit));
     files.set(`keys/${circuit}.json`, key);
     keyHashes.set(circuit, toHex(sha256(utf8(key))).slice(2));
   }

@@ -8,15 +8,23 @@ import { roundingNote } from '../../../dataset/table/rounding.ts';
 import { outlierNotes } from '../../../platform/rules/market/stated-outliers.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
 import { coverageOf } from '../../../proofs/conditions/coverage.ts';
-import type { RequirementSlot } from '../../../proofs/conditions/requirement.ts';
+import { hasTests, type RequirementSlot } from '../../../proofs/conditions/requirement.ts';
 import { unitDoubt } from '../../../proofs/conditions/unit-doubt.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import type { Evidence } from './document.ts';
+import { assuranceSentences, breaksPromise, developmentKeyLimit, unknownTestsLimit } from './tests.ts';
 import type { RecordedTrade } from './trade.ts';
 
-export function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): Sentence {
+/** `failed` lists the quality tests that the included table fails. The chain does not record why the authorities have refunded a trade. */
+export function describeOutcome(trade: RecordedTrade, failed: readonly number[]): Sentence {
+  const ending = describeEnding(trade);
+  if (breaksPromise(trade.tests, failed)) return say`${ending} The included table fails a quality test that the owner promised.`;
+  return trade.outcome === 'at-fault' ? say`${ending} This file does not show why.` : ending;
+}
+
+function describeEnding({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): Sentence {
   if (outcome === null) return say`Only the external chain shows whether this trade took place, and how it ended.`;
-  if (outcome === 'at-fault') return say`The trade was refunded, because the authorities found that the data differs from its record.`;
+  if (outcome === 'at-fault') return say`The trade was refunded, because the authorities decided against the owner.`;
   if (outcome === 'no-verdict')
     return say`The trade was refunded, because neither the buyer nor the authorities confirmed the delivery in time.`;
   if (isConfirmedByBuyer) return say`The trade was completed, and the buyer confirmed the delivery.`;
@@ -24,7 +32,7 @@ export function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: Recor
   return say`The buyer did not confirm the delivery. The authorities decided for the owner.`;
 }
 
-export function describeChecks({ chain, readings, table }: Evidence, trade: RecordedTrade): Sentence[] {
+export function describeChecks({ chain, readings, table, quality }: Evidence, trade: RecordedTrade, failed: readonly number[]): Sentence[] {
   const checks: Sentence[] = [];
   if (chain.kind === 'own')
     checks.push(
@@ -41,20 +49,32 @@ export function describeChecks({ chain, readings, table }: Evidence, trade: Reco
     checks.push(
       say`The readings of the offered number and time columns match their counts, range and sum. Valid proofs: ${readings.length}.`,
     );
+  if (trade.tests?.assurance === 'proved') checks.push(assuranceSentences.proved);
+  if (quality?.proofs.length)
+    checks.push(
+      say`The zero-knowledge proofs of the quality tests are complete, and belong to the offered columns. Valid proofs: ${quality.proofs.length}.`,
+    );
   checks.push(
     say`These storage nodes signed a promise to deliver the data: ${trade.storageNodes.join(', ')}.`,
     say`The buyer signed the purchase of exactly this offer.`,
   );
   if (trade.isConfirmedByBuyer) checks.push(say`The buyer signed the confirmation of the delivery.`);
-  if (table !== null) checks.push(say`The included table is the one that the owner recorded, and it meets every condition.`);
+  if (table !== null)
+    checks.push(
+      failed.length > 0 || trade.requirement.hasUnknownTests
+        ? say`The included table is the one that the owner recorded, and it meets every condition that is not a quality test.`
+        : say`The included table is the one that the owner recorded, and it meets every condition.`,
+    );
+  if (table !== null && trade.tests !== null && failed.length === 0) checks.push(say`The included table passes every quality test.`);
   checks.push(say`The report and the proof files match what was verified.`);
   return checks;
 }
 
-export function describeLimits(evidence: Evidence, trade: RecordedTrade, network: Network): Sentence[] {
+export function describeLimits(evidence: Evidence, trade: RecordedTrade): Sentence[] {
   return [
-    ...chainLimits(trade, network),
+    ...chainLimits(trade, trade.network),
     ...proofLimits(evidence, trade),
+    ...testLimits(evidence, trade),
     ...columnLimits(trade),
     say`No proof shows that a sensor measured correctly, or which company is behind a pseudonym.`,
   ];
@@ -97,6 +117,22 @@ function proofLimits({ readings, table }: Evidence, { market, requirement, terms
       say`Some conditions can be checked only with the data: those on percentiles, medians, texts, different values and hours, and that an extreme is reached.`,
     );
   limits.push(say`The data is not included, so this file does not show that a particular table is the traded one.`);
+  return limits;
+}
+
+function testLimits({ quality }: Evidence, { requirement, tests }: RecordedTrade): Sentence[] {
+  if (tests === null) return hasTests(requirement) ? [unknownTestsLimit] : [];
+  const { assurance, keys } = tests;
+  const limits = assurance === 'proved' ? [] : [assuranceSentences[assurance]];
+  if (keys === undefined) return limits;
+
+  if (assurance === 'unknown')
+    limits.push(
+      say`Before the purchase, the contract ${keys.address} must have the event "TestProved" with the state 0 for each subject in report.txt.`,
+    );
+  if (quality?.proofs.length === 0)
+    limits.push(say`This file has only the contract's record of the quality tests, so their proofs were not verified again.`);
+  if (keys.ceremony === undefined) limits.push(developmentKeyLimit);
   return limits;
 }
 

@@ -12,6 +12,19 @@ export function evidenceNotAvailable(what: Sentence, remedy: Sentence): AppError
   });
 }
 
+export function missingHistory(): AppError {
+  return evidenceNotAvailable(
+    say`The network did not send all transactions of this trade.`,
+    say`Try again later. If the problem continues, tell the operator of the network.`,
+  );
+}
+
+/** Returns a part of a trade's history that the chain must have. */
+export function required<Value>(value: Value | null | undefined): Value {
+  if (value === null || value === undefined) throw missingHistory();
+  return value;
+}
+
 export function dataNotInHome(): AppError {
   return evidenceNotAvailable(
     say`The data of this trade is not in this home.`,

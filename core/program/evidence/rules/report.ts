@@ -1,14 +1,23 @@
 /**
  * Writes `report.txt`, the part of a trade's evidence file that a person can read without Vouchsafe.
  * The text is part of the file format: a verifier compares it byte for byte, so that nobody can edit the report of valid evidence.
- * Any change of wording therefore needs a new version of the format. For the same reason, this file shares no texts with the app's screens.
+ * Any change of wording therefore needs a new version of the format, and the earlier versions keep their wording.
+ * For the same reason, this file shares no texts with the app's screens.
  */
+
+import type { Hex } from '../../../base/bytes.ts';
 import { formatCoins, isFree } from '../../../base/coins.ts';
+import type { Licence } from '../../../base/licences.ts';
 import { FIRST_MEASURE, indexOfFact } from '../../../dataset/table/facts.ts';
+import { licenceOf } from '../../../platform/rules/market/terms-of-use.ts';
+import type { Network } from '../../../platform/rules/network/network-file.ts';
 import type { ColumnMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../../proofs/conditions/requirement.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import { type Evidence, type Steps, stepNames } from './document.ts';
+import { quoted } from './quoted.ts';
+import { reportTests } from './report-tests.ts';
+import { breaksPromise } from './tests.ts';
 import type { FinalOutcome, RecordedTrade } from './trade.ts';
 
 const outcomeTexts: Readonly<Record<FinalOutcome, string>> = {
@@ -48,6 +57,9 @@ const factTexts: Readonly<Record<string, string>> = {
   share: 'the number of rows per million with the most frequent text',
 };
 
+/** The licences that version 2 names. A licence that the program learns later must not change the report of an existing file. */
+const namedLicences: readonly Licence[] = ['CC-BY-4.0', 'CC-BY-NC-4.0', 'CC0-1.0', 'CDLA-Permissive-2.0', 'ODbL-1.0'];
+
 const outlierWarning = "The owner's import counted some readings as missing, such as outliers. No proof covers those readings.";
 
 /** Returns the text of the report. `keyHashes` maps each circuit to the SHA-256 of its verifying key in the evidence's folder `keys`. */
@@ -63,8 +75,8 @@ Then verify the evidence in the Vouchsafe app, or run:
   vouchsafe evidence verify FILE.zip --network network.json
 
 THE TRADE
-
-  Outcome       ${describeOutcome(trade)}
+${evidence.version === 1 ? '' : `\n  Network       ${describeNetwork(trade.network)}`}
+  Outcome       ${describeOutcome(evidence, trade)}
   Price         ${isFree(price) ? 'free' : `${formatCoins(price)} coins`}
   Exclusive     ${exclusiveUntil === 0n ? 'no' : `until ${formatTime(Number(exclusiveUntil))}`}
   Owner         ${trade.owner}
@@ -73,7 +85,7 @@ THE TRADE
   Request       ${trade.requestId}
   Dataset       ${trade.datasetId}
   Root          ${trade.datasetRoot}
-  Terms of use  ${terms?.replace('0x', 'the text with the SHA-256 ') ?? 'none specified'}
+  Terms of use  ${describeTerms(evidence, terms)}
   Data          ${evidence.table === null ? 'not included' : 'included in table.bin; add --save-data FILE.csv to the command to save it'}
 
 The root is a hash of all readings. After recording it, the owner cannot change a reading unnoticed.
@@ -84,7 +96,7 @@ ${describeConditions(trade.requirement, trade.mapping.columns).join('\n')}
 
 Units are UCUM codes. For example, "Cel" means degrees Celsius. A proof converts units even if they
 measure different things, such as Hz and revolutions per minute, so compare the units yourself.
-${outliers === undefined ? '' : `\n${outlierWarning}\n`}
+${outliers === undefined ? '' : `\n${outlierWarning}\n`}${reportTests(evidence, trade)}
 THE STEPS
 
 ${describeSteps(trade).join('\n')}
@@ -105,7 +117,7 @@ A proof counts only with the network's own key. These are the SHA-256 hashes of 
 
 ${[...keyHashes].map(([circuit, hash]) => `  ${hash}  keys/${circuit}.json`).join('\n')}
 
-This command prints the first hash from your network file. For the other key, write "readings" for "requirement".
+This command prints the first hash from your network file. For ${evidence.version === 1 ? 'the other key' : 'keys/readings.json'}, write "readings" for "requirement".
 
   jq -cjS '.network.contracts.markets[] | select(.address == "${trade.market.address}") | .circuits.requirement.verifyingKey' network.json | sha256sum
 
@@ -122,7 +134,27 @@ Vouchsafe lists the limits of this particular trade when it verifies the file. I
 `;
 }
 
-function describeOutcome({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): string {
+/** Leaves out the network's code, because the signer of the network file can change. */
+function describeNetwork({ name, chain }: Network): string {
+  return `${quoted(name)}, ${chain.genesisHash === null ? `on the external chain ${chain.chainId}` : `with the genesis hash ${chain.genesisHash}`}`;
+}
+
+function describeTerms({ version }: Evidence, terms: Hex | null): string {
+  if (terms === null) return 'none specified';
+  const licence = version === 1 ? undefined : namedLicences.find((name) => name === licenceOf(terms));
+  return `${licence === undefined ? '' : `the standard licence ${licence}, `}the text with the SHA-256 ${terms.slice(2)}`;
+}
+
+function describeOutcome({ quality }: Evidence, trade: RecordedTrade): string {
+  if (quality === undefined) return describeEnding(trade);
+  // The chain does not record the reason for a verdict, although version 1 states one.
+  const isAtFault = trade.outcome === 'at-fault';
+  const ending = isAtFault ? 'Refunded. The authorities decided against the owner.' : describeEnding(trade);
+  if (breaksPromise(trade.tests, quality.failed)) return `${ending} The included table fails a promised quality test.`;
+  return isAtFault ? `${ending} This file does not show why.` : ending;
+}
+
+function describeEnding({ outcome, isConfirmedByBuyer, isSealed }: RecordedTrade): string {
   if (outcome === null) return 'Not shown by this file. Look up the five transactions below on the external chain.';
   if (isConfirmedByBuyer) return 'Completed. The buyer confirmed the delivery.';
   if (isSealed && outcome === 'paid') return 'The buyer did not confirm the delivery, and the authorities cannot check sealed data.';
@@ -163,13 +195,4 @@ function describeSteps({ steps }: RecordedTrade): string[] {
 function formatTime(seconds: number): string {
   const time = new Date(seconds * 1000);
   return Number.isNaN(time.getTime()) ? 'the end of time' : time.toISOString().replace('T', ' ').replace('.000Z', ' UTC');
-}
-
-/**
- * Quotes a text that a member wrote, and escapes the characters that could break the line or reverse the writing direction.
- * The ranges are spelled out because Unicode's character classes grow with each version, and the report must never change.
- */
-function quoted(text: string): string {
-  const invisible = /[\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/g;
-  return JSON.stringify(text).replace(invisible, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

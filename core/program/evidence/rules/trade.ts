@@ -23,9 +23,10 @@ import type { Requirement } from '../../../proofs/conditions/requirement.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { type Groth16Proof, snarkjsProof } from '../../../proofs/proof.ts';
 import { matchesStatedPrice } from '../../../trade/rules/stated-price.ts';
-import type { ReadingsProof, Steps } from './document.ts';
+import type { ChainedProof, Evidence, Steps } from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
-import type { CheckedTransaction } from './transactions.ts';
+import { type OfferedTests, readOfferedTests } from './tests.ts';
+import type { CheckedChain, CheckedTransaction } from './transactions.ts';
 
 /** The states that a bought offer ends in. They never change, whereas an unsold offer can be made again. */
 export type FinalOutcome = Extract<SaleState, 'paid' | 'at-fault' | 'no-verdict'>;
@@ -34,13 +35,14 @@ export const isFinalOutcome = (state: SaleState): state is FinalOutcome => ['pai
 export interface TradeProof {
   /** The name of the proof's folder in the evidence file. */
   readonly name: string;
-  readonly circuit: 'requirement' | 'readings';
+  readonly circuit: 'requirement' | 'readings' | 'quality';
   readonly publicSignals: readonly string[];
   readonly proof: Groth16Proof;
 }
 
 /** The facts of a trade, as read from its transactions. The caller must still verify `proofs`. */
 export interface RecordedTrade {
+  readonly network: Network;
   readonly market: TradeMarket;
   readonly steps: Steps<CheckedTransaction>;
   readonly offerId: bigint;
@@ -60,7 +62,14 @@ export interface RecordedTrade {
   /** Null on an external chain (one that Vouchsafe does not run), where the evidence cannot show the outcome. */
   readonly outcome: FinalOutcome | null;
   readonly isConfirmedByBuyer: boolean;
+  /** Null if the request has no quality tests. `keys` is set only if the evidence has records or proofs of them. */
+  readonly tests: OfferedTests | null;
   readonly proofs: readonly TradeProof[];
+}
+
+/** Returns the key with which a circuit's proofs of this trade are verified. It comes from the verifier's network file. */
+export function verifyingKeyOf({ market, tests }: RecordedTrade, circuit: TradeProof['circuit']): unknown {
+  return (circuit === 'quality' ? tests?.keys?.circuit : market.circuits[circuit])?.verifyingKey;
 }
 
 export interface CheckTools {
@@ -70,7 +79,12 @@ export interface CheckTools {
 }
 
 /** Checks that the transactions belong to one trade, and returns its facts. @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK` */
-export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly ReadingsProof[], tools: CheckTools): RecordedTrade {
+export function checkTrade(
+  chain: CheckedChain,
+  { readings, quality }: Pick<Evidence, 'readings' | 'quality'>,
+  tools: CheckTools,
+): RecordedTrade {
+  const { steps } = chain;
   const { network, codec, hash } = tools;
   const { chainId } = network.chain;
   const market = network.markets.find(({ address }) => address === steps.offer.to);
@@ -111,6 +125,12 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
   demand(!isConfirmedByBuyer || outcome === null || outcome === 'paid', say`the last transaction does not end this trade`);
   demand(isInOrder(steps), say`the steps of the trade are not in order`);
 
+  const { summaries } = offer.statement;
+  const readingsProofs = readings.map(({ summary, ...proof }) => ({ subject: summary, ...proof }));
+  const testProofs = quality?.proofs ?? [];
+  const offeredTests = readOfferedTests(requirement, { words: offer.words, mapping, summaries }, network, hash);
+  const tests = checkTests(offeredTests, chain, testProofs.length > 0, tools);
+
   const example = request.statement;
   const requestSignals = [
     1n,
@@ -122,6 +142,7 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
     ...example.summaries,
   ];
   return {
+    network,
     market,
     steps,
     offerId,
@@ -138,10 +159,12 @@ export function checkTrade(steps: Steps<CheckedTransaction>, readings: readonly 
     storageNodes: signers.map(({ index }) => index),
     outcome,
     isConfirmedByBuyer,
+    tests,
     proofs: [
       requirementProof('request', requestSignals, snarkjsProof(example.proof)),
       requirementProof('offer', offerSignals(offer, request.requirementHash, datasetRoot), snarkjsProof(offer.statement.proof)),
-      ...linkReadings(readings, offer.statement.summaries),
+      ...linkProofs('readings', readingsProofs, summaries),
+      ...linkProofs('quality', testProofs, [...new Set(tests?.subjects)]),
     ],
   };
 }
@@ -194,20 +217,46 @@ function requirementProof(name: string, signals: readonly bigint[], proof: Groth
 }
 
 /**
- * Checks that the proofs of the readings are complete, and returns them for verification.
- * A column's proofs must form a chain of states that starts and ends with 0 (docs/spec/proofs.md, "The statement `readings`").
+ * Checks that the tests were recorded as proved before the purchase, if the evidence has such records.
+ * Valid proofs alone do not show that, because the market does not demand them, and the owner can still make them after the sale.
  */
-function linkReadings(readings: readonly ReadingsProof[], summaries: readonly bigint[]): TradeProof[] {
-  if (readings.length === 0) return [];
-  const incomplete = say`the proofs of the readings are incomplete, or belong to other columns`;
-  const unproved = summaries.filter((summary) => summary !== 0n).map(String);
+function checkTests(tests: OfferedTests | null, chain: CheckedChain, hasProofs: boolean, tools: CheckTools): OfferedTests | null {
+  const { steps, testRecords } = chain;
+  // Drop the keys, so that the report is the same for a network file that does not list them yet.
+  if (testRecords.length === 0 && !hasProofs) return tests && { ...tests, keys: undefined, subjects: [] };
+  demand(tests?.assurance === 'unproved', say`it has proofs of quality tests that the trade does not demand`);
+  const { keys, subjects } = tests;
+  if (keys === undefined) throw evidenceOfOtherNetwork(tools.network.name);
+  const purchase = steps.purchase.block;
+  if (purchase === null) return { ...tests, assurance: 'unknown' };
+  if (testRecords.length === 0) return tests;
+
+  const logs = testRecords.filter(({ height }) => height < purchase.height).flatMap((record) => record.logs);
+  const proved = logs.filter(({ address }) => address === keys.address).map((log) => tools.codec.provedTest(log));
+  const isComplete = subjects.every((subject) => proved.includes(subject));
+  demand(isComplete, say`its records do not show that every quality test was proved before the purchase`);
+  return { ...tests, assurance: 'proved' };
+}
+
+const incompleteProofs = {
+  readings: say`the proofs of the readings are incomplete, or belong to other columns`,
+  quality: say`the proofs of the quality tests are incomplete, or belong to other tests`,
+};
+
+/**
+ * Checks that the proofs cover all subjects or none, and returns them for verification. A subject of 0 stands for a column without proofs.
+ * A subject's proofs must form a chain of states that starts and ends with 0 (docs/spec/proofs.md, "The statement `readings`").
+ */
+function linkProofs(circuit: 'readings' | 'quality', chained: readonly ChainedProof[], subjects: readonly bigint[]): TradeProof[] {
+  if (chained.length === 0) return [];
+  const unproved = subjects.filter((subject) => subject !== 0n).map(String);
   let state = '0';
-  const proofs = readings.map(({ summary, before, next, proof }, index): TradeProof => {
-    demand(summary === unproved[0] && before === state, incomplete);
+  const proofs = chained.map(({ subject, before, next, proof }, index): TradeProof => {
+    demand(subject === unproved[0] && before === state, incompleteProofs[circuit]);
     state = next;
     if (next === '0') unproved.shift();
-    return { name: `readings-${index + 1}`, circuit: 'readings', publicSignals: [summary, before, next], proof };
+    return { name: `${circuit}-${index + 1}`, circuit, publicSignals: [subject, before, next], proof };
   });
-  demand(unproved.length === 0, incomplete);
+  demand(unproved.length === 0, incompleteProofs[circuit]);
   return proofs;
 }

@@ -15,7 +15,15 @@ import { includedItem } from '../../../ledger/merkle-patricia-trie.ts';
 import { ethereumReceiptLogs, type Log } from '../../../ledger/receipt.ts';
 import { epochAfter, type LedgerEpoch } from '../../../ledger/system-transactions.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
-import { type CertifiedTransaction, canonicalJson, type Evidence, mapSteps, type OwnChainEvidence, type Steps } from './document.ts';
+import {
+  type CertifiedStep,
+  type CertifiedTransaction,
+  canonicalJson,
+  type Evidence,
+  mapSteps,
+  type OwnChainEvidence,
+  type Steps,
+} from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
 
 /** A block with a valid certificate, and the logs that one of its transactions has emitted. */
@@ -38,23 +46,38 @@ export interface CheckedTransaction {
   readonly block: BlockInclusion | null;
 }
 
+export interface CheckedChain {
+  readonly steps: Steps<CheckedTransaction>;
+  /** The transactions that are said to record the trade's quality tests as proved. */
+  readonly testRecords: readonly BlockInclusion[];
+}
+
 /**
  * Checks the signature and the block of each transaction.
  * `verifier` is null if the network uses an external chain, whose blocks cannot be checked.
  * @throws VerificationError, AppError `EVIDENCE_OTHER_NETWORK`
  */
-export function checkTransactions(chain: Evidence['chain'], network: Network, verifier: ChainVerifier | null): Steps<CheckedTransaction> {
+export function checkTransactions({ chain, quality }: Evidence, network: Network, verifier: ChainVerifier | null): CheckedChain {
   // The auditor's network file, not the evidence, decides whether the blocks need certificates (the validators' signatures).
   // Otherwise a forger would simply omit the certificates.
-  if (chain.kind === 'external' && verifier === null) return mapSteps(chain.steps, (raw) => ({ ...signedCall(raw, network), block: null }));
+  if (chain.kind === 'external' && verifier === null)
+    return { steps: mapSteps(chain.steps, (raw) => ({ ...signedCall(raw, network), block: null })), testRecords: [] };
   if (chain.kind === 'external' || verifier === null || genesisHash(genesisIn(chain)) !== network.chain.genesisHash)
     throw evidenceOfOtherNetwork(network.name);
-  const steps = checkCertificates(chain, verifier, network.checkpoint);
-  return mapSteps(steps, ({ transaction, block }) => ({ ...signedCall(toHex(transaction), network), block }));
+  const { steps, testRecords } = checkCertificates(chain, quality?.records ?? [], verifier, network.checkpoint);
+  return {
+    steps: mapSteps(steps, ({ transaction, block }) => ({ ...signedCall(toHex(transaction), network), block })),
+    testRecords: testRecords.map(({ block }) => block),
+  };
 }
 
-/** Checks that each step is in a block that the validators of its time have certified. @throws VerificationError */
-export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifier, checkpoint?: BlockId) {
+/** Checks that each step and each record of a test is in a block that the validators of its time have certified. @throws VerificationError */
+export function checkCertificates(
+  chain: OwnChainEvidence,
+  records: readonly CertifiedStep[],
+  verifier: ChainVerifier,
+  checkpoint?: BlockId,
+) {
   const genesis = verifier.genesis(genesisIn(chain));
   const epochs = [genesis.epoch];
   const epochEnds: BlockId[] = [genesis];
@@ -69,7 +92,7 @@ export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifi
   // still have their keys, and could sign a history in which they were never replaced.
   const passesCheckpoint = epochEnds.some(({ height, hash }) => height === checkpoint?.height && hash === checkpoint.hash);
 
-  return mapSteps(chain.steps, (step) => {
+  const checkStep = (step: CertifiedStep) => {
     const { header, hash, transaction, votes, committee } = certify(step, epochs, verifier);
     const { height } = header;
     if (checkpoint !== undefined && height >= checkpoint.height && !passesCheckpoint && hash !== checkpoint.hash)
@@ -87,7 +110,8 @@ export function checkCertificates(chain: OwnChainEvidence, verifier: ChainVerifi
       logs,
     };
     return { transaction, block };
-  });
+  };
+  return { steps: mapSteps(chain.steps, checkStep), testRecords: records.map(checkStep) };
 }
 
 /** The last second of the year 9999. */

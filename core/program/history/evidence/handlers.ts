@@ -28,6 +28,8 @@ import { dataNotInHome, evidenceNotAvailable } from '../../evidence/rules/refusa
 import { isFinalOutcome } from '../../evidence/rules/trade.ts';
 import { encodeTable } from '../../evidence/table.ts';
 import { keyTradeNote } from '../../operations/protection.ts';
+import { eventsOfSteps, readTimeline } from '../protection/events.ts';
+import { failedTestsInHome, readTradeTests } from '../protection/tests.ts';
 import { requireOfferView } from '../trades/offer-views.ts';
 
 interface StoredTable {
@@ -49,16 +51,23 @@ export function evidenceHandlers(member: MemberContext): Handlers<'evidence.'> {
 
 async function saveEvidence(member: MemberContext, request: RequestOf<'evidence.save'>, { signal }: Caller) {
   const { trade, index, network } = member.openHome;
-  const { offer, table, isKeyTrade } = await loadEndedTrade(member, request);
+  const { offer, view, table, isKeyTrade } = await loadEndedTrade(member, request);
   if (request.withData && isKeyTrade) throw evidenceNotAvailable(keyTradeNote, say`Save the evidence without the data.`);
   if (request.withData && table === null) throw dataNotInHome();
   const included = request.withData ? table : null;
 
   const timeline = await trade.timeline(offer);
   const everyReading = (await trade.request(offer.requestId))?.everyReading ?? false;
+  const events = eventsOfSteps(await readTimeline(member, view, 2));
+  const summaries =
+    everyReading && events.verified?.event === 'Offered' ? events.verified.args.summaries.filter((summary) => summary !== 0n) : [];
+  const tests = await readTradeTests(events, network);
+  const collected = await collectEvidence(index.provider, { market: offer.market, timeline, summaries, tests }, signal);
+  const failed = included && tests && (await failedTestsInHome(member.openHome, view, tests, signal));
   const evidence: Evidence = {
     ...EVIDENCE_FORMAT,
-    ...(await collectEvidence(index.provider, { market: offer.market, timeline, everyReading }, signal)),
+    ...collected,
+    quality: { ...collected.quality, failed: failed ?? [] },
     table: included && { originalSha256: included.document.original?.sha256 ?? null },
   };
   const recorded = await readRecordedTrade(evidence, network).catch((error: unknown) => {
@@ -97,7 +106,7 @@ async function loadEndedTrade(member: MemberContext, { offerId }: RequestOf<'evi
     );
   // The table of a key trade holds no readings, so the file never includes it.
   const table = view.isKeyTrade ? null : await findTable(openHome, offer);
-  return { offer, table, isKeyTrade: view.isKeyTrade, isSealed: view.sealed === true };
+  return { offer, view, table, isKeyTrade: view.isKeyTrade, isSealed: view.sealed === true };
 }
 
 /**

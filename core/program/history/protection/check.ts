@@ -1,11 +1,12 @@
 /**
  * Verifies a trade again on this computer, when the user asks for it.
  * There are two checks: that the offer's zero-knowledge proof is valid, and that the local data still has the hash that its owner recorded
- * on the chain. A check that cannot be made, for example offline, is reported as not checked, and never as passed.
+ * on the chain. A trade with quality tests gets a third, which evaluates them on that data.
+ * A check that cannot be made, for example offline, is reported as not checked, and never as passed.
  */
 
 import type { Hex } from '../../../base/bytes.ts';
-import { type Sentence, say } from '../../../base/sentence.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../../platform/member/work/progress.ts';
 import type { ResponseOf } from '../../../platform/operations/table.ts';
@@ -13,10 +14,12 @@ import { transferOf } from '../../../platform/rules/workflows/watch.ts';
 import { snarkjsProof } from '../../../proofs/proof.ts';
 import { parseVerifyingKey } from '../../../proofs/verifying-key.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
+import { describeTests } from '../../evidence/rules/tests.ts';
 import type { CheckResult } from '../../operations/protection.ts';
 import type { TradeFacts } from './facts.ts';
 import { provesEveryReading } from './offer-steps.ts';
 import { whyUnread } from './step.ts';
+import { failedTestsInHome, type TradeTests } from './tests.ts';
 
 type Comparisons = ResponseOf<'received.check'>['checks'];
 type Verdict = Omit<CheckResult, 'subject'>;
@@ -24,7 +27,7 @@ type Verdict = Omit<CheckResult, 'subject'>;
 const notChecked = (text: Sentence): Verdict => ({ outcome: 'not-checked', text });
 
 /**
- * Runs both checks. `facts` holds the trade's records from the blockchain and from this computer.
+ * Runs the checks. `facts` holds the trade's records from the blockchain and from this computer.
  * `compareReceived` compares a buyer's data with its record, and is passed in because the method depends on the market's version.
  */
 export async function checkTrade(
@@ -33,7 +36,7 @@ export async function checkTrade(
   compareReceived: () => Promise<Comparisons>,
   caller: Caller,
 ): Promise<ResponseOf<'protection.check'>> {
-  const { offer, events } = facts;
+  const { offer, events, tests } = facts;
   const proof = await verifyProof(member, facts);
   const compare = async () => {
     if (events.recorded === undefined) return null;
@@ -41,13 +44,25 @@ export async function checkTrade(
     return offer.received ? compareReceived() : [];
   };
   const checks = await whileOnline(compare, null);
-  return {
-    results: [
-      { subject: 'proof', ...proof },
-      { subject: 'data', ...judgeData(checks) },
-    ],
-    checks: checks ?? [],
-  };
+  const data = judgeData(checks);
+  const results: CheckResult[] = [
+    { subject: 'proof', ...proof },
+    { subject: 'data', ...data },
+  ];
+  if (tests !== null) {
+    // Only the recorded data says something about the owner's promise.
+    const failed = data.outcome === 'passed' ? await failedTestsInHome(member.openHome, offer, tests, caller.signal) : null;
+    results.push({ subject: 'tests', ...judgeTests(tests, failed) });
+  }
+  return { results, checks: checks ?? [] };
+}
+
+function judgeTests({ requirement }: TradeTests, failed: readonly number[] | null): Verdict {
+  if (failed === null) return notChecked(say`The quality tests can be evaluated only on data that matches the owner's record.`);
+  if (failed.length === 0)
+    return { outcome: 'passed', text: say`This computer evaluated every quality test on the data, and all of them hold.` };
+  const tests = describeTests(requirement).filter((_, index) => failed.includes(index));
+  return { outcome: 'failed', text: say`The recorded data does not meet these demands: ${listed(tests, '; ')}.` };
 }
 
 async function verifyProof({ openHome }: MemberContext, facts: TradeFacts): Promise<Verdict> {

@@ -4,7 +4,6 @@
  * storage nodes' promises to deliver. view.ts turns these facts into text, and check.ts verifies them.
  */
 
-import type { Hex } from '../../../base/bytes.ts';
 import { decodeCall } from '../../../platform/chain/contracts/contract-calls.ts';
 import { withChainErrors } from '../../../platform/chain/contracts/contract-events.ts';
 import { decodeOfferCall } from '../../../platform/chain/contracts/trade-calls.ts';
@@ -19,9 +18,8 @@ import type { OfferView } from '../../../trade/operations/offers.ts';
 import type { KeyDelivery } from '../../../trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
 import { withSeal } from '../trades/offer-views.ts';
-
-type EventName = StoredEvent['event'];
-type TradeEvents = ReturnType<typeof eventsOfSteps>;
+import { eventsOfSteps, readTimeline, type TradeEvents } from './events.ts';
+import { readTradeTests, type TradeTests, withTestRecords } from './tests.ts';
 
 /**
  * A trade as the member sees it, and the version of its market. The market is the contract that runs the trade.
@@ -51,6 +49,7 @@ export interface TradeFacts extends Trade {
   readonly promisedBy: readonly number[] | null;
   readonly paidBy: 'buyer' | 'judge' | null;
   readonly keyDelivery: KeyDelivery | undefined;
+  readonly tests: TradeTests | null;
 }
 
 /**
@@ -60,9 +59,7 @@ export interface TradeFacts extends Trade {
 export async function collectFacts(member: MemberContext, { offer, version }: Trade): Promise<TradeFacts> {
   const { openHome } = member;
   const { index, network } = openHome;
-  const ids = { offerId: BigInt(offer.offerId), requestId: offer.requestId as Hex, datasetId: offer.datasetId as Hex };
-  const contract = version === 1 ? 'sharingMarket' : 'tradeMarket';
-  const events = eventsOfSteps(await whileOnline(() => index.read((tables) => tables.timeline(contract, ids)), []));
+  const events = eventsOfSteps(await whileOnline(() => readTimeline(member, offer, version), []));
   const market = network.markets.find(({ address }) => address === events.published?.address);
   const offered = events.verified?.event === 'Offered' ? events.verified : undefined;
   const paid = version === 2 && offer.outcome === 'paid' ? events.ended : undefined;
@@ -73,6 +70,7 @@ export async function collectFacts(member: MemberContext, { offer, version }: Tr
   const call = offerData === undefined ? null : decodeOfferCall(offerData);
   const signers = call && market && receiptSigners(call, network.chain.chainId, market);
   const purchase = offer.side === 'consumer' ? await loadPurchase(openHome, offer.offerId) : undefined;
+  const tests = await readTradeTests(events, network);
   return {
     offer,
     version,
@@ -87,27 +85,8 @@ export async function collectFacts(member: MemberContext, { offer, version }: Tr
     promisedBy: signers?.map((proxy) => proxy.index) ?? null,
     paidBy: paymentData === undefined ? null : payerOf(paymentData),
     keyDelivery: purchase?.keyDelivery,
+    tests: tests && (await withTestRecords(member, tests, events)),
   };
-}
-
-/** Picks the event of each step. An unsold offer can be made again under the same id, so only its last round counts. */
-function eventsOfSteps(timeline: readonly StoredEvent[]) {
-  const start = timeline.findLastIndex(({ event }) => event === 'Offered' || event === 'OfferMade');
-  const round = start < 0 ? [] : timeline.slice(start);
-  const earlier = start < 0 ? timeline : timeline.slice(0, start);
-  return {
-    published: lastOf(earlier, 'Published', 'RequirementPublished'),
-    // A network can split its key service among several companies, and a dataset from before that change can then be recorded a second
-    // time. Take the first record.
-    recorded: lastOf(earlier.toReversed(), 'DataRecorded'),
-    verified: lastOf(round, 'Offered', 'OfferVerified'),
-    bought: lastOf(round, 'Bought', 'OfferAccepted'),
-    ended: lastOf(round, 'Ended', 'OfferConfirmed', 'OfferClaimed', 'OfferRefunded', 'OfferExpired', 'OfferRevoked'),
-  };
-}
-
-function lastOf<Name extends EventName>(events: readonly StoredEvent[], ...names: Name[]) {
-  return events.findLast((each): each is Extract<StoredEvent, { event: Name }> => names.includes(each.event as Name));
 }
 
 function publicSignals({ published, recorded, verified }: TradeEvents): bigint[] | null {

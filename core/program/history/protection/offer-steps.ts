@@ -1,14 +1,16 @@
 /**
  * Writes the first half of the report that shows a user how a trade was protected. Each step gets a state, a summary and details, based
  * only on `TradeFacts`, the trade's records from the blockchain and from this computer. This file covers the steps up to the verified
- * offer: request, encryption, record, proof and verification. sale-steps.ts covers the rest.
+ * offer: request, encryption, record, proof, verification and quality tests. sale-steps.ts covers the rest.
  */
 
 import { isFree } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { coverageOf } from '../../../proofs/conditions/coverage.ts';
+import { assuranceSentences, describeTests } from '../../evidence/rules/tests.ts';
 import type { TradeFacts } from './facts.ts';
-import { type Detail, notRecorded, type StepReport, textDetail, valueDetail } from './step.ts';
+import { type Detail, notRecorded, type StepReport, textDetail, valueDetail, whyUnread } from './step.ts';
+import type { TradeTests } from './tests.ts';
 
 export function describeRequest(facts: TradeFacts): StepReport {
   const event = facts.events.published;
@@ -63,7 +65,7 @@ export function describeProof(facts: TradeFacts): StepReport {
   const { offer, events, signals, hasPreview } = facts;
   if (events.verified === undefined) return notRecorded(facts);
   const summary =
-    offer.checkOnDelivery || hasUnprovedConditions(facts)
+    offer.checkOnDelivery || hasUnprovedConditions(facts) || facts.tests !== null
       ? say`The owner proved that its recorded statistics meet the conditions, and the proof reveals no reading.`
       : say`The owner proved that the recorded data meets the conditions, and the proof reveals no reading.`;
   if (signals === null) return { state: 'done', summary };
@@ -125,9 +127,28 @@ export function describeVerification(facts: TradeFacts): StepReport {
       say`The contract took this hash from the request, so a proof of other conditions would have failed.`,
     ),
     textDetail(say`Single readings`, readings),
-    textDetail(say`Keys for proofs`, describeKeys(facts)),
+    textDetail(say`Keys for proofs`, describeKeys(facts.market?.ceremony !== undefined)),
   ];
   return { state: 'done', summary, event, details };
+}
+
+export function describeTestProofs(facts: TradeFacts, { assurance, keys, subjects, requirement, provedIn }: TradeTests): StepReport {
+  const summary = assuranceSentences[assurance];
+  const details = describeTests(requirement).map((text, index): Detail => {
+    return { label: say`Test ${index + 1}`, text, value: provedIn === undefined ? null : String(subjects[index]) };
+  });
+  if (assurance === 'unknown') return { state: 'unknown', summary: say`${summary} ${whyUnread(facts)}`, details };
+  if (provedIn === undefined || keys === undefined) return { state: assurance === 'unproved' ? 'unknown' : 'skipped', summary, details };
+
+  details.push(
+    valueDetail(
+      say`Record of the proofs`,
+      keys.address,
+      say`This contract lists each test under the value shown above, a hash of the test and the offered column. The proofs reveal no reading, and count for every buyer.`,
+    ),
+    textDetail(say`Keys for proofs`, describeKeys(keys.ceremony !== undefined)),
+  );
+  return { state: 'done', summary, event: { block: provedIn }, details };
 }
 
 /**
@@ -146,8 +167,8 @@ export function provesEveryReading({ offer, events: { verified } }: TradeFacts):
   return offer.checkOnDelivery === false && verified?.event === 'Offered' && verified.args.summaries.some((summary) => summary !== 0n);
 }
 
-function describeKeys({ market }: TradeFacts): Sentence {
-  if (market?.ceremony === undefined)
+function describeKeys(hasCeremony: boolean): Sentence {
+  if (!hasCeremony)
     return say`These are development keys, which one party made alone. There was no ceremony, in which several members make the keys together.`;
   return say`According to the network file, these keys were made jointly, in a procedure called a ceremony. Nobody can forge a proof if at least one contributor in each phase of the ceremony was honest.`;
 }

@@ -78,6 +78,8 @@ function isReceiving({ offer, version }: TradeFacts): boolean {
   return version === 2 && isBought && ['found', 'fetched', 'bought', 'opened'].includes(offer.workState ?? '');
 }
 
+const unrecordedReason = say`The blockchain does not record the reason. Check the trade on this computer to see whether the data fails a quality test.`;
+
 export function describeDecryption(facts: TradeFacts): StepReport {
   const { offer, events, paidBy } = facts;
   const reason = offer.record?.reason;
@@ -89,6 +91,7 @@ export function describeDecryption(facts: TradeFacts): StepReport {
     return {
       state: 'failed',
       summary: say`The authorities examined the delivery, and found that it is not what the owner recorded and offered.`,
+      details: facts.tests === null ? [] : [textDetail(say`Reason`, unrecordedReason)],
     };
   if (hasArrived(facts)) {
     const summary = say`The buyer decrypted the data on its own computer, and found that it is exactly the recorded data.`;

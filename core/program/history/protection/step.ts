@@ -4,7 +4,6 @@
  */
 
 import { type Sentence, say } from '../../../base/sentence.ts';
-import type { StoredEvent } from '../../../platform/chain/index/final-events.ts';
 import { isOver } from '../../../trade/operations/offer-states.ts';
 import type { ProtectionStep } from '../../operations/protection.ts';
 import type { TradeFacts } from './facts.ts';
@@ -15,7 +14,7 @@ export type Detail = ProtectionStep['details'][number];
 export interface StepReport {
   readonly state: ProtectionStep['state'];
   readonly summary: Sentence;
-  readonly event?: StoredEvent | undefined;
+  readonly event?: { readonly block: { readonly number: number; readonly seconds: number } } | undefined;
   readonly details?: Detail[];
 }
 

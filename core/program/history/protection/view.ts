@@ -1,5 +1,5 @@
 /**
- * Builds the report that shows a user how a trade was protected: what each party could see, the trade's eight steps, and the limits of that
+ * Builds the report that shows a user how a trade was protected: what each party could see, the trade's steps, and the limits of that
  * protection. The app and the command line show the same sentences. No sentence may claim more than the trade's records show.
  * Those records are passed in as `TradeFacts`. Its `sealedBy` says which source shows the data as sealed (end-to-end encrypted): the
  * member's own records (`home`), or only the blockchain (`chain`), which the operator could forge.
@@ -8,6 +8,7 @@
 import { isFree } from '../../../base/coins.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { judgesOf, soleJudgeOf } from '../../../platform/rules/authorities/judges.ts';
+import { assuranceSentences, developmentKeyLimit, unknownTestsLimit } from '../../evidence/rules/tests.ts';
 import type { ProtectionStep, ProtectionView } from '../../operations/protection.ts';
 import type { TradeFacts } from './facts.ts';
 import {
@@ -15,6 +16,7 @@ import {
   describeProof,
   describeRecord,
   describeRequest,
+  describeTestProofs,
   describeVerification,
   hasUnprovedConditions,
   provesEveryReading,
@@ -31,6 +33,7 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
     side: facts.offer.side,
     words: facts.offer.words,
     provesEveryReading: provesEveryReading(facts),
+    ...(facts.tests && { testAssurance: facts.tests.assurance }),
     hasValidators,
     hasEvidence: facts.version === 2 && facts.events.bought !== undefined && facts.events.ended !== undefined,
     ...(facts.offer.isKeyTrade && { isKeyTrade: true }),
@@ -42,11 +45,12 @@ export function describeProtection(facts: TradeFacts): ProtectionView {
       stepView('record', say`Record`, say`Signed commitment`, describeRecord(facts)),
       stepView('proof', say`Proof`, say`Zero-knowledge proof (Groth16)`, describeProof(facts)),
       stepView('verification', say`Verification`, say`Smart contract`, describeVerification(facts)),
+      ...testSteps(facts),
       stepView('re-encryption', say`Re-encryption`, say`Proxy re-encryption`, describeReEncryption(facts)),
       stepView('decryption', say`Decryption`, say`Comparison with the record`, describeDecryption(facts)),
       stepView('payment', isFreeTrade ? say`Completion` : say`Payment`, consensus, describePayment(facts)),
     ],
-    limits: [...limitsOfProof(facts), ...limitsOfNetwork(facts)],
+    limits: [...limitsOfProof(facts), ...limitsOfTests(facts), ...limitsOfNetwork(facts)],
   };
 }
 
@@ -54,6 +58,11 @@ export function stepView(id: ProtectionStep['id'], title: Sentence, technique: S
   const { state, summary, event, details = [] } = report;
   const block = event === undefined ? null : { number: event.block.number, atSeconds: event.block.seconds };
   return { id, state, title, technique, summary, block, details };
+}
+
+function testSteps(facts: TradeFacts): ProtectionStep[] {
+  if (facts.tests === null) return [];
+  return [stepView('tests', say`Proof of the quality tests`, say`Zero-knowledge proof (Groth16)`, describeTestProofs(facts, facts.tests))];
 }
 
 function describeParties({ sealedBy, hasPreview }: TradeFacts): ProtectionView['parties'] {
@@ -90,6 +99,13 @@ function limitsOfProof(facts: TradeFacts): Sentence[] {
     limits.push(
       say`The keys for proofs were made by the network's creator alone, and not jointly in a ceremony. The creator could therefore forge the proof of this trade. This does not affect the encryption.`,
     );
+  return limits;
+}
+
+function limitsOfTests({ offer, tests }: TradeFacts): Sentence[] {
+  if (tests === null) return offer.words?.hasUnknownTests ? [unknownTestsLimit] : [];
+  const limits = tests.assurance === 'proved' ? [] : [assuranceSentences[tests.assurance]];
+  if (tests.keys !== undefined && tests.keys.ceremony === undefined) limits.push(developmentKeyLimit);
   return limits;
 }
 

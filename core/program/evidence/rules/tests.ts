@@ -1,0 +1,76 @@
+/**
+ * Finds out how far the quality tests of a trade were guaranteed before the payment, and says so in words.
+ * The verifier of an evidence file and the view of a trade's protection share this code.
+ */
+import type { Hex } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { FieldHash } from '../../../dataset/field.ts';
+import type { Network, QualityKeys } from '../../../platform/rules/network/network-file.ts';
+import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
+import type { ColumnMapping } from '../../../proofs/conditions/column-mapping.ts';
+import { type Requirement, testsAsked } from '../../../proofs/conditions/requirement.ts';
+import { encodeTest } from '../../../proofs/quality/encoding.ts';
+import type { TestResult } from '../../../proofs/quality/evaluate.ts';
+import { promisedTests, testsHash } from '../../../proofs/quality/promise.ts';
+import { describeTest } from '../../../proofs/quality/sentences.ts';
+import { testSubject } from '../../../proofs/quality/statements.ts';
+import type { TestAssurance } from '../../operations/protection.ts';
+
+export interface OfferedTests {
+  /** What the request and the offer show by themselves. A record of the proofs can raise `unproved` to `proved`. */
+  readonly assurance: TestAssurance;
+  /** Set if the tests are promised, and the request demands proofs with a key that the network file lists. */
+  readonly keys: QualityKeys | undefined;
+  /** The first public input of each test's proofs. Equal tests of one column have the same subject. Empty without `keys`. */
+  readonly subjects: readonly bigint[];
+}
+
+interface OfferedColumns {
+  readonly words: string;
+  readonly mapping: ColumnMapping;
+  readonly summaries: readonly bigint[];
+}
+
+/** Compares the tests of a request with an offer. Returns null if the request has no tests. */
+export function readOfferedTests(requirement: Requirement, offer: OfferedColumns, network: Network, hash: FieldHash): OfferedTests | null {
+  const demanded = testsHash(requirement);
+  if (demanded === null) return null;
+  if (promisedTests(offer.words) !== demanded) return { assurance: 'not-promised', keys: undefined, subjects: [] };
+  if (requirement.testRecords === undefined) return { assurance: 'on-delivery', keys: undefined, subjects: [] };
+  const keys = qualityKeysAt(network, requirement.testRecords as Hex);
+  const subjects = (keys === undefined ? [] : testsAsked(requirement)).map(({ slot, unit, test }) => {
+    const column = offer.mapping.columns[slot] as ColumnMapping['columns'][number];
+    return testSubject(offer.summaries[slot] as bigint, encodeTest(test, unit, column), hash);
+  });
+  return { assurance: 'unproved', keys, subjects };
+}
+
+/** `failed` lists the tests that the traded table fails. */
+export function breaksPromise(tests: OfferedTests | null, failed: readonly number[]): boolean {
+  return failed.length > 0 && tests?.assurance !== 'not-promised';
+}
+
+/** Returns the indexes of the tests that do not hold. */
+export function failedAmong(results: readonly (TestResult | null)[]): number[] {
+  return results.flatMap((result, index) => (result?.holds ? [] : index));
+}
+
+export const assuranceSentences: Readonly<Record<TestAssurance, Sentence>> = {
+  proved: say`The owner promised the quality tests, and a contract verified their zero-knowledge proofs before any payment.`,
+  unknown: say`The owner promised the quality tests. Only the blockchain shows whether they were proved before the payment.`,
+  unproved: say`The request demands proofs of the quality tests, but no record here shows them before the payment. The tests count only as promised.`,
+  'on-delivery': say`The owner only promised the quality tests. They were not proved before payment, and are checked on delivery.`,
+  'not-promised': say`The offer does not promise the quality tests of the request, so nothing guarantees them.`,
+};
+
+export const developmentKeyLimit = say`The key for proofs of quality tests is a development key. It had no ceremony, so the party that made it could forge such a proof.`;
+
+export const unknownTestsLimit = say`The request has quality tests that this version of Vouchsafe cannot read, so nothing is shown about them.`;
+
+/** Describes each test of a request, with the name of its column. */
+export function describeTests(requirement: Requirement): Sentence[] {
+  return testsAsked(requirement).map(({ slot, unit, test }) => {
+    const column = requirement.slots[slot]?.asks || say`Column ${slot + 1}`;
+    return { template: '{0}: {1}', values: [column, describeTest(test, unit)] };
+  });
+}

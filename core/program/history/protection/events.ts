@@ -1,0 +1,35 @@
+/** Reads the contract event of each step of a trade from the local chain index. */
+
+import type { Hex } from '../../../base/bytes.ts';
+import type { StoredEvent } from '../../../platform/chain/index/final-events.ts';
+import type { MemberContext } from '../../../platform/member/work/member-context.ts';
+import type { OfferView } from '../../../trade/operations/offers.ts';
+
+type EventName = StoredEvent['event'];
+export type TradeEvents = ReturnType<typeof eventsOfSteps>;
+
+/** `version` is that of the trade's market. @throws AppError `CHAIN_UNREACHABLE` */
+export function readTimeline({ openHome: { index } }: MemberContext, offer: OfferView, version: 1 | 2): Promise<readonly StoredEvent[]> {
+  const ids = { offerId: BigInt(offer.offerId), requestId: offer.requestId as Hex, datasetId: offer.datasetId as Hex };
+  return index.read((tables) => tables.timeline(version === 1 ? 'sharingMarket' : 'tradeMarket', ids));
+}
+
+/** Picks the event of each step. An unsold offer can be made again under the same id, so only its last round counts. */
+export function eventsOfSteps(timeline: readonly StoredEvent[]) {
+  const start = timeline.findLastIndex(({ event }) => event === 'Offered' || event === 'OfferMade');
+  const round = start < 0 ? [] : timeline.slice(start);
+  const earlier = start < 0 ? timeline : timeline.slice(0, start);
+  return {
+    published: lastOf(earlier, 'Published', 'RequirementPublished'),
+    // A network can split its key service among several companies, and a dataset from before that change can then be recorded a second
+    // time. Take the first record.
+    recorded: lastOf(earlier.toReversed(), 'DataRecorded'),
+    verified: lastOf(round, 'Offered', 'OfferVerified'),
+    bought: lastOf(round, 'Bought', 'OfferAccepted'),
+    ended: lastOf(round, 'Ended', 'OfferConfirmed', 'OfferClaimed', 'OfferRefunded', 'OfferExpired', 'OfferRevoked'),
+  };
+}
+
+function lastOf<Name extends EventName>(events: readonly StoredEvent[], ...names: Name[]) {
+  return events.findLast((each): each is Extract<StoredEvent, { event: Name }> => names.includes(each.event as Name));
+}
