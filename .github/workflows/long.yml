@@ -49,7 +49,7 @@ jobs:
           # The tests start their own servers.
           sudo systemctl stop prometheus influxdb nginx caddy
           create() { "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"; }
-          create "$RUNNER_TEMP/tools" micromamba actionlint shellcheck docker-compose mosquitto python=3.12 asyncua
+          create "$RUNNER_TEMP/tools" micromamba actionlint shellcheck docker-compose mosquitto python=3.12 asyncua pecos
           create ./build/bucket-servers minio-server seaweedfs
           for n in 22 24; do create "./build/node-$n" "nodejs=$n"; done
           create ./build/node-newest nodejs

@@ -10,7 +10,9 @@ export const TESTS_MAX = 16;
 
 const value = z.string().regex(/^-?\d{1,30}(\.\d{1,30})?$/, 'must be a decimal number, such as "-3.5"');
 const size = z.string().regex(/^\d{1,30}(\.\d{1,30})?$/, 'must be a decimal number that is not negative, such as "0.5"');
-const amount = z.string().regex(/^(\d{1,9}|(100|\d{1,2}(\.\d{1,4})?)%)$/, 'must be a count such as "50", or a share such as "99.5%"');
+const amount = z
+  .string()
+  .regex(/^(\d{1,9}|(100(\.0{1,4})?|\d{1,2}(\.\d{1,4})?)%)$/, 'must be a count such as "50", or a share such as "99.5%"');
 
 const countPresent = (...fields: readonly unknown[]) => fields.filter((field) => field !== undefined).length;
 

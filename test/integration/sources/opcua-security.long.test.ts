@@ -8,7 +8,7 @@ import { connect } from '../../../core/features/sources/connectors/opcua/connect
 import { explore } from '../../../core/features/sources/connectors/opcua/explorer.ts';
 import { makeOwnCertificate } from '../../../core/features/sources/connectors/opcua/own-certificate.ts';
 import type { MachineTarget } from '../../../core/features/sources/connectors/source-kind.ts';
-import { python } from '../../kit/sources/asyncua.ts';
+import { pythonWith } from '../../kit/runner/python.ts';
 import { freePort } from '../../kit/sources/opcua-server.ts';
 
 /** Prints its authority's certificate. Then each line of input names the one policy to offer. */
@@ -53,7 +53,9 @@ async def main():
 asyncio.run(main())`;
 
 const [own, identity, port] = await Promise.all([makeOwnCertificate(), makeOwnCertificate(), freePort()]);
-const server = spawn(await python(), ['-c', script, String(port), identity.certificate], { stdio: ['pipe', 'pipe', 'inherit'] });
+const server = spawn(await pythonWith('asyncua'), ['-c', script, String(port), identity.certificate], {
+  stdio: ['pipe', 'pipe', 'inherit'],
+});
 afterAll(() => void server.kill());
 const lines = createInterface(server.stdout)[Symbol.asyncIterator]();
 const authority: string = JSON.parse((await lines.next()).value ?? '');

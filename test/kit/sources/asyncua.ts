@@ -1,11 +1,8 @@
-/** Runs an OPC UA server of asyncua on loopback. Python comes from PATH if it has asyncua, or from conda-forge into build/asyncua. */
-import { execFile, spawn } from 'node:child_process';
+/** Runs an OPC UA server of asyncua on loopback. */
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { KeyPair } from '../../../core/features/sources/connectors/source-kind.ts';
-import { projectRoot } from '../../tidy/project.ts';
+import { pythonWith } from '../runner/python.ts';
 
 export interface AsyncuaOptions {
   readonly port: number;
@@ -80,20 +77,8 @@ async def main():
 asyncio.run(main())
 `;
 
-const run = promisify(execFile);
-
-export async function python(): Promise<string> {
-  const hasAsyncua = () => run('python', ['-c', 'import asyncua']).then(Boolean, () => false); // it is then installed below
-  const prefix = join(projectRoot, 'build', 'asyncua');
-  const own = join(prefix, 'bin', 'python');
-  if (existsSync(own)) return own;
-  if (await hasAsyncua()) return 'python';
-  await run('micromamba', ['create', '-q', '-y', '--prefix', prefix, '--override-channels', '-c', 'conda-forge', 'python=3.12', 'asyncua']);
-  return own;
-}
-
 export async function startAsyncua(options: AsyncuaOptions) {
-  const child = spawn(await python(), ['-c', script]);
+  const child = spawn(await pythonWith('asyncua'), ['-c', script]);
   let errors = '';
   child.stderr.on('data', (text) => {
     errors += text;
