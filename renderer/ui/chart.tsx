@@ -29,9 +29,16 @@ export interface ChartProps {
   /** A line within the band. */
   readonly mean?: readonly (number | null)[];
   readonly unit?: string;
+  /** The time zone of the x axis. The default is the zone of this computer. */
+  readonly zone?: string;
+  /** Ranges of the x axis that the chart marks as faulty. */
+  readonly marks?: readonly Range[];
 }
 
 type Range = readonly [from: number, to: number];
+
+/** The pixels that a mark adds on each side. */
+const MARK_MARGIN = 2;
 
 const captionOf = ({ label, unit = '' }: Pick<ChartProps, 'label' | 'unit'>) => columnName({ title: label, unit });
 
@@ -50,8 +57,6 @@ export function Chart(props: ChartProps) {
 }
 
 export interface PeriodChartProps extends ChartProps {
-  /** The time zone of the x axis. */
-  readonly zone: string;
   /** The chart shades this period. Null means that it is open on that side. */
   readonly period: readonly [number | null, number | null];
   readonly onPeriod: (from: number, to: number) => void;
@@ -74,8 +79,8 @@ export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
 }
 
 /** Draws the chart and its legend into the elements that have the returned refs. Redraws when the size or the theme changes. */
-function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'period'>>, onSelect?: (range: Range) => void) {
-  const { label, axis, at, minimum, maximum, mean, unit = '', zone, period } = props;
+function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'period'>>, onSelect?: (range: Range) => void) {
+  const { label, axis, at, minimum, maximum, mean, unit = '', zone, period, marks } = props;
   const t = useTexts('ui');
   const language = useLanguage();
   const plotArea = useRef<HTMLDivElement>(null);
@@ -102,6 +107,11 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
       self.setSelect({ left: 0, top: 0, width: 0, height: 0 }, false);
       if (width >= 4) select.current?.([self.posToVal(left, 'x') * scale, self.posToVal(left + width, 'x') * scale]);
     };
+    const drawMarks = (self: uPlot) => {
+      // A jump is often narrower than a pixel, so each mark gets a margin.
+      const margin = self.posToVal(MARK_MARGIN, 'x') - self.posToVal(0, 'x');
+      for (const [from, to] of marks ?? []) shade(self, 'x', [from / scale - margin, to / scale + margin], token('--chart-mark'));
+    };
     return mountPlot(element, (size) => {
       const options: uPlot.Options = {
         ...size,
@@ -112,7 +122,7 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
         scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, []) } },
         hooks: {
           setSelect: [selected],
-          drawClear: [(self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft'))],
+          drawClear: [(self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft')), drawMarks],
         },
       };
       return new uPlot(
@@ -121,7 +131,7 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'zone' | 'pe
         element,
       );
     });
-  }, [label, axis, at, minimum, maximum, mean, unit, start, end, zone, drags, language, t]);
+  }, [label, axis, at, minimum, maximum, mean, unit, start, end, zone, marks, drags, language, t]);
   return { plotArea, legend };
 }
 

@@ -17,6 +17,8 @@ export const tradeCodes = {
   OFFER_OTHER_PRICE: 'The owner made the offer for a different price or exclusive period than the request states.',
   OFFER_OVERLAP_UNKNOWN: 'Vouchsafe cannot tell whether two datasets have readings in common, which matters for an exclusive sale.',
   OFFER_RECEIPTS_MISSING: 'Too few storage nodes promised to deliver the data.',
+  OFFER_TESTS_UNKNOWN:
+    'This version cannot read the quality tests of the request, or the network does not list the contract for their proofs.',
   OFFER_TOO_EARLY: "This step is possible only after the trade's deadline.",
   OFFER_UNKNOWN: 'No offer with this id was found.',
   OFFER_WORDS_TOO_LONG: 'The titles of the chosen columns are too long for an offer.',

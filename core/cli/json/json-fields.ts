@@ -219,7 +219,15 @@ const purchaseStep = object(
   { ...purchase, ownerName: ownerName.optional(), ...optional(notes), warnings: texts.optional(), block: block.optional() },
   `${purchaseStates} An open offer has \`doubts\` and \`rounding\`. After delivery, \`warnings\` says how the data differs from the offer. Only a trade of version 1 has \`block\`.`,
 );
-const trial = list({ asks: text, column: int.nullable(), fits: flag, doubt: textOrNull, conditions: z.array(z.unknown()) });
+const trial = list({
+  asks: text,
+  column: int.nullable(),
+  fits: flag,
+  doubt: textOrNull,
+  conditions: z.array(z.unknown()),
+  tests: z.array(z.unknown()),
+});
+const passingPart = object({ rows: int, from: textOrNull, to: textOrNull }).nullable();
 const preview = object(omit(previewView, 'shown'));
 const together = previewOperations['offer.planPreview'].response.shape.together.unwrap().extend({ preview }).nullable();
 const stated = { ...pick(statedView, 'columns', 'extent', 'terms'), preview: statedView.shape.preview.unwrap().nullable(), ...notes };
@@ -669,8 +677,8 @@ const declarations = {
   'dataset preset remove': object({ name, removed: flag }),
 
   'offer check': object(
-    { holds: flag, trial, ...optional({ preview, together }) },
-    '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number.',
+    { holds: flag, trial, ...optional({ provingSeconds: int, passingPart, preview, together }) },
+    '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number. Each entry of `tests` is a quality test with `holds`, `found` and up to 100 `faults` (`firstRow`, `lastRow`, `from`, `to`, `least`, `greatest`), in the requested unit. `provingSeconds` appears if the data meets the request. Otherwise `passingPart` has the period for `dataset cut` that passes the tests, or is null.',
   ),
   'offer make': object(
     { holds: flag, trial, ...optional({ deposit: coins, ...namedOffer }), block: block.optional() },

@@ -34,6 +34,7 @@ const verdictLabels: Readonly<Record<MatchView['verdict'], string>> = {
   doubt: 'meets the conditions only through a doubtful conversion of units',
   fails: 'does not meet all conditions',
   'no-column': 'lacks a requested column',
+  'unknown-tests': 'cannot be checked, because this version or network does not know the quality tests; an update may help',
   unreadable: 'cannot be read',
 };
 

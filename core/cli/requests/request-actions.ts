@@ -125,7 +125,7 @@ async function checkSamples(requirement: Requirement, files: readonly string[]):
   const { readSample } = await import('../../trade/owner/samples.ts');
   const samples = [];
   for (const file of files) {
-    const tried = trySample(requirement, await readSample(file));
+    const tried = await trySample(requirement, await readSample(file));
     const holds = isMet(tried);
     samples.push({ file, holds, trial: trialFields(tried) });
     print(`${file} ${holds ? 'meets' : 'does not meet'} the conditions:`);

@@ -23,7 +23,7 @@ import { addEntries, addResult, print, printMessage, setExitCode, warnIgnored } 
 import { partiesOf, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import * as version1 from '../version-1/commands.ts';
-import { hintAtPart, printContents } from './offer-contents.ts';
+import { hintAtPart, printContents, printProving } from './offer-contents.ts';
 import { printPreview, showPlanned } from './preview-actions.ts';
 import { offerFields, partyNameFields, trialFields } from './trade-fields.ts';
 import { showRecords } from './trade-records.ts';
@@ -50,12 +50,13 @@ function chosenColumns(text: string | undefined): number[] | null {
 async function tryOffer(call: Call, request: string, dataset: string, { columns, onlyAsked, home }: OfferOptions) {
   const named = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
   const asked = { ...named, ...(onlyAsked && { part: {} }) };
-  return { asked, slots: triedSlots(await call('offer.dryRun', asked)) };
+  const dryRun = await call('offer.dryRun', asked);
+  return { asked, dryRun, slots: triedSlots(dryRun) };
 }
 
 /** Joins the result for each column with the conditions of the request. */
 function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): TriedSlot[] {
-  return slots.map(({ column: position, fits, doubt, claims }, slotIndex) => {
+  return slots.map(({ column: position, fits, doubt, claims, tests }, slotIndex) => {
     const slot = words.slots[slotIndex] as RequirementSlot;
     const column = columns[position ?? -1];
     return {
@@ -66,6 +67,7 @@ function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): Trie
       fits,
       doubt: fits ? (doubt as Sentence | null) : misreadUnit(slot),
       claims: claims.map((tried, index) => ({ claim: slot.claims[index] as Claim, ...tried })),
+      tests,
     };
   });
 }
@@ -73,7 +75,7 @@ function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): Trie
 /** Checks locally whether a dataset meets a request. */
 export function check(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
   return withMember(options, async (call) => {
-    const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
+    const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots);
     printTrial(slots);
     addResult('offer check', { holds, trial: trialFields(slots) });
@@ -82,8 +84,12 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     else if (slots.some(({ doubt }) => doubt !== null))
       print('The data cannot be offered yet, because it is unclear whether its units match the request.');
     else print('The data does not meet the request, so no proof can be made.');
-    if (holds && options.preview !== undefined) await showPlanned(call, asked, options.preview);
-    await (holds ? printBeforeFirstTrade(call) : hintAtPart(call, asked, slots));
+    if (!holds) return addResult('offer check', { passingPart: await hintAtPart(call, asked, dryRun, options.home) });
+    const { provingSeconds } = await call('offer.contents', asked);
+    addResult('offer check', { provingSeconds });
+    printProving(provingSeconds, dryRun.words);
+    if (options.preview !== undefined) await showPlanned(call, asked, options.preview);
+    await printBeforeFirstTrade(call);
   });
 }
 
@@ -92,17 +98,20 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
   const { home, acceptUnits = false, acceptOverlap = false, acceptUnsealed, preview } = options;
   warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   return withMember(options, async (call) => {
-    const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
+    const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots, acceptUnits);
     addResult('offer make', { holds, trial: trialFields(slots, acceptUnits) });
     if (!holds) {
       printTrial(slots, acceptUnits);
       print('The data does not meet the request; nothing was offered.');
       setExitCode(1);
-      return hintAtPart(call, asked, slots);
+      await hintAtPart(call, asked, dryRun, home);
+      return;
     }
 
-    await printContents(call, asked);
+    const contents = await call('offer.contents', asked);
+    printContents(contents, asked.part !== undefined);
+    printProving(contents.provingSeconds, dryRun.words);
     await printBeforeFirstTrade(call);
     const onProgress = (progress: Progress) => {
       const drafted = progress.note?.drafted as Pick<OfferView, 'offerId' | 'deposit'> | undefined;

@@ -8,6 +8,8 @@ import type { TriedSlot } from '../../proofs/conditions/trial.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
 import type { PartyNames } from '../output/party-names.ts';
 
+export const isoTime = (ms: number | undefined) => (ms === undefined ? null : new Date(ms).toISOString());
+
 /** The fields of an offer that is not on the chain yet. */
 export function unrecordedOfferFields(offerId: string) {
   return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: 0 };
@@ -31,7 +33,7 @@ export function purchaseFields({ offerId, workState, requestId, datasetId, recor
  * Columns are numbered from 1, as in `--columns`. A column with a doubtful unit fits only if `unitsAccepted` is set.
  */
 export function trialFields(tried: readonly TriedSlot[], unitsAccepted = false) {
-  return tried.map(({ slot, position, unit, fits, doubt, claims }) => {
+  return tried.map(({ slot, position, unit, fits, doubt, claims, tests }) => {
     const counts = doubt === null || unitsAccepted;
     return {
       asks: slot.asks,
@@ -43,6 +45,12 @@ export function trialFields(tried: readonly TriedSlot[], unitsAccepted = false) 
         holds: holds && counts,
         found: counts || own === null ? found : null,
         ...(own && { inColumnUnit: { unit, ...own } }),
+      })),
+      tests: tests.map(({ holds, found, faults }, index) => ({
+        ...slot.tests?.[index],
+        holds: holds && counts,
+        found,
+        faults: faults.map(({ period, ...fault }) => ({ ...fault, from: isoTime(period?.firstMs), to: isoTime(period?.lastMs) })),
       })),
     };
   });

@@ -17,6 +17,7 @@ import { timeOfBound } from '../../proofs/conditions/encoding.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, testsAsked, unitAsked } from '../../proofs/conditions/requirement.ts';
 import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
+import { describeFound, describeReadings, FAULTS_LISTED, type Fault } from '../../proofs/quality/findings.ts';
 import { describeTest } from '../../proofs/quality/sentences.ts';
 import type { OfferView, TradeTrustView } from '../../trade/operations/offers.ts';
 import { stateSentences, type TradeSide } from '../../trade/rules/turn.ts';
@@ -159,8 +160,9 @@ export function printMisread({ slots }: Requirement): void {
  */
 export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false, isForOwner = true): void {
   const line = (mark: string, text: string) => print(`  ${mark}  ${text}`);
-  for (const { slot, position, unit, fits, doubt, claims } of tried) {
+  for (const { slot, position, unit, fits, doubt, claims, tests } of tried) {
     const localize = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
+    const markOf = (holds: boolean) => (!holds ? 'FAILS' : doubt === null || unitsAccepted ? 'meets' : 'DOUBT');
     if (doubt !== null) line(fits ? 'DOUBT' : 'FAILS', english(doubt));
     else if (position === null)
       line('FAILS', `no ${slot.kind} column "${slot.asks}"${isForOwner ? '; choose another with --columns' : ''}`);
@@ -173,12 +175,28 @@ export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false, i
       const asked = found === null ? null : formatFigure(found, slot, claim, unitAsked(slot));
       const recorded = own === null ? null : formatFigure(own.found, slot, claim, unit);
       const value = recorded === null ? asked : doubt === null ? `${asked} (${recorded})` : recorded;
-      const mark = !holds ? 'FAILS' : doubt === null || unitsAccepted ? 'meets' : 'DOUBT';
-      line(mark, `${slot.asks}: ${describeClaim(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);
+      line(
+        markOf(holds),
+        `${slot.asks}: ${describeClaim(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`,
+      );
+    }
+    for (const [index, test] of (slot.tests ?? []).entries()) {
+      const result = tests[index];
+      if (result === undefined) continue;
+      const found = english(describeFound(test, unitAsked(slot), result.found));
+      line(markOf(result.holds), `${slot.asks}: ${english(describeTest(test, unitAsked(slot)))}; found: ${found}`);
+      for (const fault of result.faults.slice(0, FAULTS_LISTED)) line('     ', `  ${describeFault(fault, unitAsked(slot))}`);
+      if (result.faults.length > FAULTS_LISTED) line('     ', '  and in further places');
     }
   }
   if (isForOwner && isMet(tried, true) && !isMet(tried, unitsAccepted))
     print('The units are in doubt. If the buyer does mean the converted bounds above, make the offer with --accept-units.');
+}
+
+function describeFault(fault: Fault, unit: string): string {
+  const { period, firstRow, lastRow } = fault;
+  const ends = period === null ? [`row ${firstRow}`, `row ${lastRow}`] : [describeTime(period.firstMs), describeTime(period.lastMs)];
+  return `${[...new Set(ends)].join(' to ')}: ${english(describeReadings(fault, unit))}`;
 }
 
 /** Returns the text to show if an offer's state could not be fetched. */

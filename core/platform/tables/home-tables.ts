@@ -44,6 +44,7 @@ import { hasCollidingText } from '../../proofs/conditions/texts.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { TestResult } from '../../proofs/quality/evaluate.ts';
 import { evaluateTests } from '../../proofs/quality/table-tests.ts';
+import { type TestsTrial, tryTests } from '../../proofs/quality/trial.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import type { Sealing, Seals } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
@@ -63,7 +64,7 @@ import { type KeyedFolder, readNote, storedFile, writeInDataset, writeNote } fro
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
-import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, cutTestsOf, writeCut } from './table-cut.ts';
+import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, withPart, writeCut } from './table-cut.ts';
 import {
   committedOriginal,
   holdsTable,
@@ -354,11 +355,20 @@ export class HomeTables extends HomeFolders {
     requirement: Requirement,
     positions: readonly (number | null)[],
     part: CutChoice | null,
-    { signal }: TransferOptions = {},
+    { signal }: TransferOptions,
   ): Promise<(TestResult | null)[]> {
-    const folder = this.ownFiles(datasetId);
-    if (part !== null) return cutTestsOf(folder, part, requirement, positions, signal);
-    return withTable(folder, (table) => evaluateTests(table, requirement, positions), signal);
+    return withPart(this.ownFiles(datasetId), part, positions, (table, inPart) => evaluateTests(table, requirement, inPart), signal);
+  }
+
+  /** Works like {@link evaluateTests}, and also explains the results for a dry run. */
+  tryTests(
+    datasetId: Hex,
+    requirement: Requirement,
+    positions: readonly (number | null)[],
+    part: CutChoice | null,
+    { signal }: TransferOptions,
+  ): Promise<TestsTrial> {
+    return withPart(this.ownFiles(datasetId), part, positions, (table, inPart) => tryTests(table, requirement, inPart), signal);
   }
 
   evaluateReceivedTests(
@@ -575,21 +585,24 @@ export class HomeTables extends HomeFolders {
     return verdict;
   }
 
-  /** Returns the stored proof of a segment (a run of consecutive cells in a column). `key` is the SHA-256 of the proving key. */
-  async provedReadings(datasetId: Hex, key: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
-    const path = this.#proofPath(datasetId, key, position, segment);
+  /**
+   * Returns the stored proof of a segment (a run of consecutive cells in a column). `key` is the SHA-256 of the proving key.
+   * `name` says what is proved (readings-ahead.ts).
+   */
+  async provedReadings(datasetId: Hex, key: Hex, name: string, segment: number): Promise<ProvedStatement | undefined> {
+    const path = this.#proofPath(datasetId, key, name, segment);
     return existsSync(path) ? provedStatementSchema.safeParse(tryParseJson(await readFile(path, 'utf8'))).data : undefined;
   }
 
   /** Stores the proof of a segment, because the owner may need the same proof again for another market. */
-  async keepReadings(datasetId: Hex, key: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
-    const path = this.#proofPath(datasetId, key, position, segment);
+  async keepReadings(datasetId: Hex, key: Hex, name: string, segment: number, proved: ProvedStatement): Promise<void> {
+    const path = this.#proofPath(datasetId, key, name, segment);
     await writing(path, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
     await writeInDataset(path, utf8(JSON.stringify(proved)));
   }
 
-  #proofPath(datasetId: Hex, key: Hex, position: number, segment: number): string {
-    return join(this.ownFolder(datasetId), proofsFolder, `${key.slice(2, 18)}-${position}-${segment}.json`);
+  #proofPath(datasetId: Hex, key: Hex, name: string, segment: number): string {
+    return join(this.ownFolder(datasetId), proofsFolder, `${key.slice(2, 18)}-${name}-${segment}.json`);
   }
 
   /** Exports received data for other programs. @throws the errors of `exportTable` */

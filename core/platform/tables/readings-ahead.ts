@@ -1,6 +1,6 @@
 /**
- * Creates the zero-knowledge proofs for a recorded dataset's readings ahead of time, and stores them until they are sent to the market
- * contract. This work needs no private key and no network connection.
+ * Creates the zero-knowledge proofs for a recorded dataset's readings and quality tests ahead of time, and stores them until they are sent to
+ * a contract. This work needs no private key and no network connection.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -19,14 +19,18 @@ export interface ReadingsTools {
   readonly key: Hex;
 }
 
+export type ChainStatements = Pick<ReadingsProofs, 'states' | 'statement'>;
+
 /**
- * A range of segments in the column at `position`. A segment is a fixed number of consecutive cells, and has its own proof.
+ * A range of segments in a column. A segment is a fixed number of consecutive cells, and has its own proof.
  * `from` is inclusive and `until` is exclusive.
  */
 export interface Segments {
   readonly datasetId: TableFacts['datasetId'];
-  readonly position: number;
-  readonly proofs: ReadingsProofs;
+  readonly circuit: string;
+  /** Names the stored proofs: the column's position for its readings, and the subject in hexadecimal for a quality test. */
+  readonly name: string;
+  readonly proofs: ChainStatements;
   readonly from: number;
   readonly until: number;
 }
@@ -66,15 +70,15 @@ const proveOnce = createSharedTasks<ProvedStatement>();
  */
 function proveSegment(
   { tables, prover, key }: ReadingsTools,
-  { datasetId, position, proofs }: Segments,
+  { datasetId, circuit, name, proofs }: Segments,
   segment: number,
   signal: AbortSignal,
 ): Promise<ProvedStatement> {
-  return proveOnce(tables, `${datasetId} ${key} ${position} ${segment}`, signal, async (shared) => {
-    const known = await tables.provedReadings(datasetId, key, position, segment);
+  return proveOnce(tables, `${datasetId} ${key} ${name} ${segment}`, signal, async (shared) => {
+    const known = await tables.provedReadings(datasetId, key, name, segment);
     if (known !== undefined) return known;
-    const proved = await proveStatement(prover, 'readings', proofs.statement(segment), { signal: shared, key });
-    await tables.keepReadings(datasetId, key, position, segment, proved);
+    const proved = await proveStatement(prover, circuit, proofs.statement(segment), { signal: shared, key });
+    await tables.keepReadings(datasetId, key, name, segment, proved);
     return proved;
   });
 }
@@ -92,6 +96,7 @@ export async function proveAhead(
   for (const [position, column] of columns.entries()) {
     if (column.summary === null || positions?.includes(position) === false) continue;
     const proofs = readingsProofs(column, await tools.tables.cells(datasetId, position, { signal }), hash);
-    await proveSegments(tools, { datasetId, position, proofs, from: 0, until: proofs.states.length - 1 }, signal, () => undefined);
+    const segments = { datasetId, circuit: 'readings', name: String(position), proofs, from: 0, until: proofs.states.length - 1 };
+    await proveSegments(tools, segments, signal, () => undefined);
   }
 }

@@ -7,12 +7,9 @@ import { type CutTable, cutBlocks, cutInto, cutView, describeCut, firstCells } f
 import type { CutChoice } from '../../dataset/table/cut-choice.ts';
 import { blocksWithin, type CutPlan, countBlankRows, planCut } from '../../dataset/table/cut-plan.ts';
 import { zoneOf } from '../../dataset/table/exported.ts';
-import { type Column, EMPTY } from '../../dataset/table/table.ts';
-import type { Requirement } from '../../proofs/conditions/requirement.ts';
+import { type Column, EMPTY, type Table } from '../../dataset/table/table.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
-import type { TestResult } from '../../proofs/quality/evaluate.ts';
-import { evaluateTests } from '../../proofs/quality/table-tests.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { type KeyedFolder, storedFile } from './keyed-folder.ts';
@@ -70,20 +67,24 @@ export function cutFactsOf(
   );
 }
 
-/** Evaluates a request's quality tests on the part. `positions` refers to the table's columns. Errors: see {@link cutContentsOf}. */
-export function cutTestsOf(
+/**
+ * Calls `read` with the part as a virtual table, or with the whole table if `choice` is null. `positions` refers to the table's columns, and
+ * `read` gets their positions in the part. Errors: see {@link cutContentsOf}.
+ */
+export function withPart<Result>(
   source: KeyedFolder,
-  choice: CutChoice,
-  requirement: Requirement,
+  choice: CutChoice | null,
   positions: readonly (number | null)[],
+  read: (table: Table, positions: readonly (number | null)[]) => Promise<Result>,
   signal?: AbortSignal,
-): Promise<(TestResult | null)[]> {
+): Promise<Result> {
   return withTable(
     source,
     async (table) => {
+      if (choice === null) return read(table, positions);
       const plan = await planCut(table, choice);
       const positionsInPart = positions.map((position) => plan.columns.findIndex((column) => column.source === position));
-      return evaluateTests(await cutView(table, plan), requirement, positionsInPart);
+      return read(await cutView(table, plan), positionsInPart);
     },
     signal,
   );

@@ -21,7 +21,7 @@ import type { OfferView } from '../../trade/operations/offers.ts';
 import { offerContents } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { offeredData, partForOffer } from '../../trade/owner/offered-data.ts';
-import { loadActiveSale, requireSale, tryRequest } from '../../trade/owner/offers.ts';
+import { loadActiveSale, passingPart, requireSale, tryRequest } from '../../trade/owner/offers.ts';
 import { openRequests, requestMatches, wantedCounts } from '../../trade/owner/open-requests.ts';
 import { trialView } from '../../trade/owner/trial-view.ts';
 import { requireOfferView } from '../history/trades/offer-views.ts';
@@ -51,8 +51,13 @@ export function offerHandlers(member: MemberContext) {
       requireUpgraded(openHome);
       const published = await requirePublishedRequest(openHome, requestId as Hex);
       const table = await tableOfDataset(openHome, datasetId as Hex, watchFor(caller, 'check'));
-      const trial = await tryRequest(openHome, published, table.datasetId, columns ?? undefined, part, { signal: caller.signal });
-      return { ...trialView(trial.slots, trial.columns), words: published.requirement };
+      const options = { signal: caller.signal };
+      const trial = await tryRequest(openHome, published, table.datasetId, columns ?? undefined, part, options);
+      return {
+        ...trialView(trial.slots, trial.columns),
+        words: published.requirement,
+        passingPart: await passingPart(openHome, published, table.datasetId, trial, part, options),
+      };
     },
     'offer.contents': (query, { signal }) => {
       requireUpgraded(openHome);

@@ -22,11 +22,13 @@ import { publishRequest } from '../../trade/buyer/requests/publish-request.ts';
 import { requireDataset } from '../../trade/datasets/datasets.ts';
 import { loadDeletion } from '../../trade/datasets/deletion-records.ts';
 import { proveReadings } from '../../trade/datasets/tables.ts';
+import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { advanceDeletion } from '../../trade/owner/deletion/delete-dataset.ts';
+import { requireTestsPass } from '../../trade/owner/quality-tests.ts';
 import { isDraft, withdrawSale } from '../../trade/owner/withdrawal.ts';
 import { requestDocument } from '../../trade/rules/request-workflow.ts';
-import { saleDocument } from '../../trade/rules/sale-record.ts';
+import { type SaleWork, saleDocument } from '../../trade/rules/sale-record.ts';
 import { version1Of } from '../../trade/version-1/index.ts';
 import { advanceBuying } from '../policies/buyer.ts';
 import { advanceSale, advanceTable } from '../policies/owner-steps.ts';
@@ -91,7 +93,7 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
     return hasEnded ? done : waitingOutcome();
   }
 
-  if (sale?.state === 'drafted') await recordFirst(member, sale.datasetId, caller);
+  if (sale?.state === 'drafted') await recordFirst(member, sale, caller);
   const { state } =
     kind === 'offer'
       ? await advanceSale(openHome, id, watch)
@@ -108,9 +110,11 @@ function offerForShare(): AppError {
 }
 
 /** Runs the job that records the dataset of an offer. If that job waits for the network, the offer waits with the same error. */
-async function recordFirst({ openHome, agenda }: MemberContext, datasetId: Hex, caller: Caller): Promise<void> {
+async function recordFirst({ openHome, agenda }: MemberContext, sale: SaleWork, caller: Caller): Promise<void> {
+  const { datasetId, requestId } = sale;
   const isReady = async () => (await requireDataset(openHome, datasetId)).state === 'ready';
   if (await isReady()) return;
+  await requireTestsPass(openHome, (await requirePublishedRequest(openHome, requestId)).requirement, sale, { signal: caller.signal });
   const name = { kind: 'dataset', id: datasetId } as const;
   await agenda.attend(name, caller).finally(async () => {
     // Cancelling the offer also pauses the dataset's job. If the dataset was created automatically by a feed, no list shows it, so the user

@@ -46,6 +46,7 @@ const hash = hexOfLength(32);
 const id = hexOfLength(32);
 const datasetWithSeed = z.object({ datasetId: id, seed: id });
 const position = z.int().min(0).max(100_000);
+const proofName = z.string().regex(/^[0-9a-f]{1,64}$/);
 const segment = z.int().min(0).max(100_000);
 const requirement = z.custom<Requirement>((value) => 'requirement' in parseRequirement(value));
 const { columns, conditions, everyReading, sampling, absent } = listingSchema.shape;
@@ -147,6 +148,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   extent: { takes: [id] },
   hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
   evaluateTests: { takes: [id, requirement, z.array(position.nullable()).max(8), cutChoice.nullable()] },
+  tryTests: { takes: [id, requirement, z.array(position.nullable()).max(8), cutChoice.nullable()] },
   evaluateReceivedTests: { takes: [offerIdText, requirement, z.array(position).max(8)] },
   preview: { takes: [datasetWithSeed, previewLevel] },
   cutPreview: { takes: [id, cutChoice, previewLevel] },
@@ -180,8 +182,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsO
   receive: { takes: [offerIdText, hash, tableKey, expected.extend({ ciphertextHash: hash })], writes: (offerId) => offerId },
   openMessage: { takes: [offerIdText, sealedTable, expectedPeriod], writes: (offerId) => offerId },
   bringBack: { takes: [id, tableKey, expected], writes: (datasetId) => datasetId },
-  provedReadings: { takes: [hash, hash, position, segment] },
-  keepReadings: { takes: [hash, hash, position, segment, proved] },
+  provedReadings: { takes: [hash, hash, proofName, segment] },
+  keepReadings: { takes: [hash, hash, proofName, segment, proved] },
   save: { takes: [offerIdText, path] },
   export: {
     takes: [

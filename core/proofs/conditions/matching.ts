@@ -26,12 +26,20 @@ export interface Match {
   readonly columns: (number | null)[];
 }
 
+/** Says whether the column at `position` is known to fail a quality test of a slot. The facts do not show that. */
+type FailsTests = (slot: number, position: number) => boolean;
+
+/** Returns whether the values meet the conditions. Names and units may still need the owner's confirmation. */
+export function meetsConditions({ verdict }: Match): boolean {
+  return verdict !== 'fails' && verdict !== 'no-column';
+}
+
 /**
  * Finds the best assignment of columns to slots. A slot always gets the column that has the requested title, if there is one.
  * The remaining columns are assigned to the other slots.
  */
-export function matchOf(requirement: Requirement, columns: readonly KnownColumn[]): Match {
-  return matcherOf(requirement, columns)(columns);
+export function matchOf(requirement: Requirement, columns: readonly KnownColumn[], failsTests?: FailsTests): Match {
+  return matcherOf(requirement, columns)(columns, failsTests);
 }
 
 /**
@@ -43,7 +51,7 @@ export function matcherOf(
   requirement: Requirement,
   headings: readonly Column[],
   titleMatches = columnsAsked(requirement, headings),
-): (columns: readonly KnownColumn[]) => Match {
+): (columns: readonly KnownColumn[], failsTests?: FailsTests) => Match {
   const encoded = encodeSlots(requirement);
   const tests = requirement.slots.flatMap((slot, index) =>
     headings.flatMap((heading, position) => {
@@ -54,8 +62,10 @@ export function matcherOf(
     }),
   );
   const matches = new Map<string, Match>();
-  return (columns) => {
-    const found = tests.map(({ position, test }) => test(columns[position] as KnownColumn));
+  return (columns, failsTests) => {
+    const found = tests.map(({ index, position, test }) =>
+      failsTests?.(index, position) ? 'fails' : test(columns[position] as KnownColumn),
+    );
     const key = found.join();
     const known = matches.get(key);
     if (known !== undefined) return known;

@@ -1,28 +1,33 @@
 /**
- * Estimates how long an owner needs to make zero-knowledge proofs for every reading of a dataset.
+ * Estimates how long an owner needs to make zero-knowledge proofs for every reading of a dataset, and for its quality tests.
  * A buyer can demand these proofs, or check the readings after delivery instead, which is faster for large tables.
  */
 
 import { SEGMENT_CELLS } from '../../dataset/table/constants.ts';
-import { boundOf, type Requirement } from './requirement.ts';
+import { qualityProofCount } from '../quality/statements.ts';
+import { boundOf, type Requirement, testsAsked } from './requirement.ts';
 
 /** From this number of rows on, a buyer is advised to check the readings after delivery, instead of demanding a proof of every reading. */
 export const LARGE_ROWS = 100_000;
 /** The processor time of one proof of the `readings` circuit (docs/benchmarks.md). */
-const PROOF_SECONDS = 3;
+const READINGS_SECONDS = 3;
+/** The same for the `quality` circuit. */
+const TEST_SECONDS = 2.5;
 /** The buyer does not know the owner's computer, and assumes a small one. */
 const ASSUMED_CORES = 2;
 /** More cores than this hardly help, because computing the witness and sending the transactions then limit the speed. */
 const CORES_MAX = 6;
 
-/** Returns the time for `columns` columns of numbers or times. Text columns need no such proofs. */
-export function provingSeconds(rows: number, columns: number, cores = ASSUMED_CORES): number {
-  return Math.ceil((Math.ceil(rows / SEGMENT_CELLS) * columns * PROOF_SECONDS) / Math.min(cores, CORES_MAX));
+/** Returns the time for the readings of `columns` columns of numbers or times, and for `tests` quality tests. Texts need no such proofs. */
+export function provingSeconds(rows: number, { columns, tests }: Record<'columns' | 'tests', number>, cores = ASSUMED_CORES): number {
+  const seconds = Math.ceil(rows / SEGMENT_CELLS) * columns * READINGS_SECONDS + qualityProofCount(rows) * tests * TEST_SECONDS;
+  return Math.ceil(seconds / Math.min(cores, CORES_MAX));
 }
 
-/** Returns the fewest rows that a request accepts, and the time to prove them. */
+/** Returns the fewest rows that a request accepts, and the time to prove them and all of the request's tests. */
 export function provingAsked({ slots }: Pick<Requirement, 'slots'>): { readonly rows: number; readonly seconds: number } {
   const counts = slots.flatMap(({ claims }) => claims.filter((claim) => claim.fact === 'values' && 'atLeast' in claim));
   const rows = Math.max(1, ...counts.map((claim) => Math.ceil(Number(boundOf(claim))) || 1));
-  return { rows, seconds: provingSeconds(rows, slots.filter(({ kind }) => kind !== 'text').length) };
+  const columns = slots.filter(({ kind }) => kind !== 'text').length;
+  return { rows, seconds: provingSeconds(rows, { columns, tests: testsAsked({ slots }).length }) };
 }

@@ -6,9 +6,16 @@ import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
 import type { Interruptible } from '../../dataset/table/interruptible.ts';
 import type { Column, Table } from '../../dataset/table/table.ts';
+import { tryTests } from '../quality/trial.ts';
 import { columnsAsked } from './columns-asked.ts';
 import type { Requirement } from './requirement.ts';
 import { type KnownColumn, type TriedSlot, tryColumns } from './trial.ts';
+
+/** A table, with the statistics of its columns. */
+export interface Sample {
+  readonly table: Table;
+  readonly columns: readonly KnownColumn[];
+}
 
 /** Computes the statistics (facts) of each column. Does not compute a commitment. */
 export async function sampleColumns(table: Table, watch: Interruptible = {}): Promise<KnownColumn[]> {
@@ -28,12 +35,12 @@ export async function sampleColumns(table: Table, watch: Interruptible = {}): Pr
  * Checks whether the sample meets the requirement. Pairs each requested column with the sample's column of the same title.
  * If the requirement and the sample each have only one column of a kind (number, time or text), the titles of those two may differ.
  */
-export function trySample(requirement: Requirement, columns: readonly KnownColumn[]): readonly TriedSlot[] {
+export async function trySample(requirement: Requirement, { table, columns }: Sample): Promise<readonly TriedSlot[]> {
   const named = columnsAsked(requirement, columns);
   const positions = requirement.slots.map((slot, index) => {
     const isOfKind = ({ kind }: Pick<Column, 'kind'>) => kind === slot.kind;
     const isOnly = columns.filter(isOfKind).length === 1 && requirement.slots.filter(isOfKind).length === 1;
     return named[index] ?? (isOnly ? columns.findIndex(isOfKind) : null);
   });
-  return tryColumns(requirement, columns, positions);
+  return tryColumns(requirement, columns, positions, (await tryTests(table, requirement, positions)).slots);
 }

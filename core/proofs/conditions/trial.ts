@@ -9,6 +9,7 @@ import { FIRST_MEASURE, indexOfFact } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { Fraction } from '../../dataset/table/units.ts';
+import type { TriedTest } from '../quality/findings.ts';
 import { misreadUnit } from './asked-unit.ts';
 import { type EncodedClaim, type EncodedSlot, encodeSlots } from './encoding.ts';
 import { boundInUnit, exactDecimal, formatRounded, inUnit, type Precision } from './in-unit.ts';
@@ -43,19 +44,25 @@ export interface TriedSlot {
    */
   readonly doubt: Sentence | null;
   readonly claims: readonly TriedClaim[];
+  /** The results of the slot's quality tests. Empty if the column does not fit. */
+  readonly tests: readonly TriedTest[];
 }
 
-/** Checks a requirement as a proof does, using the column at `positions[i]` for slot i. */
+/**
+ * Checks a requirement as a proof does, using the column at `positions[i]` for slot i.
+ * Quality tests need the cells, so the caller passes their results for each slot (quality/trial.ts).
+ */
 export function tryColumns(
   requirement: Requirement,
   columns: readonly KnownColumn[],
   positions: readonly (number | null)[],
+  tests: readonly (readonly TriedTest[])[] = [],
 ): readonly TriedSlot[] {
   const encoded = encodeSlots(requirement);
   return requirement.slots.map((slot, index): TriedSlot => {
     const position = positions[index] ?? null;
     const column = position === null ? undefined : columns[position];
-    if (column === undefined) return { slot, position: null, unit: '', fits: false, doubt: misreadUnit(slot), claims: [] };
+    if (column === undefined) return { slot, position: null, unit: '', fits: false, doubt: misreadUnit(slot), claims: [], tests: [] };
     const encodedSlot = encoded[index] as EncodedSlot;
     const meets = claimTest(encodedSlot, column);
     const fits = meets !== null;
@@ -71,6 +78,7 @@ export function tryColumns(
       fits,
       doubt: fits ? unitDoubt(slot, column, greatestOf(column)) : misreadUnit(slot),
       claims,
+      tests: fits ? (tests[index] ?? []) : [],
     };
   });
 }
@@ -86,9 +94,11 @@ export function claimTest(encodedSlot: EncodedSlot, column: Column): ((claim: En
   };
 }
 
-/** Returns whether all claims hold. A column with a doubtful unit counts only if the owner has accepted the conversion. */
+/** Returns whether all claims and tests hold. A column with a doubtful unit counts only if the owner has accepted the conversion. */
 export function isMet(tried: readonly TriedSlot[], unitsAccepted = false): boolean {
-  return tried.every(({ fits, doubt, claims }) => fits && (doubt === null || unitsAccepted) && claims.every(({ holds }) => holds));
+  return tried.every(
+    ({ fits, doubt, claims, tests }) => fits && (doubt === null || unitsAccepted) && [...claims, ...tests].every(({ holds }) => holds),
+  );
 }
 
 /** Returns the maximum of a number column, in the column's own unit. */

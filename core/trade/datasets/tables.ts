@@ -6,26 +6,21 @@
 
 import { basename } from 'node:path';
 import { z } from 'zod';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { createSharedTasks } from '../../base/shared-tasks.ts';
-import type { ColumnCommitment } from '../../dataset/table/commitment.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { provingKeyOf, tradeTools } from '../../platform/member/home/trade-tools.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
-import type { TradeTools } from '../../platform/rules/market/tools.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
 import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
 import type { InputFile, Inputs } from '../../platform/tables/import/input-file.ts';
-import { proveSegments, type Segments } from '../../platform/tables/readings-ahead.ts';
-import { type ReadingsProofs, readingsProofs } from '../../proofs/conditions/statements.ts';
+import { readingsProofs } from '../../proofs/conditions/statements.ts';
 import { datasetIdOf } from '../../proofs/identifiers.ts';
-import type { ProvedStatement } from '../../proofs/proof.ts';
 import {
   DATASET_NAME_LENGTH_MAX,
   type DatasetWork,
@@ -37,14 +32,12 @@ import { type DatasetPolicies, datasetMachine } from '../rules/datasets/dataset-
 import type { Lineage } from '../rules/datasets/lineage.ts';
 import { requireDataset } from './datasets.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
+import { type ProofChain, proveChains } from './proof-chains.ts';
 
 interface TableChoice extends ImportChoices {
   readonly name?: string;
   readonly pseudonymIndex: number;
 }
-
-/** A proof of the `readings` circuit costs 260,000 gas, and an account below 0.01 coin may use 2,000,000 in one transaction. */
-const PROOFS_PER_TRANSACTION = 6;
 
 /** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
 export async function importTable(openHome: LocalHome, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
@@ -128,112 +121,51 @@ export async function requireReadyDataset(openHome: LocalHome, datasetId: Hex): 
 
 /**
  * Makes the missing proofs for the readings in the columns at `positions` (default: all columns), and submits the proofs to the market.
- * If the chain is unreachable, this function still makes and stores all proofs, and then throws. The next call submits the stored proofs.
- * Concurrent calls make each proof and send each transaction only once.
- * @throws AppError `CHAIN_UNREACHABLE`
+ * @throws the errors of {@link proveChains}
  */
 export async function proveReadings(
   openHome: TradingHome,
   datasetId: Hex,
   watch: Watch = {},
   positions?: readonly number[],
-  market?: Hex,
 ): Promise<void> {
-  const tools = tradeTools(openHome, watch, market);
-  const key = provingKeyOf(tools, 'readings');
   const dataset = await requireReadyDataset(openHome, datasetId);
   // Proofs reveal the approximate number of rows.
   // So a dataset with an inner encryption is never proved as a whole, but only in the columns that an offer needs.
   if (positions === undefined) requirePlainDataset(dataset);
+  await proveChains(openHome, dataset, await readingsChains(openHome, dataset, watch, positions), watch);
+}
+
+/** Returns a chain of proofs for each number or time column at `positions`. `market` defaults to the newest market. */
+export async function readingsChains(
+  openHome: TradingHome,
+  dataset: ReadyDataset,
+  watch: Watch,
+  positions?: readonly number[],
+  market?: Hex,
+): Promise<ProofChain[]> {
+  const { datasetId } = dataset;
+  const tools = tradeTools(openHome, watch, market);
+  const { trade, transfer } = tools;
+  const { address } = tools.deployment.market;
   const tables = await openHome.tables;
-  const commitment = await tables.commitment(dataset, transferOf(openHome, watch));
+  const { columns } = await tables.commitment(dataset, transfer);
   const hash = await loadPoseidon();
-
-  let offline: AppError | undefined;
-  const unlessOffline = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
-    if (offline !== undefined) return otherwise;
-    return work().catch((error: unknown) => {
-      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-      offline = error;
-      return otherwise;
-    });
-  };
-
-  // The proofs hold the cells of a column. They are built when needed, so that only one column is in memory at a time.
-  const proofsOf = async (column: ColumnCommitment, position: number) =>
-    readingsProofs(column, await tables.cells(datasetId, position, transferOf(openHome, watch)), hash);
-  const columns: { readonly column: ColumnCommitment; readonly position: number; readonly first: number }[] = [];
-  for (const [position, column] of commitment.columns.entries()) {
-    if (column.summary === null || positions?.includes(position) === false) continue;
-    const first = await unlessOffline(() => acceptedSegments(tools, dataset, column, () => proofsOf(column, position)), 0);
-    if (first < column.segments.length) columns.push({ column, position, first });
-  }
-
-  const total = columns.reduce((sum, { column, first }) => sum + column.segments.length - first, 0);
-  let done = 0;
-  const countProof = () => watch.onProgress?.({ step: 'prove', done: ++done, total });
-  watch.onProgress?.({ step: 'prove', done, total });
-
-  // The next proofs are made while a transaction becomes final.
-  let sending: Promise<void> | undefined;
-  try {
-    for (const { column, position, first } of columns) {
-      const proofs = await proofsOf(column, position);
-      for (let from = first; from < column.segments.length; from += PROOFS_PER_TRANSACTION) {
-        const until = Math.min(from + PROOFS_PER_TRANSACTION, column.segments.length);
-        const range = { datasetId, position, proofs, from, until };
-        const proved = await proveSegments({ tables, prover: openHome.prover, key }, range, watch.signal, countProof);
-        await sending;
-        sending = unlessOffline(() => sendReadings(tools, dataset, column, range, proved), undefined);
-        sending.catch(() => undefined); // the error is thrown where `sending` is awaited
-      }
-    }
-  } finally {
-    await sending;
-  }
-  if (offline !== undefined) throw offline;
-}
-
-/** Returns how many of a column's segments the market has accepted. `proofs` is called only if the column is partly proved. */
-async function acceptedSegments(
-  { trade, keysOf }: TradeTools,
-  dataset: ReadyDataset,
-  column: ColumnCommitment,
-  proofs: () => Promise<ReadingsProofs>,
-): Promise<number> {
-  // Read the state before `isProved`, because the last proof resets the state to 0.
-  // In the other order, a column that is finished between the two reads would look new.
-  const state = await trade.readingsOf(keysOf(dataset.pseudonymIndex).account.address, column.content);
-  if (await trade.isProved(column.content)) return column.segments.length;
-  return state === 0n ? 0 : (await proofs()).states.indexOf(state);
-}
-
-/**
- * Lets concurrent callers wait for the same transaction for each step.
- * The member's document store is part of the key, which keeps different members apart.
- */
-const sendOnce = createSharedTasks<void>();
-
-/**
- * Submits the proofs of a range, unless the market already has them.
- * The market is asked because the outbox of sent transactions remembers only recent steps.
- */
-function sendReadings(
-  tools: TradeTools,
-  dataset: ReadyDataset,
-  column: ColumnCommitment,
-  { position, proofs, from, until }: Segments,
-  proved: readonly ProvedStatement[],
-): Promise<void> {
-  const { documents, outbox, keysOf, transfer, deployment } = tools;
-  const step = `readings-${deployment.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`;
-  return sendOnce(documents, step, transfer.signal, async (shared) => {
-    if ((await acceptedSegments(tools, dataset, column, async () => proofs)) >= until) return;
-    const proofArguments = proved.map(({ publicSignals, proof }) => {
-      const [summary, before, next] = publicSignals as [string, string, string];
-      return { summary, before, next, proof };
-    });
-    const call = { contract: 'tradeMarket', method: 'proveReadings', arguments: [proofArguments] } as const;
-    await outbox.perform(step, keysOf(dataset.pseudonymIndex).account, call, shared);
+  return columns.flatMap((column, position): ProofChain | [] => {
+    if (column.summary === null || positions?.includes(position) === false) return [];
+    return {
+      circuit: 'readings',
+      key: provingKeyOf(tools, 'readings'),
+      name: String(position),
+      length: column.segments.length,
+      step: `readings-${address.slice(-16)}-${datasetId.slice(-40)}-${position}`,
+      statements: async () => readingsProofs(column, await tables.cells(datasetId, position, transfer), hash),
+      isProved: () => trade.isProved(column.content),
+      stateOf: (sender) => trade.readingsOf(sender, column.content),
+      call: async (links) => {
+        const proofs = links.map(({ subject, ...link }) => ({ summary: subject, ...link }));
+        return { contract: 'tradeMarket', address, method: 'proveReadings', arguments: [proofs] };
+      },
+    };
   });
 }

@@ -36,7 +36,7 @@ import { offerStates } from '../../platform/rules/chain/chain-reader.ts';
 import { saleStates } from '../../platform/rules/market/market.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
-import { offeredData } from './parts.ts';
+import { offeredData, passingPartView } from './parts.ts';
 import { previewOperations } from './previews.ts';
 import { dryRunView, requirementDescriptionView } from './requests.ts';
 import { tradeSteps } from './trade-steps.ts';
@@ -184,10 +184,11 @@ export const offerOperations = {
   /**
    * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
    * If `columns` is null, the program matches the columns by their titles.
+   * If the data fails a quality test, `passingPart` is a part without the faults that meets the whole request.
    */
   'offer.dryRun': vault.query(
     offeredData.extend({ columns: z.array(columnPosition.nullable()).nullable() }),
-    dryRunView.extend({ words: requirementDescriptionView }),
+    dryRunView.extend({ words: requirementDescriptionView, passingPart: passingPartView.nullable() }),
   ),
   /**
    * Makes an offer. With `part`, only chosen columns and rows are offered, and that part is first created and recorded if needed.

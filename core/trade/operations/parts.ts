@@ -40,6 +40,10 @@ export const offeredData = z.strictObject({
   part: partChoice.optional(),
 });
 
+/** The longest part of a dataset that passes the quality tests of a request. */
+export const passingPartView = z.strictObject({ cut: cutChoice, rows: z.int() });
+export type PassingPartView = z.infer<typeof passingPartView>;
+
 export const offerContentsView = contentsView.extend({
   /** The cut that gives the offered table. */
   cut: cutChoice,
@@ -48,7 +52,7 @@ export const offerContentsView = contentsView.extend({
   /** The dataset that would be offered. Null if the part has not been made yet. */
   offeredId: id32.nullable(),
   isRecorded: z.boolean(),
-  /** An estimate of how long this computer still has to prove readings for the offer. */
+  /** An estimate of how long this computer still has to prove readings and quality tests for the offer. */
   provingSeconds: z.number(),
   /** The file that the dataset holds, and what that file holds beyond the offered table. */
   original: z.strictObject({ name: line(255), bytes: z.int(), isIncluded: z.boolean(), beyond: z.array(localizedText) }).nullable(),

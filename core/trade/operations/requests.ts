@@ -24,6 +24,7 @@ import {
 } from '../../platform/operations/shapes.ts';
 import { boundOf, requirementSchemaFor, testChecks } from '../../proofs/conditions/requirement.ts';
 import { columnView } from './datasets.ts';
+import { contentsView } from './parts.ts';
 
 /** The JSON description of a request's conditions, as defined in core/proofs/conditions/requirement.ts. */
 export const requirementDescriptionView = requirementSchemaFor(line);
@@ -92,6 +93,7 @@ export const matchView = z.strictObject({
     'doubt',
     'fails',
     'no-column',
+    'unknown-tests',
     'unreadable',
   ]),
   columns: z.array(z.int().nullable()),
@@ -117,6 +119,14 @@ export const fits = ['fits', 'nearly', 'offered', 'no'] as const;
  */
 export const openRequestView = z.strictObject({ requirement: requirementView, fit: z.enum(fits), best: matchView.nullable() });
 export type OpenRequestView = z.infer<typeof openRequestView>;
+/** What a dry run has found for one quality test. core/proofs/quality/findings.ts explains the fields. */
+const triedTestView = z.strictObject({
+  holds: z.boolean(),
+  found: line(400),
+  faults: z.array(
+    z.strictObject({ firstRow: z.int(), lastRow: z.int(), period: contentsView.shape.period, least: line(400), greatest: line(400) }),
+  ),
+});
 /**
  * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Slots
  * and claims are listed in the same order as in the request.
@@ -141,6 +151,8 @@ export const dryRunView = z.strictObject({
           own: z.strictObject({ bound: line(400), found: line(400) }).nullable(),
         }),
       ),
+      /** The results of the slot's quality tests. Empty if the column does not fit. */
+      tests: z.array(triedTestView),
     }),
   ),
   /** All columns of the dataset. The user can choose among them to replace the matched columns. */

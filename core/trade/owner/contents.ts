@@ -19,6 +19,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import type { CutContents } from '../../platform/tables/table-cut.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
+import { testCheckOf } from '../../proofs/conditions/requirement.ts';
 import { clipped, tableColumnView } from '../datasets/column-view.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import type { PlannedPart } from '../datasets/parts.ts';
@@ -76,7 +77,8 @@ export async function offerContents(
   const { planned, existing, positions } = data;
   const contents = await (await openHome.tables).cutContents(source.datasetId, planned.cut, options);
 
-  const { request } = await requirePublishedRequest(openHome, requestId);
+  const published = await requirePublishedRequest(openHome, requestId);
+  const { request, requirement } = published;
   const existingOffer = existing && (await loadActiveSale(openHome, tradeOfferId(requestId, existing.datasetId).toString()));
   const { yes, unknown } = await overlapping(openHome, planned.footprint, request);
   const among = { yes: existing === undefined ? yes : [existing.datasetId, ...yes], unknown };
@@ -89,11 +91,19 @@ export async function offerContents(
     cut: planned.cut,
     asked: [...data.asked],
     offeredId: existing?.datasetId ?? null,
-    provingSeconds: await provingSecondsFor(openHome, request, { ...contents, datasetId: existing?.datasetId ?? null, positions }, options),
+    provingSeconds: await provingSecondsFor(
+      openHome,
+      published,
+      { ...contents, datasetId: existing?.datasetId ?? null, positions },
+      options,
+    ),
     isRecorded: existing?.state === 'ready',
     original: await originalOf(openHome, planned),
     becomesPublic: [
       say`Your pseudonym, and that this data meets the conditions of the request.`,
+      ...(testCheckOf(requirement) === 'proved'
+        ? [say`Each quality test that you prove. Its record stays public, even without a sale.`]
+        : []),
       say`The names, units and decimal places of these columns: ${titleList(titles)}.`,
       contents.plan.period === null
         ? say`The number of rows, and the size of the encrypted file.`

@@ -1,6 +1,7 @@
 /**
  * Finds out which of an owner's datasets meet the conditions of a buyer's request. No data leaves this machine.
  * If a dataset fails and has rows outside the requested time range, the part within that range is tried too.
+ * Quality tests need a dataset's cells, so they are evaluated only if its statistics meet all other conditions.
  * Requests and datasets never change, so each pair is matched only once.
  * All callers share the reading of a dataset, so only the end of the program cancels it. A cancelled caller just stops waiting.
  */
@@ -15,7 +16,8 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { holdsTable } from '../../platform/tables/table-folder.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
-import { type Match, matcherOf } from '../../proofs/conditions/matching.ts';
+import { type Match, matcherOf, meetsConditions } from '../../proofs/conditions/matching.ts';
+import { hasTests } from '../../proofs/conditions/requirement.ts';
 import type { KnownColumn } from '../../proofs/conditions/trial.ts';
 import { datasets, READS_AT_ONCE } from '../datasets/datasets.ts';
 import { knownParts } from '../datasets/lineage.ts';
@@ -23,14 +25,15 @@ import { renewedDocument } from '../datasets/tables.ts';
 import type { KnownRequest } from '../market/requests/published-requests.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { isPlainDataset } from '../rules/datasets/dataset-record.ts';
-import { matchOfPart, readKnownColumns } from './requested-part.ts';
+import { testsRefusal } from './quality-tests.ts';
+import { matchOfPart, matchWithTests, readKnownColumns } from './requested-part.ts';
 
 /**
  * The result of matching one dataset against a request.
  * A dataset in the old format (version 1) is `unchecked` until it is recorded again as version 2.
  */
 export interface DatasetMatch {
-  readonly verdict: Match['verdict'] | 'unchecked' | 'unreadable';
+  readonly verdict: Match['verdict'] | 'unchecked' | 'unknown-tests' | 'unreadable';
   readonly columns: Match['columns'];
   /** Set if the whole dataset fails, and the verdict is about its part. */
   readonly onlyAsPart?: true;
@@ -55,7 +58,7 @@ export class Matcher {
   /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
   readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
   readonly #indexes = new Map<Hex, number>();
-  /** For each request, the results so far, in the order of `#tables`. The mutex makes sure that parts are tried one at a time. */
+  /** For each request, the results so far, in the order of `#tables`. The mutex makes sure that cells are read for one table at a time. */
   readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly mutex: TaskQueue }>();
   readonly #candidates = memoized<readonly Candidate[]>();
 
@@ -101,6 +104,7 @@ export class Matcher {
 
   /** Returns a function that gives the match of each dataset that {@link candidates} has listed. */
   async matches({ request, requirement }: KnownRequest): Promise<(candidate: Candidate) => DatasetMatch> {
+    if (testsRefusal(this.#openHome, requirement) !== null) return () => ({ verdict: 'unknown-tests', columns: [] });
     const { matches, mutex } = this.#matches.get(request.requestId) ?? { matches: [], mutex: createQueue() };
     this.#matches.set(request.requestId, { matches, mutex });
     // The first pass matches all pairs, which takes seconds with many datasets.
@@ -113,16 +117,24 @@ export class Matcher {
     for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
       const match = matchers.get(headings) ?? matcherOf(requirement, columns);
       matchers.set(headings, match);
-      const tableIndex = matches.push(match(columns)) - 1;
-      if (matches[tableIndex]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
-      const tryPart = async () => {
-        const part = await matchOfPart(this.#openHome, datasetId, columns, requirement, this.#options).catch((error: unknown) => {
-          // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
-          if (!isAppError(error)) throw error;
-        });
-        if (part && part.verdict !== 'fails' && part.verdict !== 'no-column') matches[tableIndex] = { ...part, onlyAsPart: true };
+      const ofFacts = match(columns);
+      const awaitsTests = hasTests(requirement) && meetsConditions(ofFacts);
+      // A dataset does not fit until its tests have passed, also if reading its cells fails.
+      const tableIndex = matches.push(awaitsTests ? { verdict: 'unreadable', columns: [] } : ofFacts) - 1;
+      const hasPart = (awaitsTests || ofFacts.verdict === 'fails') && crossesPeriod(columns, period);
+      if (!awaitsTests && !hasPart) continue;
+      const readCells = async () => {
+        if (awaitsTests) matches[tableIndex] = await matchWithTests(this.#openHome, datasetId, columns, null, requirement, this.#options);
+        if (!hasPart || matches[tableIndex]?.verdict !== 'fails') return;
+        const part = await matchOfPart(this.#openHome, datasetId, columns, requirement, this.#options);
+        if (meetsConditions(part)) matches[tableIndex] = { ...part, onlyAsPart: true };
       };
-      tries.push(mutex(tryPart));
+      tries.push(
+        mutex(readCells).catch((error: unknown) => {
+          // If the part is empty or the table is unreadable, the dataset keeps its verdict. A dry run shows the error.
+          if (!isAppError(error)) throw error;
+        }),
+      );
     }
     await Promise.all([...tries, mutex.idle()]);
     return ({ table }) => (typeof table === 'number' ? (matches[table] as DatasetMatch) : { verdict: table, columns: [] });

@@ -8,6 +8,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Commitment } from '../../dataset/table/commitment.ts';
+import { isNoPart } from '../../dataset/table/cut-plan.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
@@ -19,29 +20,34 @@ import { proveStatement } from '../../platform/proving/prove-statement.ts';
 import { requireCurrentJudges } from '../../platform/rules/authorities/split.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
+import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../../proofs/conditions/identifiers.ts';
+import { hasTests, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../proofs/conditions/statements.ts';
 import { isMet, type TriedSlot, tryColumns } from '../../proofs/conditions/trial.ts';
 import type { ProvedStatement } from '../../proofs/proof.ts';
+import { promisedTests, testsHash } from '../../proofs/quality/promise.ts';
+import type { PassingPeriod } from '../../proofs/quality/trial.ts';
 import { requireDataset } from '../datasets/datasets.ts';
 import { lineageOf } from '../datasets/lineage.ts';
-import { proveReadings, requireReadyDataset } from '../datasets/tables.ts';
+import { proveChains } from '../datasets/proof-chains.ts';
+import { readingsChains, requireReadyDataset } from '../datasets/tables.ts';
 import { uploadTerms } from '../datasets/terms-of-use.ts';
 import { isDraftUsable, requirePreviewNodes, uploadPreview } from '../market/previews/previews.ts';
 import { type KnownRequest, requirePublishedRequest } from '../market/requests/published-requests.ts';
-import type { PartChoice } from '../operations/parts.ts';
+import type { PartChoice, PassingPartView } from '../operations/parts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import { saleMachine } from '../rules/offer-workflow.ts';
-import { type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
+import { commonSaleFields, type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
 import { guardedOutbox, requireNoExclusiveConflict } from './exclusive-offers.ts';
 import type { OwnerPolicy, SalePolicy } from './policy.ts';
-import { askedFacts, readKnownColumns } from './requested-part.ts';
+import { requireKnownTests, requireTestsPass, testChains } from './quality-tests.ts';
+import { askedCut, askedFacts, readKnownColumns, triedCut } from './requested-part.ts';
 
 /** The result of checking a dataset against the conditions of a request. */
 export interface Trial {
@@ -49,12 +55,15 @@ export interface Trial {
   readonly slots: readonly TriedSlot[];
   /** All columns of the dataset. */
   readonly columns: readonly Column[];
+  /** The longest period without the faults that the quality tests have found. */
+  readonly passing: PassingPeriod | null;
 }
 
 /**
  * Checks on this machine whether the owner's dataset meets a request.
  * `chosen` has the position of the dataset's column for each requested column. By default, columns are matched by their titles.
  * With `part`, it checks only the columns and the time range that the request asks for.
+ * @throws AppError `OFFER_TESTS_UNKNOWN`, `PART_INVALID`, `PART_EMPTY`
  */
 export async function tryRequest(
   openHome: ReadingHome,
@@ -65,13 +74,35 @@ export async function tryRequest(
   options: TransferOptions = {},
 ): Promise<Trial> {
   const dataset = await requireDataset(openHome, datasetId);
-  const { columns } = await (await openHome.tables).document(datasetId);
+  requireKnownTests(openHome, requirement);
+  const tables = await openHome.tables;
+  const { columns } = await tables.document(datasetId);
   const positions = chosen ?? columnsAsked(requirement, columns);
-  const existingOffer = await (part
-    ? askedFacts(openHome, datasetId, requirement, positions, part, options)
-    : readKnownColumns(openHome, dataset, options));
-  const slots = tryColumns(requirement, existingOffer, positions);
-  return { holds: isMet(slots), slots, columns };
+  const cut = part ? triedCut(requirement, columns, positions, part) : null;
+  const known = await (part ? askedFacts(openHome, datasetId, cut, options) : readKnownColumns(openHome, dataset, options));
+  const tests = hasTests(requirement) ? await tables.tryTests(datasetId, requirement, positions, cut, options) : undefined;
+  const slots = tryColumns(requirement, known, positions, tests?.slots);
+  return { holds: isMet(slots), slots, columns, passing: tests?.passing ?? null };
+}
+
+/** Returns the part without the faults that `trial` has found in `part`. Returns null unless that part meets the whole request. */
+export async function passingPart(
+  openHome: ReadingHome,
+  published: KnownRequest,
+  datasetId: Hex,
+  { slots, columns, passing }: Trial,
+  part: PartChoice | undefined,
+  options: TransferOptions,
+): Promise<PassingPartView | null> {
+  if (passing === null) return null;
+  const { rows, ...period } = passing;
+  const shorter = { ...part, ...period };
+  const positions = slots.map(({ position }) => position);
+  const trial = await tryRequest(openHome, published, datasetId, positions, shorter, options).catch((error: unknown) => {
+    if (!isNoPart(error)) throw error;
+  });
+  if (trial === undefined || !isMet(trial.slots, true)) return null;
+  return { cut: askedCut(published.requirement, columns, positions as number[], shorter), rows };
 }
 
 export interface OfferChoices {
@@ -204,16 +235,20 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
   const dataset = await requireReadyDataset(openHome, work.datasetId);
   const tables = await openHome.tables;
   const published = await requirePublishedRequest(openHome, work.requestId);
-  const { request } = published;
+  const { request, requirement } = published;
   const policy = await ownerPolicy.ofSale(work);
   const tools = policy.toolsFor(openHome, request, watch);
   const guarded = policy.checksOverlaps ? { ...tools, outbox: guardedOutbox(openHome, tools.outbox, request, work) } : tools;
+  const requireMayProve = () => {
+    policy.requireMayOffer(dataset, request);
+    return requireTestsPass(openHome, requirement, work, transferOf(openHome, watch));
+  };
   const machine = saleMachine(guarded, {
     dataset,
     request,
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     prove: async () => {
-      policy.requireMayOffer(dataset, request);
+      await requireMayProve();
       return proveMapping(openHome, policy, work, published, await tables.commitment(dataset, transferOf(openHome, watch)), watch);
     },
     leaveTerms: (description) => uploadTerms(openHome, work.pseudonymIndex, statedIn(description).terms),
@@ -222,12 +257,21 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
       await policy.requireMaySend(openHome, work);
       watch.signal?.throwIfAborted();
     },
-    proveReadings: async ({ positions }) => {
-      policy.requireMayOffer(dataset, request);
-      if (request.everyReading) await proveReadings(openHome, work.datasetId, watch, positions, request.market);
+    proveColumns: async ({ positions }) => {
+      await requireMayProve();
+      const readings = request.everyReading ? await readingsChains(openHome, dataset, watch, positions, request.market) : [];
+      const chains = [...readings, ...(await testChains(openHome, dataset, published, positions, watch))];
+      if (chains.length > 0) await proveChains(openHome, dataset, chains, watch);
     },
   });
-  return advance(machine, work, { ...(watch.signal ? { signal: watch.signal } : {}), onState: ({ state }) => watch.onState?.(state) });
+  const current: SaleWork = (await lacksPromise(openHome, work, requirement)) ? { ...commonSaleFields(work), state: 'drafted' } : work;
+  return advance(machine, current, supervision(watch));
+}
+
+/** Whether an unsent offer must be described again. A draft of version 0.5.0 does not promise the tests, so nobody would buy it. */
+async function lacksPromise({ outbox }: TradingHome, work: SaleWork, requirement: Requirement): Promise<boolean> {
+  if ((work.state !== 'proved' && work.state !== 'granted') || promisedTests(work.words) === testsHash(requirement)) return false;
+  return !(await outbox.pending()).includes(`offer-${work.offerId}`);
 }
 
 /** Submits an offer without checking the given proof. The demo uses this to show that the contract refuses an invalid proof. */
@@ -252,7 +296,7 @@ export async function sendSale(
     request,
     ciphertextPath: tables.ciphertextPath(datasetId),
     prove: async () => ({ statement, words }),
-    proveReadings: async () => undefined,
+    proveColumns: async () => undefined,
     leaveTerms: async () => undefined,
     leavePreview: async () => undefined,
     requireStillWanted: async () => undefined,

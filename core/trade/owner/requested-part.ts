@@ -1,7 +1,7 @@
 /**
  * Works out the part of a dataset that a buyer's request asks for, so the owner need not sell more than that.
  * The part holds the requested columns, the time column, and the rows in the requested time range. Such a selection is called a cut.
- * This file also computes the part's statistics (facts), to check them against the request's conditions.
+ * This file also computes the part's statistics (facts) and quality tests, to check them against the request's conditions.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -12,9 +12,10 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import { askedPeriod } from '../../proofs/conditions/asked-period.ts';
 import { columnsAsked } from '../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../proofs/conditions/encoding.ts';
-import { type Match, matchOf } from '../../proofs/conditions/matching.ts';
-import type { Requirement } from '../../proofs/conditions/requirement.ts';
+import { type Match, matchOf, meetsConditions } from '../../proofs/conditions/matching.ts';
+import { type Requirement, testsAsked } from '../../proofs/conditions/requirement.ts';
 import { claimTest, type KnownColumn } from '../../proofs/conditions/trial.ts';
+import { firstFailed } from '../../proofs/quality/table-tests.ts';
 import type { PartChoice } from '../operations/parts.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 
@@ -47,20 +48,13 @@ export function askedCut(
   };
 }
 
-/**
- * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and come with their statistics.
- * @throws AppError `PART_INVALID`, `PART_EMPTY`
- */
-export async function askedFacts(
-  openHome: LocalHome,
-  datasetId: Hex,
+/** Returns the smallest cut that gives the columns at `positions` as the part would hold them. Returns null if there is no such column. */
+export function triedCut(
   requirement: Requirement,
+  columns: readonly Column[],
   positions: readonly (number | null)[],
   part: PartChoice,
-  options: TransferOptions = {},
-): Promise<KnownColumn[]> {
-  const tables = await openHome.tables;
-  const { columns } = await tables.document(datasetId);
+): CutChoice | null {
   const requestedPositions = positions.filter((position): position is number => position !== null && position < columns.length);
   const isRequested = ({ column }: { readonly column: number }) => requestedPositions.includes(column);
   // Ignore the owner's extra columns, unless the part is reduced to one row per interval.
@@ -68,11 +62,23 @@ export async function askedFacts(
   const narrowed = part.every
     ? part
     : { ...part, columns: [], round: part.round?.filter(isRequested), rename: part.rename?.filter(isRequested) };
-  const cut =
-    requestedPositions.length === 0
-      ? []
-      : await tables.cutFacts(datasetId, askedCut(requirement, columns, requestedPositions, narrowed), options);
-  return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
+  return requestedPositions.length === 0 ? null : askedCut(requirement, columns, requestedPositions, narrowed);
+}
+
+/**
+ * Returns all columns of a dataset. Those in `cut` are described as the part would hold them, and come with their statistics.
+ * @throws AppError `PART_INVALID`, `PART_EMPTY`
+ */
+export async function askedFacts(
+  openHome: LocalHome,
+  datasetId: Hex,
+  cut: CutChoice | null,
+  options: TransferOptions,
+): Promise<KnownColumn[]> {
+  const tables = await openHome.tables;
+  const { columns } = await tables.document(datasetId);
+  const inPart = cut === null ? [] : await tables.cutFacts(datasetId, cut, options);
+  return columns.map((column, position) => inPart.find(({ source }) => source === position) ?? { ...column, facts: [] });
 }
 
 /** Matches the rows within the requested time range, reading only the columns that could fit. Throws like {@link askedFacts}. */
@@ -89,11 +95,35 @@ export async function matchOfPart(
   const unnamed = encodeSlots(requirement).filter((_, slot) => named[slot] === null);
   const filled = (await tables.cutPlan(datasetId, period, options)).columns;
   const others = filled.filter(({ column }) => unnamed.some((slot) => claimTest(slot, column) !== null)).map(({ source }) => source);
-  const part = await tables.cutFacts(
-    datasetId,
-    { ...period, columns: [...named.filter((position) => position !== null), ...others] },
-    options,
-  );
-  const { verdict, columns: chosen } = matchOf(requirement, part);
-  return { verdict, columns: chosen.map((position) => part[position ?? -1]?.source ?? null) };
+  const cut = { ...period, columns: [...named.filter((position) => position !== null), ...others] };
+  return matchWithTests(openHome, datasetId, await tables.cutFacts(datasetId, cut, options), cut, requirement, options);
+}
+
+/**
+ * Matches the columns of a dataset, or of its part `cut`, including the quality tests. It reads cells only if all other conditions are met.
+ * If a column fails a test, another column may take its place. `source` is the position that a part's column has in the dataset.
+ */
+export async function matchWithTests(
+  openHome: LocalHome,
+  datasetId: Hex,
+  known: readonly (KnownColumn & { readonly source?: number })[],
+  cut: CutChoice | null,
+  requirement: Requirement,
+  options: TransferOptions,
+): Promise<Match> {
+  const asked = testsAsked(requirement);
+  const failed = requirement.slots.map(() => new Set<number | null | undefined>());
+  for (;;) {
+    const match = matchOf(requirement, known, (slot, position) => failed[slot]?.has(position) === true);
+    const { verdict } = match;
+    const columns = match.columns.map((position) => known[position ?? -1]?.source ?? position);
+    if (asked.length === 0 || !meetsConditions(match)) return { verdict, columns };
+    // A column that lacks its unit is tested like its copy with the requested unit, which has the same numbers.
+    const lacksUnit = (slot: number) => verdict === 'no-unit' && known[match.columns[slot] ?? -1]?.unit === '';
+    const slots = requirement.slots.map((slot, index) => (slot.kind === 'number' && lacksUnit(index) ? { ...slot, unit: '' } : slot));
+    const results = await (await openHome.tables).evaluateTests(datasetId, { ...requirement, slots }, columns, cut, options);
+    const failing = asked[firstFailed(results) ?? -1];
+    if (failing === undefined) return { verdict, columns };
+    failed[failing.slot]?.add(match.columns[failing.slot]);
+  }
 }

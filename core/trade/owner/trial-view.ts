@@ -11,7 +11,7 @@ import type { DryRunView } from '../operations/requests.ts';
 export function trialView(slots: readonly TriedSlot[], columns: readonly Column[]): DryRunView {
   return {
     holds: isMet(slots, true),
-    slots: slots.map(({ position, fits, doubt, claims }) => ({
+    slots: slots.map(({ position, fits, doubt, claims, tests }) => ({
       column: position,
       fits,
       // Report a doubt only for a column that fits.
@@ -22,6 +22,7 @@ export function trialView(slots: readonly TriedSlot[], columns: readonly Column[
         found: found && clipped(found, 400),
         own: own && { bound: clipped(own.bound, 400), found: clipped(own.found, 400) },
       })),
+      tests: tests.map(({ faults, ...test }) => ({ ...test, faults: [...faults] })),
     })),
     columns: columns.map(tableColumnView),
   };

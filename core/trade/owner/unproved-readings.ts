@@ -1,22 +1,24 @@
 /**
- * A buyer can demand a zero-knowledge proof of every reading, which takes long, but is needed only once for each column. This file
- * estimates that time for an offer that the owner considers. It also lists the datasets whose readings the background jobs are proving.
+ * A buyer can demand a zero-knowledge proof of every reading and of each quality test. That takes long, but is needed only once.
+ * This file estimates that time for an offer that the owner considers. It also lists the datasets whose readings the background jobs are proving.
  */
 
 import { availableParallelism } from 'node:os';
 import type { Hex } from '../../base/bytes.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
-import { tradeTools } from '../../platform/member/home/trade-tools.ts';
 import type { Agenda } from '../../platform/member/work/agenda/agenda.ts';
 import { whileOnline } from '../../platform/member/work/member-context.ts';
-import type { TradeRequest } from '../../platform/rules/market/market.ts';
-import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { provingSeconds } from '../../proofs/conditions/proving-time.ts';
+import { testCheckOf, testsAsked } from '../../proofs/conditions/requirement.ts';
 import { datasets, requireDataset } from '../datasets/datasets.ts';
-import { requirePublishedRequest } from '../market/requests/published-requests.ts';
+import type { ProofChain } from '../datasets/proof-chains.ts';
+import { readingsChains } from '../datasets/tables.ts';
+import { type KnownRequest, requirePublishedRequest } from '../market/requests/published-requests.ts';
 import { isPlainDataset, type ReadyDataset } from '../rules/datasets/dataset-record.ts';
 import { sales } from './offers.ts';
+import { testChains } from './quality-tests.ts';
 
 /** The table of an offer. `datasetId` is null for a part that is not made yet. `positions` are the columns that answer the request. */
 interface Offered {
@@ -27,27 +29,29 @@ interface Offered {
 }
 
 /**
- * Estimates how many seconds this computer needs to prove an offer's readings.
- * While the chain is unreachable, no column counts as already proved.
+ * Estimates how many seconds this computer needs to prove an offer's readings and quality tests.
+ * While the chain is unreachable, nothing counts as already proved.
  */
-export async function provingSecondsFor(
-  openHome: TradingHome,
-  request: TradeRequest,
-  offered: Offered,
-  options: TransferOptions,
-): Promise<number> {
-  if (!request.everyReading) return 0;
+export async function provingSecondsFor(openHome: TradingHome, published: KnownRequest, offered: Offered, watch: Watch): Promise<number> {
+  const { request, requirement } = published;
   const { datasetId, rows, columns, positions } = offered;
-  const dataset = datasetId === null ? undefined : await requireDataset(openHome, datasetId);
-  const commitment = dataset?.state === 'ready' ? await (await openHome.tables).commitment(dataset, options) : undefined;
-  const { trade } = tradeTools(openHome, {}, request.market);
-  let unproved = 0;
-  for (const position of new Set(positions)) {
-    const content = commitment?.columns[position]?.content;
-    const isProved = content !== undefined && (await whileOnline(() => trade.isProved(content), false));
-    if (columns[position]?.kind !== 'text' && !isProved) unproved++;
-  }
+  const readings = request.everyReading ? [...new Set(positions)].filter((position) => columns[position]?.kind !== 'text') : [];
+  const tests = testCheckOf(requirement) === 'proved' ? testsAsked(requirement).length : 0;
+  const dataset = datasetId === null || readings.length + tests === 0 ? undefined : await requireDataset(openHome, datasetId);
+  if (dataset?.state !== 'ready' || dataset.version !== 2)
+    return provingSeconds(rows, { columns: readings.length, tests }, availableParallelism());
+
+  const unproved = {
+    columns: await countUnproved(await readingsChains(openHome, dataset, watch, readings, request.market)),
+    tests: await countUnproved(await testChains(openHome, dataset, published, positions, watch)),
+  };
   return provingSeconds(rows, unproved, availableParallelism());
+}
+
+async function countUnproved(chains: readonly ProofChain[]): Promise<number> {
+  let count = 0;
+  for (const chain of chains) if (!(await whileOnline(chain.isProved, false))) count++;
+  return count;
 }
 
 /** Lists the datasets whose readings a job is proving or will prove. An entry without `positions` covers all columns. */

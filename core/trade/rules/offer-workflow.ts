@@ -38,10 +38,10 @@ export interface SalePorts {
   readonly ciphertextPath: string;
   prove(work: SaleWork): Promise<{ readonly statement: ProvedStatement; readonly words: string }>;
   /**
-   * Proves the readings of the offered columns, and submits the proofs to the chain.
-   * This work is needed only if the request demands a proof of every reading.
+   * Proves the readings and the quality tests of the offered columns, as far as the request demands it, and submits the proofs to the chain.
+   * It throws before it sends anything if a test fails.
    */
-  proveReadings(work: SaleWork): Promise<void>;
+  proveColumns(work: SaleWork): Promise<void>;
   /**
    * Uploads the offer's terms of use to the proxies. `description` is the offer's JSON description, which contains the hash of the terms.
    */
@@ -76,12 +76,12 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
           if (work.state !== 'granted') return undefined;
           // The offer may already exist, if the program crashed right after sending the offer to the chain.
           const existingOffer = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
-            // If the chain is unreachable, compute the proofs of the readings now, because that works offline.
-            if (isAppError(error, 'CHAIN_UNREACHABLE')) await ports.proveReadings(work);
+            // If the chain is unreachable, compute the proofs of the columns now, because that works offline.
+            if (isAppError(error, 'CHAIN_UNREACHABLE')) await ports.proveColumns(work);
             throw error;
           });
           if (existingOffer === null || existingOffer.state === 'unsold') {
-            await ports.proveReadings(work);
+            await ports.proveColumns(work);
             await ports.leaveTerms(work.words);
             const receipts = await collectReceipts(tools, ports, work);
             await ports.leavePreview(work.words);

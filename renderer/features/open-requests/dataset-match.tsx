@@ -11,13 +11,15 @@ import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { columnsAsked } from '../../../core/proofs/conditions/columns-asked.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+import type { PassingPartView } from '../../../core/trade/operations/parts.ts';
 import type { DryRunView, MatchView, RequirementDescriptionView, RequirementView } from '../../../core/trade/operations/requests.ts';
 import { errorViewOf, useCall, useTask } from '../../api/client.ts';
-import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
   EmptyState,
   ErrorPanel,
+  formatCount,
   LinkButton,
   Notice,
   type NoticeProps,
@@ -32,9 +34,10 @@ import {
 } from '../../ui/index.ts';
 import { MisreadUnits } from '../datasets/misread-units.tsx';
 import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
-import { emptyPartDraft, readPart, zoneOfDataset } from '../parts/part-draft.ts';
+import { emptyPartDraft, readPart, typedTime, zoneOfDataset } from '../parts/part-draft.ts';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { Conditions, UntriedConditions } from './dry-run.tsx';
+import { FailedTests } from './failed-tests.tsx';
 import { MakeOffer } from './make-offer.tsx';
 import { lacksOnlyUnits } from './matching.ts';
 
@@ -44,10 +47,10 @@ interface RequestProps {
 }
 
 /**
- * The result of the dry run for the columns that the owner chose or confirmed. It replaces the dataset's automatic verdict in the list.
+ * The result of the dry run for the columns or the part that the owner chose. It replaces the dataset's automatic verdict in the list.
  * Null keeps that verdict.
  */
-type Confirmed = 'meets' | 'lacks-unit' | null;
+type Confirmed = 'meets' | 'as-part' | 'lacks-unit' | null;
 
 /** The number of datasets listed at first. The owner's next step appears below the list, and a longer list would push it off the screen. */
 const SHOWN_AT_FIRST = 3;
@@ -106,9 +109,9 @@ export function DatasetMatch({ datasetId, ...asked }: RequestProps & { readonly 
         />
         {showsAll && <Pager {...pager} />}
       </Section>
-      {match.verdict === 'unchecked' ? (
+      {match.verdict === 'unchecked' || match.verdict === 'unknown-tests' ? (
         <>
-          <RecordFirst key={match.datasetId} match={match} />
+          {match.verdict === 'unchecked' && <RecordFirst key={match.datasetId} match={match} />}
           <UntriedConditions words={asked.words} />
         </>
       ) : (
@@ -165,6 +168,7 @@ function Trial({ match, onConfirmed, ...asked }: TrialProps) {
 function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { readonly dataset: DatasetView }) {
   const t = useTexts('open-requests');
   const localize = useLocalizedText();
+  const language = useLanguage();
   const { requestId } = asked.requirement;
   // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
@@ -178,12 +182,17 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   const refusal = trial.error && errorViewOf(trial.error);
   const noPart = refusal?.code.startsWith('PART_') ? refusal : null;
   const whole = useCall('offer.dryRun', tried, { enabled: noPart !== null });
-  const fits = chosen !== null && trial.data?.holds === true && trial.data.slots.every(({ doubt }) => doubt === null);
+  const holds = trial.data?.holds === true && trial.data.slots.every(({ doubt }) => doubt === null);
+  const fits = holds && chosen !== null;
+  const fitsAsPart = holds && match.verdict === 'fails' && draft !== emptyPartDraft;
   const lacksUnit = chosen !== null && trial.data !== undefined && lacksOnlyUnits(asked.words, trial.data);
   useEffect(() => {
-    onConfirmed(fits ? 'meets' : lacksUnit ? 'lacks-unit' : null);
+    if (fitsAsPart) onConfirmed('as-part');
+    else onConfirmed(fits ? 'meets' : lacksUnit ? 'lacks-unit' : null);
     return () => onConfirmed(null);
-  }, [fits, lacksUnit, onConfirmed]);
+  }, [fits, fitsAsPart, lacksUnit, onConfirmed]);
+  const typed = (ms: number | undefined) => (ms === undefined ? '' : typedTime(ms, zoneOfDataset(dataset), language));
+  const narrow = ({ fromMs, toMs }: CutChoice) => setDraft({ ...draft, from: typed(fromMs), before: typed(toMs) });
   const change = columns.length === asked.words.slots.length && (
     <Button icon={<Scissors />} onPress={() => setChanging(true)}>
       {t('part.change')}
@@ -207,6 +216,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
                 change={change}
                 lacksUnit={lacksUnit}
                 isChanged={draft !== emptyPartDraft}
+                onNarrow={narrow}
                 onConfirm={chosen === null ? () => setChosen(match.columns) : null}
               />
             )}
@@ -251,7 +261,7 @@ function Fails({ reason, change, ...asked }: RequestProps & { readonly reason: s
 interface NextStepProps extends RequestProps {
   readonly match: MatchView;
   readonly dataset: DatasetView;
-  readonly result: DryRunView;
+  readonly result: DryRunView & { readonly passingPart: PassingPartView | null };
   readonly cut: CutChoice;
   /** Whether the owner has changed the part. The verdict in `match` applies only to the unchanged part. */
   readonly isChanged: boolean;
@@ -260,10 +270,13 @@ interface NextStepProps extends RequestProps {
   /** The button that changes the part. */
   readonly change: ReactNode;
   readonly onConfirm: (() => void) | null;
+  /** Shortens the part to the time range of `cut`. */
+  readonly onNarrow: (cut: CutChoice) => void;
 }
 
-function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, onConfirm, ...asked }: NextStepProps) {
+function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, onConfirm, onNarrow, ...asked }: NextStepProps) {
   const t = useTexts('open-requests');
+  const language = useLanguage();
   const localize = useLocalizedText();
   const { verdict } = match;
   const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : localize(doubt))).join(' ');
@@ -285,7 +298,28 @@ function NextStep({ match, dataset, result, cut, isChanged, lacksUnit, change, o
   }
   if (lacksUnit || (verdict === 'no-unit' && result.slots.every(({ column }, slot) => column === match.columns[slot])))
     return <AddUnits {...asked} datasetId={match.datasetId} result={result} />;
-  if (!result.holds) return <Fails {...asked} reason={doubts} change={change} />;
+  if (!result.holds) {
+    const { passingPart } = result;
+    return (
+      <>
+        {passingPart === null ? (
+          <Fails {...asked} reason={doubts} change={change} />
+        ) : (
+          <Step
+            kind="info"
+            title={t('tests.fails')}
+            text={t('tests.part', { count: passingPart.rows, rows: formatCount(passingPart.rows, language) })}
+          >
+            <Button kind="primary" onPress={() => onNarrow(passingPart.cut)}>
+              {t('tests.use-part')}
+            </Button>
+            {change}
+          </Step>
+        )}
+        <FailedTests words={asked.words} dataset={dataset} cut={cut} result={result} />
+      </>
+    );
+  }
   if (doubts !== '' && doubts !== accepted) {
     return (
       <Step kind="warning" title={t('doubt.title')} text={`${doubts} ${t('doubt.text')}`}>

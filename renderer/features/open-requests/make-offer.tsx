@@ -8,6 +8,7 @@ import { ShieldCheck } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { PreviewLevel } from '../../../core/dataset/table/preview-shape.ts';
+import { testCheckOf } from '../../../core/proofs/conditions/requirement.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/trade/operations/parts.ts';
 import type { RequirementView } from '../../../core/trade/operations/requests.ts';
@@ -61,6 +62,7 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   const isOffline = useCall('network.status', {}).data?.connection.state === 'offline';
   const owner = usePerson()(dataset.owner);
   const lacksName = words?.named === true && owner.confirmed === null;
+  const provesTests = words !== null && testCheckOf(words) === 'proved';
   const start = () =>
     make.run({ ...offered, acceptUnits, acceptOverlap, ...(preview && { preview }) }).then(
       (offer) => {
@@ -72,7 +74,9 @@ export function MakeOffer({ requirement: { requestId, terms, words }, dataset, c
   const isBlocked = ({ conflict }: OfferContentsView) =>
     lacksName || result.isPlaceholderData || (conflict === 'unknown' ? !acceptOverlap : conflict !== null);
   const workAhead = ({ isRecorded, provingSeconds }: OfferContentsView) =>
-    provingSeconds > 0 ? t('make.proving', { time: roughDuration(provingSeconds, language) }) : !isRecorded && t('make.records');
+    provingSeconds > 0
+      ? t(provesTests ? 'make.proving-tests' : 'make.proving', { time: roughDuration(provingSeconds, language) })
+      : !isRecorded && t('make.records');
   return (
     <Card title={t('make.title')} actions={!make.running && change}>
       <Query result={result}>

@@ -126,7 +126,7 @@ export async function planFeed(
     ],
     notes: [...columnExamples(columns, known), ...withholdingNotes(between.length > 0, unpromised)],
     proofs: Math.ceil(typicalRows / SEGMENT_CELLS) * proved,
-    proofSeconds: provingSeconds(typicalRows, proved, 1),
+    proofSeconds: provingSeconds(typicalRows, { columns: proved, tests: 0 }, 1),
     becomesPublic: becomesPublic(choice, example !== null && choice.chart !== false, chartLater),
   };
   return { ...shape, promised, view: template ? templatedView(view, layout) : view, typicalRows, example, chartLater };

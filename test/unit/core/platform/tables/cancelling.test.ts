@@ -39,6 +39,8 @@ for (const folder of [tables.ownFiles(datasetId), tables.receivedFiles(offerId)]
 
 const slot = { asks: 'state', kind: 'text', unit: '', claims: [{ fact: 'mostFrequent', atLeast: 'on' }] };
 const requirement = { version: 2, slots: [slot], keywords: [] } as unknown as Requirement;
+const speed = { asks: 'speed', kind: 'number' as const, unit: '', claims: [], tests: [{ test: 'flat' as const, readings: 1 }] };
+const tested = { ...requirement, slots: [speed] };
 const promised = {} as PeriodPromise;
 const sealing = { innerKey: new Uint8Array(32), salt: new Uint8Array(32), origin: '', owner: `0x${'22'.repeat(20)}` } as const;
 const target = { path: join(home, 'export.csv'), format: 'csv', replaces: false } as const;
@@ -49,6 +51,8 @@ test.for<[string, (options: { signal: AbortSignal }) => Promise<unknown>]>([
   ['the facts', (options) => tables.facts(dataset, options)],
   ['the cells of a proof', (options) => tables.cells(datasetId, 1, options)],
   ['the search for colliding texts', (options) => tables.hasTextOfSameNumber(datasetId, requirement, [2], options)],
+  ['the quality tests', (options) => tables.evaluateTests(datasetId, tested, [1], null, options)],
+  ['the dry run of quality tests', (options) => tables.tryTests(datasetId, tested, [1], {}, options)],
   ['the extent', (options) => tables.extent(datasetId, options)],
   ['the plan of a part', (options) => tables.cutPlan(datasetId, {}, options)],
   ['the contents of a part', (options) => tables.cutContents(datasetId, {}, options)],

@@ -22,7 +22,7 @@ beforeEach(() => {
 test.for<[string, string, () => Promise<void>]>([
   ['a note', '.payload-hashes.00.partial', () => writeNote(folder, 'payload-hashes', 'text')],
   ['a description', '.table.json.00.partial', () => writeDescription(folder, 'table.json', '{}')],
-  ['a proof', 'readings/.ab-0-0.json.00.partial', () => tables.keepReadings('0x01', '0xab', 0, 0, {} as never)],
+  ['a proof', 'readings/.ab-0-0.json.00.partial', () => tables.keepReadings('0x01', '0xab', '0', 0, {} as never)],
 ])('writing %s again removes the partial file of an interrupted write', async ([, name, write]) => {
   const leftover = join(folder.path, name);
   writeFileSync(leftover, 'half');

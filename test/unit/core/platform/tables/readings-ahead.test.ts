@@ -33,10 +33,10 @@ function heldProofs() {
   });
   const prover = { prove } as unknown as Prover;
   const open = new TableDatasets(home, loadPoseidon, testKeys);
-  const call = ({ position = 0, key = KEY, tables = open } = {}) => {
+  const call = ({ name = '0', key = KEY, tables = open } = {}) => {
     const controller = new AbortController();
     const onDone = vi.fn();
-    const segments = { datasetId, position, proofs, from: 0, until: SEGMENTS };
+    const segments = { datasetId, circuit: 'readings', name, proofs, from: 0, until: SEGMENTS };
     const outcome = proveSegments({ tables, prover, key }, segments, controller.signal, onDone).then(
       (proved) => proved.map(({ publicSignals }) => publicSignals).join(),
       (error: unknown) => error,
@@ -92,7 +92,7 @@ test('gives all callers the error of a failed proof, and tries again for the nex
 test('shares no proof between columns or proving keys, and finds the stored ones after a restart', async () => {
   const { gate, prove, call } = heldProofs();
   gate.resolve();
-  await Promise.all([call(), call({ position: 1 }), call({ key: `0x${'22'.repeat(32)}` })].map(({ outcome }) => outcome));
+  await Promise.all([call(), call({ name: '1' }), call({ key: `0x${'22'.repeat(32)}` })].map(({ outcome }) => outcome));
   expect(prove).toHaveBeenCalledTimes(3 * SEGMENTS);
   expect(await call({ tables: new TableDatasets(home, loadPoseidon, testKeys) }).outcome).toBe('0,1,2');
   expect(prove).toHaveBeenCalledTimes(3 * SEGMENTS);
