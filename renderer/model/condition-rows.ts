@@ -5,6 +5,7 @@
  */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
+import { type Check, type Checks, claimCheck } from '../../core/proofs/conditions/coverage.ts';
 import { boundOf, testsAsked } from '../../core/proofs/conditions/requirement.ts';
 import type { QualityTest } from '../../core/proofs/quality/tests.ts';
 import type { DryRunView, RequirementDescriptionView } from '../../core/trade/operations/requests.ts';
@@ -92,6 +93,12 @@ export function conditionRows(
   const fewest = shared.map((group) => group.reduce((a, b) => (Number(b.tried?.found) < Number(a.tried?.found) ? b : a)));
   const name = wording.t(numbers.length === requirement.slots.length ? 'row.all' : 'row.numbers');
   return [...rows, { slotIndex: null, slot, name, conditions: conditionsOf(slot, fewest, wording) }];
+}
+
+/** Returns whether a condition is proved before payment or checked on delivery. Returns null while that is not known. */
+export function checkOf(slot: Slot, { claims, test }: Condition, checks: Checks): Check | null {
+  if (test !== undefined) return checks.tests;
+  return claims.every((claim) => claimCheck(slot, claim, checks) === 'proved') ? 'proved' : 'on-delivery';
 }
 
 function isSame(a: Claim, b: Claim): boolean {

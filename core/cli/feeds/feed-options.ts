@@ -156,7 +156,7 @@ function parsePercent(text: string): number {
   throw argumentInvalid(`--coverage takes a percentage above 1 and up to 100, such as 95 or 99.5, not "${text}"`);
 }
 
-function parseGap(text: string): number {
+export function parseGap(text: string): number {
   const seconds = durationArgument(text, '--max-gap');
   if (seconds === 0) throw argumentInvalid('--max-gap must be at least 1s');
   return seconds;

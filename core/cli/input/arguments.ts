@@ -32,7 +32,7 @@ const reasons: Readonly<Partial<Record<TypedProblem, string>>> = {
 };
 
 /** Returns the value that was read, or throws an error that offers the likely spellings. `form` describes what the option takes. */
-function valueOrThrow<Value>(read: Typed<Value>, text: string, option: string, form: string): Value {
+export function valueOrThrow<Value>(read: Typed<Value>, text: string, option: string, form: string): Value {
   if (read.ok) return read.value;
   const reason = reasons[read.problem];
   const spellings = new Intl.ListFormat('en', { type: 'disjunction' }).format(read.suggestions.map((spelling) => `"${spelling}"`));

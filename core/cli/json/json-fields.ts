@@ -66,6 +66,7 @@ import { evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
 import { checkResult, protectionStep, protectionView } from '../../program/operations/protection.ts';
 import { reconciliationView, unpaidView } from '../../program/operations/reconciliation.ts';
+import { testChecks } from '../../proofs/conditions/requirement.ts';
 import { catalogueEntryView, pastRequestView, pastTradesView } from '../../trade/operations/catalogue.ts';
 import { columnView, datasetView, importReport, presetView, watchedFolderView } from '../../trade/operations/datasets.ts';
 import { deletionView, nodeDeletionView } from '../../trade/operations/deletions.ts';
@@ -108,6 +109,7 @@ const expires = seconds.nullable();
 /** The conditions of a request, in the format of its version. */
 const requirement = z.unknown();
 const words = named('requirement', requirement);
+const testCheck = z.enum(testChecks).optional();
 const error = errorView.omit({ data: true });
 
 const service = log('Runs until it is stopped, and prints [its log](operate/monitor.md#logs).');
@@ -696,7 +698,7 @@ const declarations = {
   'offer expire': endedOffer,
   'offer post': version1Step(offer),
 
-  'request publish': object({ requestId, state: text, block, checkOnDelivery: flag }),
+  'request publish': object({ requestId, state: text, block, checkOnDelivery: flag, tests: testCheck }),
   'request continue': object({ requestId, state: text, block }),
   'request list': list(
     { requestId, state: text, requirement, marketClosed: flag.optional() },
@@ -713,14 +715,21 @@ const declarations = {
     {
       ...offer,
       ...optional({ ownerName, buyerName, ...stated, sales: object({ paid: int, atFault: int }).nullable(), checkOnDelivery: flag }),
+      ...pick(statedView, 'tests'),
     },
-    "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer.",
+    "If `columns` is null, the program could not verify the offer's description. Do not buy such an offer. `tests` appears if the request has quality tests. An offer that is `not-promised` or `not-proved` cannot be bought.",
   ),
   'request show': object({ ...request, ...pick(requirementView, 'state', 'mine', 'offers', 'marketClosed'), deposit: wei }),
   'request close': object({ requestId, closed: flag }),
   'request discard': object({ requestId, discarded: flag }),
   'request check': object(
-    { possible: flag, problem: localizedText.nullable(), requirement, samples: list({ file, holds: flag, trial }).optional() },
+    {
+      possible: flag,
+      problem: localizedText.nullable(),
+      requirement,
+      tests: testCheck,
+      samples: list({ file, holds: flag, trial }).optional(),
+    },
     '`--sample` adds `samples`. The exit status is 1 if no data can meet the conditions, or if a sample does not.',
   ),
   'request prices': object({ sales: int, low: textOrNull, median: textOrNull, high: textOrNull }, 'The prices are null if `sales` is 0.'),

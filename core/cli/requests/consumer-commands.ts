@@ -62,6 +62,7 @@ function requirementCommand(): Command {
   onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));
   onRequest('discard', 'delete a request that is not published yet').action(async (id, options) => (await own()).discard(id, options));
   withConditions(homeCommand(requirement, 'check', "check that a request's conditions do not contradict each other; nothing is published"))
+    .option('--check-on-delivery', 'show how the conditions are checked if you publish with this option')
     .option('--sample <files...>', 'also check that each of these files meets the conditions')
     .action(async (options) => (await own()).check(options));
   withConditions(homeCommand(requirement, 'prices', 'show what buyers paid lately for similar requests')).action(async (options) =>
@@ -94,7 +95,19 @@ function withConditions(command: Command): Command {
     .option('--column <name>', 'name of the column')
     .option('--unit <unit>', 'unit of the bounds, such as bar, kWh or °C', '')
     .option('--between <bounds...>', 'lower and upper bound for every value, such as -1 3.5')
-    .option('--mean <bounds...>', 'lower and upper bound for the mean')
+    .option('--mean <bounds...>', 'lower and upper bound for the mean; write "any" for no bound')
+    .option('--median <bounds...>', 'lower and upper bound for the median, such as 60 80, or 60 any')
+    .option('--percentile <values...>', 'a percentile with its lower and upper bound, such as 95 any 100')
+    .option('--max-flat <readings>', 'never flat for more than this many readings')
+    .option('--flat-tolerance <step>', 'with --max-flat: steps up to this size count as flat')
+    .option('--min-deviation <number>', 'smallest allowed standard deviation')
+    .option('--max-deviation <number>', 'largest allowed standard deviation')
+    .option('--max-jumps <values...>', 'a count and a step: 3 20 allows at most 3 jumps of more than 20')
+    .option('--min-in-range <values...>', 'a percentage and two bounds: 99 0 110 asks for at least 99% of the readings from 0 to 110')
+    .option('--min-above <values...>', 'a count and a value: 50 90 asks for at least 50 readings above 90')
+    .option('--min-below <values...>', 'a count and a value: 50 10 asks for at least 50 readings below 10')
+    .option('--max-empty <percent>', 'largest allowed share of empty cells; by default, none may be empty')
+    .option('--max-gap <duration>', 'longest allowed time without a row, such as 10min')
     .option('--min-rows <number>', 'minimum number of rows', '1')
     .option('--time-from <time>', 'earliest allowed date or time of a row, by default in UTC')
     .option('--time-to <time>', 'latest allowed date or time of a row; a date includes that day')

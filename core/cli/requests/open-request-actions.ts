@@ -6,6 +6,9 @@
 
 import { AppError } from '../../base/app-error.ts';
 import { roundedCoins } from '../../base/coins.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { checksOf } from '../../proofs/conditions/coverage.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import type { MatchView, RequirementView } from '../../trade/operations/requests.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32, wholeNumber } from '../input/arguments.ts';
@@ -16,7 +19,7 @@ import { askingOthers } from '../output/partial-results.ts';
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 import { warnIfStale } from '../output/stale-index.ts';
-import { printMisread, requirementLine } from '../trades/trade-text.ts';
+import { describeConditions, printMisread, requirementLine, slotName } from '../trades/trade-text.ts';
 import { printBeforeFirstTrade } from '../trades/trust-text.ts';
 import { describeReadingCheck } from './reading-check-text.ts';
 import { marketClosedNotice } from './request-actions.ts';
@@ -86,7 +89,7 @@ export async function listOpen(options: HomeOptions & { readonly canMeet?: boole
 export async function show(typed: string, options: HomeOptions): Promise<void> {
   await withMember(options, async (call) => {
     const view = await call('requirement.get', { requestId: id32(typed, 'request') });
-    const { state, mine, offers, terms, marketClosed } = view;
+    const { state, mine, offers, terms, words, marketClosed } = view;
     const names = await partyNames(call, [view.publisher], { refresh: true });
     addResult('request show', {
       ...view,
@@ -95,6 +98,9 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
       marketClosed: marketClosed || undefined,
     });
     printRequest(view, names);
+    for (const slot of words?.slots ?? [])
+      for (const condition of describeConditions(slot, checksOf(words as Requirement, terms)))
+        print(`    ${visibleLine(`${slotName(slot)}: ${condition}`)}`);
     print(`  State: ${state}. Offers: ${offers}. Deposit: ${roundedCoins(terms.deposit)} coins. Buyer: ${mine ? 'you' : view.publisher}`);
     if (marketClosed) print(`  ${marketClosedNotice}`);
     await warnIfStale(call);

@@ -9,14 +9,14 @@ import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
-import type { Requirement } from '../../proofs/conditions/requirement.ts';
+import { hasTests, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { trySample } from '../../proofs/conditions/sample-trial.ts';
 import { isMet } from '../../proofs/conditions/trial.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, describeTime, id32 } from '../input/arguments.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, print, printMessage, setExitCode } from '../output/output.ts';
+import { addEntries, addResult, print, printMessage, setExitCode, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { trialFields } from '../trades/trade-fields.ts';
 import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-text.ts';
@@ -39,9 +39,12 @@ export async function publish(options: PublishOptions): Promise<void> {
     const words = await readRequirement(options);
     const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
     const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...parseTerms(options), draft: true });
-    addResult('request publish', { requestId, checkOnDelivery: terms.checkOnDelivery === true });
+    const checkOnDelivery = terms.checkOnDelivery === true;
+    const tests = hasTests(words) ? (await call('requirement.check', { words, checkOnDelivery })).tests : undefined;
+    addResult('request publish', { requestId, checkOnDelivery, tests: tests?.check });
     print(`requirement ${requestId}`);
-    printConditions(words);
+    printConditions(words, { checkOnDelivery, tests: tests?.check ?? null });
+    if (tests?.reason) warn(english(tests.reason));
     printTerms(terms, words);
     if (lacksCoins)
       printMessage(
@@ -110,12 +113,19 @@ export async function list(options: HomeOptions): Promise<void> {
   );
 }
 
+interface CheckOptions {
+  readonly checkOnDelivery?: boolean;
+  readonly sample?: readonly string[];
+}
+
 /** Checks that some data can meet the conditions, and that each sample file does. Publishes nothing. */
-export async function check(options: HomeOptions & ConditionOptions & { readonly sample?: readonly string[] }): Promise<void> {
+export async function check(options: HomeOptions & ConditionOptions & CheckOptions): Promise<void> {
   const words = await readRequirement(options);
-  const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
-  addResult('request check', { possible: problem === null, problem, requirement: words });
-  printConditions(words);
+  const { checkOnDelivery = false } = options;
+  const { problem, tests } = await withMember(options, (call) => call('requirement.check', { words, checkOnDelivery }));
+  addResult('request check', { possible: problem === null, problem, requirement: words, tests: tests?.check });
+  printConditions(words, { checkOnDelivery, tests: tests?.check ?? null });
+  if (tests?.reason) warn(english(tests.reason));
   print(problem === null ? 'Data can meet these conditions. Nothing was published.' : english(problem));
   if (problem !== null) setExitCode(1);
   else if (options.sample !== undefined) await checkSamples(words, options.sample);

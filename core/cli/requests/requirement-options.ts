@@ -7,11 +7,21 @@
 import { DAY_SECONDS } from '../../base/durations.ts';
 import { english } from '../../base/sentence.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
+import type { Checks } from '../../proofs/conditions/coverage.ts';
+import { claimsOf, testsOf } from '../../proofs/conditions/further-conditions.ts';
 import { LARGE_ROWS, provingAsked } from '../../proofs/conditions/proving-time.ts';
-import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../../proofs/conditions/requirement.ts';
-import { numberSlot, timeSlot } from '../../proofs/conditions/simple-slots.ts';
+import {
+  boundOf,
+  type Claim,
+  hasTests,
+  parseRequirement,
+  type Requirement,
+  type RequirementSlot,
+} from '../../proofs/conditions/requirement.ts';
+import { timeSlot } from '../../proofs/conditions/simple-slots.ts';
 import { DAYS_MAX, type TermsView } from '../../trade/operations/requests.ts';
 import { readFirstRequirement } from '../../trade/version-1/index.ts';
+import { parseGap } from '../feeds/feed-options.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import {
   argumentInvalid,
@@ -25,10 +35,11 @@ import {
 } from '../input/arguments.ts';
 import { printMessage, warn, warnIgnored } from '../output/output.ts';
 import { describeConditions, slotName } from '../trades/trade-text.ts';
+import { type FurtherOptions, parseFurtherConditions } from './condition-options.ts';
 import { describeReadingCheck } from './reading-check-text.ts';
 
 /** Options that describe a requirement for one column. */
-export interface ConditionOptions {
+export interface ConditionOptions extends FurtherOptions {
   readonly file?: string;
   readonly title?: string;
   readonly column?: string;
@@ -36,12 +47,12 @@ export interface ConditionOptions {
   readonly scale?: string;
   readonly width?: string;
   readonly between?: readonly string[];
-  readonly mean?: readonly string[];
   readonly minRows: string;
   readonly keyword: readonly string[];
   readonly timeFrom?: string;
   readonly timeTo?: string;
   readonly minDays: string;
+  readonly maxGap?: string;
 }
 
 export interface PublishOptions extends HomeOptions, ConditionOptions {
@@ -68,11 +79,11 @@ export function parseTerms(options: PublishOptions) {
 }
 
 /** Prints the parsed conditions for the user to check, because a published request cannot be changed. */
-export function printConditions({ title, slots, keywords, named }: Requirement): void {
+export function printConditions({ title, slots, keywords, named }: Requirement, checks: Checks): void {
   printMessage(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {
     printMessage(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
-    for (const condition of describeConditions(slot)) printMessage(`    ${condition}`);
+    for (const condition of describeConditions(slot, checks)) printMessage(`    ${condition}`);
   }
   if (keywords.length > 0) printMessage(`  Keywords: ${keywords.join(', ')}`);
   if (named) printMessage('  Only from owners with a confirmed name');
@@ -90,7 +101,7 @@ export function printTerms(
   if (checkOnDelivery) printMessage(describeReadingCheck(true));
   else if (rows >= LARGE_ROWS)
     printMessage(
-      `An owner needs about ${Math.ceil(seconds / 60)} minutes to prove every reading of ${rows} rows.`,
+      `An owner needs about ${Math.ceil(seconds / 60)} minutes to prove every reading${hasTests(requirement) ? ' and every quality test' : ''} of ${rows} rows.`,
       'A request with --check-on-delivery needs no such proofs, and false data is refunded all the same.',
     );
 }
@@ -133,29 +144,36 @@ function withExactTime(claim: Claim): Claim {
 }
 
 async function parseConditions(options: ConditionOptions): Promise<Requirement> {
-  const { column, unit, between, mean, timeFrom, timeTo, minRows, minDays } = options;
+  const { column, unit, between, timeFrom, timeTo, minDays, maxGap } = options;
+  const further = parseFurtherConditions(options);
   if (options.file !== undefined) {
-    const others = { column, unit: unit || undefined, between, mean, 'time-from': timeFrom, 'time-to': timeTo };
+    // A dropped condition would let the buyer pay for data that it does not want. Released scripts may combine --mean with --file.
+    if (maxGap !== undefined || further.some(({ kind }) => kind !== 'mean'))
+      throw argumentInvalid('with --file, all conditions and quality tests must be in the file');
+    const others = { column, unit: unit || undefined, between, mean: options.mean, 'time-from': timeFrom, 'time-to': timeTo };
     for (const [name, value] of Object.entries(others)) warnIgnored(`--${name}`, value, 'the conditions come from --file');
     const content = await jsonFile(options.file, 'a request');
     if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
     return validateRequirement(content);
   }
 
-  if (column === undefined || between?.length !== 2)
-    throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
-  if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
+  if (column === undefined || (between === undefined ? further.length === 0 : between.length !== 2))
+    throw argumentInvalid('a request needs --column NAME and a condition such as --between LOW HIGH, or --file');
   const days = wholeNumber(minDays, '--min-days');
   const from = timeFrom === undefined ? undefined : timeArgument(timeFrom, '--time-from', 'start');
   const to = timeTo === undefined ? undefined : timeArgument(timeTo, '--time-to', 'end');
   if (from && to && from.atMs > to.atMs) throw argumentInvalid('--time-from must not be after --time-to');
-  const time = timeSlot(from?.text, to?.text, days * DAY_SECONDS);
+  const time = timeSlot(from?.text, to?.text, days * DAY_SECONDS, maxGap === undefined ? undefined : parseGap(maxGap));
 
-  const bounds = {
-    between: between.map((bound) => numberArgument(bound, '--between')),
-    mean: mean?.map((bound) => numberArgument(bound, '--mean')),
-  };
-  const number = numberSlot({ name: column, unit, ...bounds }, wholeNumber(minRows, '--min-rows'));
+  const [low, high] = between?.map((bound) => numberArgument(bound, '--between')) ?? [];
+  const rows = wholeNumber(options.minRows, '--min-rows');
+  const claims: Claim[] = [];
+  if (low !== undefined && high !== undefined) claims.push({ fact: 'least', atLeast: low }, { fact: 'greatest', atMost: high });
+  if (options.maxEmpty === undefined) claims.push({ fact: 'empty', atMost: '0' });
+  if (rows > 1) claims.push({ fact: 'values', atLeast: String(rows) });
+  claims.push(...further.flatMap(claimsOf));
+  const tests = further.flatMap(testsOf);
+  const number = { asks: column, kind: 'number', unit, claims, ...(tests.length > 0 && { tests }) };
   return validateRequirement({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
 }
 

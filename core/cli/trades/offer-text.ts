@@ -12,11 +12,18 @@ import type { StatedView } from '../../trade/operations/offers.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { describeClaim } from './trade-text.ts';
 
+const testLines = {
+  proved: 'The quality tests are proved before payment.',
+  promised: 'The owner promises the quality tests. They are checked on delivery, and the buyer is refunded if one fails.',
+  'not-promised': 'This offer cannot be bought, because it does not promise the quality tests. Its owner needs Vouchsafe 0.6.0 or newer.',
+  'not-proved': 'This offer cannot be bought, because the proofs of its quality tests are not recorded.',
+} as const;
+
 /**
  * Returns a line for each offered column, with the request's bounds converted to that column's unit.
- * Warnings and notes about rounding follow.
+ * The state of the quality tests, warnings and notes about rounding follow.
  */
-export function offerLines({ slots }: Requirement, { columns: offered, notes }: StatedView): string[] {
+export function offerLines({ slots }: Requirement, { columns: offered, notes, tests }: StatedView): string[] {
   if (offered === null || notes === null) return [];
   const columns = offered.flatMap(({ title, unit, decimals, rounded }, index) => {
     const slot = slots[index] as RequirementSlot;
@@ -27,6 +34,7 @@ export function offerLines({ slots }: Requirement, { columns: offered, notes }: 
       ...converted.map((claim) => `  ${slot.asks}: ${describeClaim(slot, claim, unit)}`),
     ];
   });
+  if (tests !== undefined) columns.push(testLines[tests]);
   return [...columns, ...doubtLines(notes).map((doubt) => `WARNING  ${doubt}`), ...notes.rounding.map(english)];
 }
 

@@ -13,6 +13,7 @@ import { FIRST_MEASURE, indexOfFact } from '../../dataset/table/facts.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { SaleState } from '../../platform/rules/market/market.ts';
 import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
+import { type Check, type Checks, claimCheck } from '../../proofs/conditions/coverage.ts';
 import { timeOfBound } from '../../proofs/conditions/encoding.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, testsAsked, unitAsked } from '../../proofs/conditions/requirement.ts';
@@ -129,10 +130,15 @@ export function describeClaim(slot: RequirementSlot, claim: Claim, unit = unitAs
   return `${factLabels[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
 }
 
-/** Describes each condition of a requested column: first its claims, and then its quality tests. */
-export function describeConditions(slot: RequirementSlot): string[] {
-  const tests = testsAsked({ slots: [slot] }).map(({ test, unit }) => english(describeTest(test, unit)));
-  return [...slot.claims.map((claim) => describeClaim(slot, claim)), ...tests];
+const checkLabels = { proved: 'proved before payment', 'on-delivery': 'checked on delivery' } as const;
+
+/** Describes each condition of a requested column: first its claims, and then its quality tests. `checks` adds when each is checked. */
+export function describeConditions(slot: RequirementSlot, checks?: Checks): string[] {
+  const labelled = (text: string, check?: Check | null) => (check ? `${text} [${checkLabels[check]}]` : text);
+  return [
+    ...slot.claims.map((claim) => labelled(describeClaim(slot, claim), checks && claimCheck(slot, claim, checks))),
+    ...testsAsked({ slots: [slot] }).map(({ test, unit }) => labelled(english(describeTest(test, unit)), checks?.tests)),
+  ];
 }
 
 /** Names a requested column, with its unit. */
@@ -141,8 +147,9 @@ export function slotName(slot: RequirementSlot): string {
 }
 
 /** Describes a requirement in one line. */
-export function requirementLine({ title, slots, keywords, named }: Requirement): string {
+export function requirementLine({ title, slots, keywords, named, hasUnknownTests }: Requirement): string {
   const lines = slots.map((slot) => `${slotName(slot)}: ${describeConditions(slot).join(', ') || 'any'}`);
+  if (hasUnknownTests) lines.push('quality tests that this version of Vouchsafe cannot read');
   if (named) lines.push('only from owners with a confirmed name');
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
     .map(visibleLine)

@@ -2,14 +2,32 @@
  * Some conditions of a requirement are proved before the buyer pays. The others can be checked only after the data is delivered.
  * This module tells the two kinds apart (docs/spec/proofs.md, "Why it is sound").
  */
-import type { Claim, Requirement, RequirementSlot } from './requirement.ts';
+import { type Claim, type Requirement, type RequirementSlot, testCheckOf, type testChecks } from './requirement.ts';
+
+/** Whether a condition is proved before payment, or checked on delivery. */
+export type Check = (typeof testChecks)[number];
+
+/** How a request wants its conditions to be checked. `tests` is null if it has no quality tests, or if the network has not answered. */
+export interface Checks {
+  readonly checkOnDelivery: boolean;
+  readonly tests: Check | null;
+}
+
+export function checksOf(requirement: Requirement, { checkOnDelivery = false }: { readonly checkOnDelivery?: boolean }): Checks {
+  return { checkOnDelivery, tests: testCheckOf(requirement) };
+}
+
+/** Without proofs of the readings, a proof covers only what the owner has recorded, so every claim is checked on delivery. */
+export function claimCheck(slot: RequirementSlot, claim: Claim, { checkOnDelivery }: Checks): Check {
+  return !checkOnDelivery && isProved(slot, claim) ? 'proved' : 'on-delivery';
+}
 
 /** The column statistics (facts) that a proof establishes exactly, so both lower and upper bounds on them count as proved. */
 const exactlyProvedFacts = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
 /**
- * Splits a requirement into two parts: the conditions that are proved, and the conditions that are checked after delivery.
- * A part that has no conditions is null. The split is correct only for a request that demands a proof of every reading.
+ * Splits the claims of a requirement into two parts: those that are proved, and those that are checked after delivery.
+ * A part that has no claims is null. The split is correct only for a request that demands a proof of every reading.
  */
 export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
   const part = (proved: boolean): Requirement | null => {

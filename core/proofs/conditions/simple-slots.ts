@@ -27,10 +27,16 @@ export function numberSlot(
 }
 
 /** Builds the conditions for the time column. Returns null if there are none. */
-export function timeSlot(from: string | undefined, to: string | undefined, spanSeconds: number): RequirementSlot | null {
+export function timeSlot(
+  from: string | undefined,
+  to: string | undefined,
+  spanSeconds: number,
+  gapSeconds?: number,
+): RequirementSlot | null {
   const claims: Claim[] = [];
   if (from !== undefined) claims.push({ fact: 'earliest', atLeast: from });
   if (to !== undefined) claims.push({ fact: 'latest', atMost: to });
   if (spanSeconds > 0) claims.push({ fact: 'span', atLeast: String(spanSeconds) });
+  if (gapSeconds !== undefined) claims.push({ fact: 'longestGap', atMost: String(gapSeconds) });
   return claims.length === 0 ? null : { asks: 'time', kind: 'time', claims };
 }

@@ -4,6 +4,7 @@
  */
 
 import { useState } from 'react';
+import { checksOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -12,6 +13,7 @@ import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { useShownOwner } from '../names/party.tsx';
+import { ConditionRows } from '../open-requests/conditions.tsx';
 import { PreviewAssurance } from '../previews/offer-preview.tsx';
 import { checkName } from './check-choice.tsx';
 import { Disclosure } from './disclosure.tsx';
@@ -31,7 +33,7 @@ interface BuyProps {
 }
 
 export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
-  const { offerId, owner, price } = offer;
+  const { offerId, owner, price, words } = offer;
   const ofData = useTexts('received');
   const ofOffer = useTexts('catalogue');
   const t = useTexts('my-requests');
@@ -48,7 +50,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
   // The purchase uses this stored hash. So if the owner changes the offer later, the purchase fails.
   const [described, setDescribed] = useState<string>();
   if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
-  const needsReading = Boolean(offer.checkOnDelivery || notes?.isCoarse || notes?.doubts.length);
+  const needsReading = Boolean(offer.checkOnDelivery || stated.data?.tests === 'promised' || notes?.isCoarse || notes?.doubts.length);
   const canBuy = described !== undefined && (hash === undefined || agreed === hash);
   return (
     <DecisionDialog
@@ -68,6 +70,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
         </Notice>
       )}
       <Disclosure title={t('whatIsProved')} isOpen={needsReading}>
+        {words !== null && <ConditionRows words={{ ...words, keywords: [], named: false }} checks={checksOf(words, offer)} />}
         <KeyValueList
           items={[
             { label: ofOffer('provedOn'), value: <ProvedColumns offer={offer} /> },

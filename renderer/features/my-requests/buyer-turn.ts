@@ -1,9 +1,12 @@
 /** Computes an offer's status for its buyer: whether the offer is proved, who acts next, and which actions are available. */
 
 import { isDeleted } from '../../../core/trade/operations/offer-states.ts';
-import type { OfferView } from '../../../core/trade/operations/offers.ts';
+import type { OfferView, StatedView } from '../../../core/trade/operations/offers.ts';
 import { isPast } from '../../../core/trade/rules/deadline.ts';
 import { nextTurn } from '../../../core/trade/rules/turn.ts';
+
+/** An offer with what its owner states, where that is known. */
+export type ComparedOffer = OfferView & { readonly stated?: StatedView | undefined };
 
 /** Everything that a buyer can do with an offer. */
 export type BuyerAction = 'buy' | 'fetch' | 'accept' | 'receive' | 'confirm' | 'refund' | 'notDelivered' | 'acknowledge';
@@ -13,6 +16,8 @@ export type TurnKey =
   | 'queued'
   | 'open'
   | 'openLate'
+  | 'not-promised'
+  | 'not-proved'
   | 'sold'
   | 'refused'
   | 'refusedSealed'
@@ -54,7 +59,7 @@ export function isProved({ chainState }: Pick<OfferView, 'chainState'>): boolean
 }
 
 /** Returns the offer's status and the buyer's actions at the given Unix time. */
-export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
+export function buyerTurn(offer: ComparedOffer, nowSeconds: number): BuyerTurn {
   const { chainState, workState, dueAt, possibleSteps } = offer;
   const can = (step: 'refund' | 'notDelivered' | 'acknowledge'): BuyerAction[] => (possibleSteps.includes(step) ? [step] : []);
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
@@ -100,10 +105,11 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
  * Returns the buyer's status for an open or sold offer.
  * `nextTurn` says which actions the market allows. `workState` says how far the purchase has progressed on this computer.
  */
-function saleTurn({ workState, dueAt, received, sealed }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
+function saleTurn({ workState, dueAt, received, sealed, stated }: ComparedOffer, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
   const now = Math.floor(nowSeconds);
   const { actions } = nextTurn('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
+  if (state === 'open' && (stated?.tests === 'not-promised' || stated?.tests === 'not-proved')) return waiting(stated.tests);
   // Once the buyer has decided to buy, the purchase continues automatically.
   if (actions.includes('buy')) return workState === null || workState === 'fetched' ? myTurn('open', 'buy', []) : waiting('sold');
   if (workState === 'refused') return waiting(sealed ? 'refusedSealed' : 'refused');
@@ -111,10 +117,10 @@ function saleTurn({ workState, dueAt, received, sealed }: OfferView, state: 'ope
 }
 
 /**
- * Each offer has a card on the screen, but only one card gets the primary button. Returns the offer of that card.
- * All open offers for a request have the same price and prove the same conditions. So among open offers, this function picks the oldest.
+ * Each offer has a column on the screen, but only one column gets the primary button. Returns the offer of that column.
+ * All offers that can be bought have the same price and meet the same conditions. So among those, this function picks the oldest.
  */
-export function leadingOffer(offers: readonly OfferView[], soughtId: string | null, nowSeconds: number): OfferView | undefined {
+export function leadingOffer(offers: readonly ComparedOffer[], soughtId: string | null, nowSeconds: number): ComparedOffer | undefined {
   const due = offers.filter((offer) => buyerTurn(offer, nowSeconds).mine);
   return (
     due.find(({ offerId }) => offerId === soughtId) ??

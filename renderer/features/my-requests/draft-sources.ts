@@ -9,12 +9,21 @@ import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { unambiguousSpelling } from '../../../core/dataset/units/spelling.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
+import { conditionOf, type FurtherCondition } from '../../../core/proofs/conditions/further-conditions.ts';
 import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { CatalogueEntryView, ListedView } from '../../../core/trade/operations/catalogue.ts';
 import type { RequirementDescriptionView, TermsView } from '../../../core/trade/operations/requests.ts';
 import { type InspectionView, sampleData } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
-import { type ColumnDraft, emptyDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, readDraft } from './request-draft.ts';
+import {
+  type AddedCondition,
+  type ColumnDraft,
+  emptyDraft,
+  emptyNumberColumn,
+  type NumberColumnDraft,
+  type RequestDraft,
+  readDraft,
+} from './request-draft.ts';
 
 /** The maximum number of columns in the form. A request can have `SLOTS_MAX` columns, but one of them is reserved for the time. */
 const COLUMNS_MAX = SLOTS_MAX - 1;
@@ -54,7 +63,7 @@ export function startFromRequest(
     named: requirement.named ?? false,
     title: requirement.title ?? '',
     minRows: bound(others[0], 'values', 'atLeast') || '1',
-    timeUsed: time !== undefined,
+    timeUsed: time?.claims.some(({ fact }) => fact !== 'longestGap') ?? false,
     from: bound(time, 'earliest', 'atLeast').replace(/T00:00:00Z$/, ''),
     to: bound(time, 'latest', 'atMost').replace(/T23:59:59\.999Z$/, ''),
     minSpanDays: divided(bound(time, 'span', 'atLeast'), DAY_SECONDS, mark),
@@ -62,7 +71,8 @@ export function startFromRequest(
     keywords: requirement.keywords.join(', '),
     price: formatCoins(BigInt(price)).replace('.', mark),
   };
-  return { draft, source: 'request', isWhole: serializeConditions(readDraft(draft, mark).sketch) === serializeConditions(requirement) };
+  const isWhole = !requirement.hasUnknownTests && serializeConditions(readDraft(draft, mark).sketch) === serializeConditions(requirement);
+  return { draft, source: 'request', isWhole };
 }
 
 /**
@@ -137,8 +147,6 @@ function toColumnDraft(slot: Slot, key: number, mark: DecimalMark): ColumnDraft 
       share: divided(bound(slot, 'share', 'atLeast'), 10_000, mark),
     };
   const typed = (fact: string, side: 'atLeast' | 'atMost') => bound(slot, fact, side).replace('.', mark);
-  const meanLow = typed('meanDown', 'atLeast');
-  const meanHigh = typed('meanUp', 'atMost');
   return {
     key,
     type: 'number',
@@ -148,11 +156,30 @@ function toColumnDraft(slot: Slot, key: number, mark: DecimalMark): ColumnDraft 
     unit: misreadUnit(slot) === null ? unambiguousSpelling(slot.unit, name) : unitForPeople(slot.unit),
     low: typed('least', 'atLeast'),
     high: typed('greatest', 'atMost'),
-    meanUsed: meanLow !== '' || meanHigh !== '',
-    meanLow,
-    meanHigh,
     gapsAllowed: bound(slot, 'empty', 'atMost') !== '0',
+    added: addedConditions(slot, mark),
+    copiedTests: slot.tests?.filter((test) => conditionOf(test) === null) ?? [],
   };
+}
+
+function addedConditions(slot: Slot, mark: DecimalMark): AddedCondition[] {
+  const conditions: FurtherCondition[] = [];
+  const mean = { low: bound(slot, 'meanDown', 'atLeast'), high: bound(slot, 'meanUp', 'atMost') };
+  if (mean.low !== '' || mean.high !== '') conditions.push({ kind: 'mean', values: mean });
+  const percent = divided(bound(slot, 'emptyPerMillion', 'atMost'), 10_000, '.');
+  if (percent !== '') conditions.push({ kind: 'empty', values: { percent } });
+  for (const { kind, values } of slot.tests?.flatMap((test) => conditionOf(test) ?? []) ?? []) {
+    // The two bounds of a median or a percentile are two tests, but one condition in the form.
+    const last = conditions.at(-1);
+    const isSameRank = last?.kind === kind && (kind === 'median' || kind === 'percentile') && last.values.percent === values.percent;
+    if (isSameRank && last.values.high === undefined && values.low === undefined)
+      conditions.splice(-1, 1, { kind, values: { ...last.values, high: values.high } });
+    else conditions.push({ kind, values });
+  }
+  return conditions.map(({ kind, values }, key) => {
+    const typed = Object.entries(values).flatMap(([field, value]) => (value ? [[field, value.replace('.', mark)]] : []));
+    return { key, kind, values: Object.fromEntries(typed) };
+  });
 }
 
 /**
@@ -172,7 +199,9 @@ function divided(figure: string, divisor: number, mark: DecimalMark): string {
 function serializeConditions({ slots }: RequirementDescriptionView): string {
   const counts = (claim: Claim) => !(claim.fact === 'values' && 'atLeast' in claim && claim.atLeast === '1');
   return slots
-    .flatMap(({ kind, asks, claims }) => claims.filter(counts).map((claim) => JSON.stringify([kind === 'time' || asks, claim])))
+    .flatMap(({ kind, asks, claims, tests = [] }) =>
+      [...claims.filter(counts), ...tests].map((condition) => JSON.stringify([kind === 'time' || asks, Object.entries(condition).sort()])),
+    )
     .sort()
     .join();
 }

@@ -1,28 +1,34 @@
-/** Shows the offers for a request side by side. All offers prove the same conditions, so the conditions appear only once. */
-import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
-import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
+/** Compares the offers for a request in a table, with one column for each offer, and one row for each condition and each detail. */
+import { Coins } from 'lucide-react';
+import type { CSSProperties, ReactNode } from 'react';
+import { type Check, checksOf } from '../../../core/proofs/conditions/coverage.ts';
+import { testsAsked } from '../../../core/proofs/conditions/requirement.ts';
 import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
-import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
-import { useTexts } from '../../app/texts.ts';
-import { EmptyState, Notice, Stack } from '../../ui/index.ts';
-import { ConditionRows } from '../open-requests/conditions.tsx';
-import { isProved, leadingOffer } from './buyer-turn.ts';
+import type { RequirementDescriptionView, RequirementView } from '../../../core/trade/operations/requests.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { type Condition, type ConditionRow, checkOf, conditionRows } from '../../model/condition-rows.ts';
+import { EmptyState, Notice, Stack, Text } from '../../ui/index.ts';
+import { ConditionState, ConditionText } from '../open-requests/conditions.tsx';
+import { type ComparedOffer, isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
-import styles from './offer-card.module.css';
-import { type ComparedOffer, OfferCard, previewDescriptionHash } from './offer-card.tsx';
+import { OfferHead, OfferStatus } from './offer-column.tsx';
+import styles from './offer-comparison.module.css';
+import { type ComparisonRow, useFactRows } from './offer-facts.tsx';
 
 interface ComparisonProps {
   readonly offers: readonly ComparedOffer[];
-  readonly words: RequirementDescriptionView | null;
+  readonly requirement: RequirementView;
   /** The offer to scroll to, if the user followed a link to it. */
   readonly offerId: string | null;
   readonly isOpen: boolean;
 }
 
-export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonProps) {
+export function OfferComparison({ offers, requirement, offerId, isOpen }: ComparisonProps) {
   const t = useTexts('my-requests');
   const ofData = useTexts('received');
   const now = useNowSeconds();
+  const conditions = useConditionRows(requirement);
+  const facts = useFactRows(offers);
   if (offers.length === 0)
     return (
       <EmptyState
@@ -32,39 +38,85 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
       />
     );
   const leading = leadingOffer(offers, offerId, now);
-  const coverage = words && coverageOf(words);
-  const isOnDelivery = offers.some(({ checkOnDelivery }) => checkOnDelivery);
-  const comparesPreviews = offers.some((offer) => previewDescriptionHash(offer) !== undefined);
-  const isDoubtful = offers.some(({ answer }) =>
-    words?.slots.some((slot, index) => answer?.[index] && unitDoubt(slot, answer[index]) !== null),
-  );
-  const hasProof = offers.some(isProved) && !isDoubtful;
+  const isDoubtful = offers.some((offer) => requirement.words?.slots.some((_, slotIndex) => hasDoubt(offer, slotIndex)));
+  const status: ComparisonRow = { name: t('columnState'), cell: (offer) => <OfferStatus offer={offer} /> };
   return (
     <Stack gap={3}>
       {isDoubtful && <Notice kind="warning">{ofData('doubtfulOffer')}</Notice>}
-      {coverage?.proved && hasProof && (
-        <p className={styles.meets}>
-          <BadgeCheck aria-hidden />
-          {t(isOnDelivery ? 'provedOfRecord' : 'proved')}
-        </p>
-      )}
-      {words !== null && <ConditionRows words={words} isProved={hasProof} />}
-      <p className={styles.unproved}>
-        <PackageSearch aria-hidden />
-        {isOnDelivery && `${t('check.delivery.offer')} `}
-        {coverage?.afterDelivery && hasProof && t('afterDelivery')} {t('notProved')}
-      </p>
-      <div className={comparesPreviews ? styles.previewed : styles.offers}>
-        {offers.map((offer) => (
-          <OfferCard
-            key={offer.offerId}
-            offer={offer}
-            isPrimary={offer === leading}
-            isSought={offer.offerId === offerId}
-            comparesPreviews={comparesPreviews}
-          />
-        ))}
-      </div>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll the table */}
+      <section className={styles.frame} aria-label={t('columnOffers')} tabIndex={0} data-scrolls>
+        <table className={styles.table} style={{ '--offers': offers.length } as CSSProperties}>
+          <thead>
+            <tr>
+              <td>
+                <Text strong>{t('offerCount', { count: offers.length })}</Text>
+              </td>
+              {offers.map((offer) => (
+                <OfferHead
+                  key={offer.offerId}
+                  offer={offer}
+                  isPrimary={offer === leading}
+                  isSought={offer.offerId === (offerId ?? leading?.offerId)}
+                />
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {[...[status, ...conditions, ...facts].entries()].map(([index, { name, cell }]) => (
+              <tr key={index}>
+                <th scope="row">{name}</th>
+                {offers.map((offer) => (
+                  <td key={offer.offerId}>{cell(offer)}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </section>
+      <Text tone="quiet">{t('afterDelivery')}</Text>
     </Stack>
   );
+}
+
+function useConditionRows({ words, terms }: RequirementView): ComparisonRow[] {
+  const t = useTexts('open-requests');
+  const language = useLanguage();
+  if (words === null) return [];
+  const checks = checksOf(words, terms);
+  return conditionRows(words, (key, values) => t(key, values ?? {}), language).flatMap((row) =>
+    row.conditions.map((condition) => ({
+      name: (
+        <>
+          <Text strong>{row.name}</Text>
+          <ConditionText condition={condition} />
+        </>
+      ),
+      cell: (offer): ReactNode => <ConditionState state={stateOf(offer, words, row, condition, checkOf(row.slot, condition, checks))} />,
+    })),
+  );
+}
+
+/** Returns what one offer shows about one condition. `check` says how the request wants the condition to be checked. */
+function stateOf(
+  offer: ComparedOffer,
+  words: RequirementDescriptionView,
+  { slotIndex }: ConditionRow,
+  { test }: Condition,
+  check: Check | null,
+) {
+  if (!isProved(offer)) return offer.chainState === 'none' ? 'unknown' : 'unproved';
+  if (test !== undefined) {
+    const promise = offer.stated?.tests;
+    if (testsAsked(words)[offer.failedTest ?? -1]?.test === test) return 'failed';
+    if (promise === undefined) return 'unknown';
+    if (promise === 'not-promised' || promise === 'not-proved') return promise;
+  }
+  if (slotIndex !== null && hasDoubt(offer, slotIndex)) return 'doubted';
+  return check ?? 'unknown';
+}
+
+function hasDoubt({ words, answer }: ComparedOffer, slotIndex: number): boolean {
+  const slot = words?.slots[slotIndex];
+  const column = answer?.[slotIndex];
+  return slot !== undefined && column !== undefined && unitDoubt(slot, column) !== null;
 }

@@ -1,46 +1,88 @@
-/** Shows the details that help a buyer compare offers. Each detail is a row, and the rows of neighbouring offer cards line up. */
-import type { OfferView } from '../../../core/trade/operations/offers.ts';
-import { useCall } from '../../api/client.ts';
+/** The rows below the conditions in the table of offers: the preview, what the owner states, and the owner's record. */
+import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Count } from '../../ui/index.ts';
+import { Copyable, Count, Row, Text } from '../../ui/index.ts';
 import { Period } from '../catalogue/listing-facts.tsx';
 import { PastTrades } from '../catalogue/past-trades.tsx';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
-import styles from './offer-card.module.css';
+import { OfferChart } from '../previews/offer-preview.tsx';
+import { KeyTradeNotice } from '../protection/key-trade-notice.tsx';
+import { ProtectionButton } from '../protection/protection-button.tsx';
+import type { ComparedOffer } from './buyer-turn.ts';
+import { Disclosure } from './disclosure.tsx';
 import { Doubts, LocalizedLines, Outliers, ProvedColumns } from './offer-notes.tsx';
 
-export function OfferFacts({ offer }: { readonly offer: OfferView }) {
+export interface ComparisonRow {
+  readonly name: ReactNode;
+  readonly cell: (offer: ComparedOffer) => ReactNode;
+}
+
+export function useFactRows(offers: readonly ComparedOffer[]): ComparisonRow[] {
   const t = useTexts('catalogue');
-  const ofData = useTexts('received');
-  const { data, isError } = useCall('market.stated', { offerId: offer.offerId });
-  const absent = data !== undefined ? t(data.sealed ? 'inSeal' : 'notStated') : isError ? t('unknown') : '…';
-  const facts = [
-    { label: t('period'), value: data?.extent ? <Period period={data.extent.period} /> : absent },
-    { label: t('rows'), value: data?.extent ? <Count value={data.extent.rows} /> : absent },
-    { label: t('terms.title'), value: data ? <TermsName terms={data.terms} /> : absent },
-    { label: t('past.title'), value: <PastTrades owner={offer.owner} /> },
-    {
-      label: t('provedOn'),
-      value: (
-        <>
-          <ProvedColumns offer={offer} isBrief={data?.notes?.isCoarse === false} />
-          <Doubts doubts={data?.notes?.doubts ?? []} />
-          <Outliers notes={data?.notes?.outliers ?? []} />
-        </>
-      ),
+  const ofRequest = useTexts('my-requests');
+  const ofPreview = useTexts('previews');
+  const absent = ({ stated }: ComparedOffer) => {
+    if (stated?.sealed) return t('inSeal');
+    return t(stated !== undefined && stated.described === undefined ? 'unknown' : 'notStated');
+  };
+  const preview: ComparisonRow = {
+    name: ofPreview('title'),
+    cell: (offer) => {
+      const described = previewDescriptionHash(offer);
+      return described === undefined ? <Text tone="quiet">{ofPreview('none')}</Text> : <OfferChart offer={offer} described={described} />;
     },
-    { label: ofData('rounding'), value: data?.notes ? data.notes.isCoarse && <LocalizedLines lines={data.notes.rounding} /> : absent },
+  };
+  return [
+    ...(offers.some((offer) => previewDescriptionHash(offer) !== undefined) ? [preview] : []),
+    {
+      name: ofRequest('stated.period'),
+      cell: (offer) => (offer.stated?.extent ? <Period period={offer.stated.extent.period} /> : absent(offer)),
+    },
+    {
+      name: ofRequest('stated.rows'),
+      cell: (offer) => (offer.stated?.extent ? <Count value={offer.stated.extent.rows} /> : absent(offer)),
+    },
+    { name: t('provedOn'), cell: (offer) => <OfferedColumns offer={offer} /> },
+    { name: t('terms.title'), cell: (offer) => (offer.stated?.described ? <TermsName terms={offer.stated.terms} /> : absent(offer)) },
+    { name: t('past.title'), cell: ({ owner }) => <PastTrades owner={owner} /> },
+    { name: ofRequest('offerId'), cell: (offer) => <Details offer={offer} /> },
   ];
+}
+
+/**
+ * Returns the hash of the offer's description, which is needed to show the preview of its data.
+ * Returns undefined if the offer has no preview, or is neither open nor sold.
+ */
+function previewDescriptionHash({ stated, chainState }: ComparedOffer): string | undefined {
+  return stated?.preview !== undefined && (chainState === 'open' || chainState === 'sold') ? stated.described : undefined;
+}
+
+function OfferedColumns({ offer }: { readonly offer: ComparedOffer }) {
+  const notes = offer.stated?.notes;
   return (
-    <dl className={styles.facts}>
-      {facts
-        .filter(({ value }) => value !== false)
-        .map(({ label, value }) => (
-          <div key={label}>
-            <dt>{label}</dt>
-            <dd>{value}</dd>
-          </div>
-        ))}
-    </dl>
+    <>
+      <ProvedColumns offer={offer} isBrief={notes?.isCoarse === false} />
+      {notes?.isCoarse && <LocalizedLines lines={notes.rounding} />}
+      <Doubts doubts={notes?.doubts ?? []} />
+      <Outliers notes={notes?.outliers ?? []} />
+    </>
+  );
+}
+
+function Details({ offer }: { readonly offer: ComparedOffer }) {
+  const t = useTexts('my-requests');
+  const notes = offer.stated?.notes;
+  return (
+    <Disclosure title={t('details')}>
+      {notes?.isCoarse === false && <LocalizedLines lines={notes.rounding} />}
+      {(['offerId', 'datasetId'] as const).map((name) => (
+        <Row key={name} wrap>
+          <Text tone="quiet">{t(name)}</Text>
+          <Copyable text={offer[name]} label={t(name)} />
+        </Row>
+      ))}
+      <KeyTradeNotice trade={offer} />
+      <ProtectionButton trade={{ offerId: offer.offerId, side: 'consumer' }} size="small" />
+    </Disclosure>
   );
 }

@@ -35,7 +35,7 @@ export function ProvedColumns({ offer, isBrief = false }: { readonly offer: Offe
       <div key={key}>
         <Text>{isBrief && rounded ? name : precision(name, decimalText(1n, decimals), rounded)}</Text>
         {claims.length > 0 && (
-          <Text size="small">{conditions({ version: 2, slots: [{ ...slot, asks: title, unit, claims }], keywords: [] })}</Text>
+          <Text size="small">{conditions({ version: 2, slots: [{ kind: 'number', asks: title, unit, claims }], keywords: [] })}</Text>
         )}
       </div>
     );

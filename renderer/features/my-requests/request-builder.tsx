@@ -3,7 +3,8 @@
  * While the buyer types, it previews the conditions, checks that they can be met, and shows the cost. Publishing needs a confirmation.
  */
 import { type ReactNode, useState } from 'react';
-import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
+import type { Checks } from '../../../core/proofs/conditions/coverage.ts';
+import { hasTests, TITLE_LENGTH_MAX, testsAsked } from '../../../core/proofs/conditions/requirement.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
 import type { FileView } from '../../../electron/views.ts';
@@ -31,13 +32,12 @@ import {
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { ConditionRows } from '../open-requests/conditions.tsx';
-import { checkName } from './check-choice.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import { Disclosure } from './disclosure.tsx';
 import type { Start } from './draft-sources.ts';
 import styles from './request-builder.module.css';
-import { type DraftReading, emptyDraft, type PublishRequest, type RequestDraft, readDraft } from './request-draft.ts';
-import { Columns, MoreOptions, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
+import { type DraftReading, emptyDraft, type ProblemAt, type PublishRequest, type RequestDraft, readDraft } from './request-draft.ts';
+import { Columns, MoreOptions, Price, RowsAndTime } from './request-fields.tsx';
 import { SampleFiles } from './sample-files.tsx';
 import { SimilarPrices } from './similar-prices.tsx';
 import { StartFrom } from './start-from.tsx';
@@ -62,12 +62,14 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const [wasTried, setTried] = useState(false);
   const [isAsking, setAsking] = useState(false);
   const reading = readDraft(draft, mark);
-  const verdict = useFeasibilityCheck(reading.words);
+  const verdict = useFeasibilityCheck(reading.words, draft.checkOnDelivery);
+  const { checks, reason } = useChecks(draft);
+  const unprovable = reason !== null && hasTests(reading.sketch) && <Notice kind="warning">{localize(reason)}</Notice>;
   const publication = usePublication();
   // Empty fields are marked as invalid only after the user has tried to publish.
   const problemAt: ProblemAt = (path) => {
     const problem = reading.problems.get(path);
-    if (problem === undefined || (problem === 'empty' && !wasTried)) return null;
+    if (problem === undefined || ((problem === 'empty' || problem === 'noBound') && !wasTried)) return null;
     const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(
       (reading.suggestions.get(path) ?? []).map((text) => t('quoted', { text })),
     );
@@ -87,7 +89,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
         maxLength={TITLE_LENGTH_MAX}
         placeholder={t('requestTitleExample')}
       />
-      <Columns draft={draft} problemAt={problemAt} onChange={setDraft} />
+      <Columns draft={draft} checks={checks} problemAt={problemAt} onChange={setDraft} />
       <RowsAndTime draft={draft} problemAt={problemAt} onChange={change} />
     </Stack>
   );
@@ -101,12 +103,12 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       <div className={styles.columns}>
         <Stack gap={6}>
           {!isGuided && <StartFrom start={start} onStart={begin} />}
-          {/* The preview stays in view only if the request has one column. A longer preview would cover the fields. */}
-          <div className={draft.columns.length === 1 ? styles.preview : undefined}>
+          {/* The preview stays in view only for one column with few conditions. A longer preview would cover the fields. */}
+          <div className={draft.columns.length === 1 && testsAsked(reading.sketch).length < 2 ? styles.preview : undefined}>
             <Text size="small" tone="quiet">
               {t('sketch')}
             </Text>
-            <ConditionRows words={reading.sketch} />
+            <ConditionRows words={reading.sketch} checks={checks} />
           </div>
           {isGuided ? (
             <Disclosure title={t('changeConditions')} isOpen={wasTried && reading.words === null}>
@@ -129,6 +131,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           <div aria-live="polite">
             {verdict.problem !== null && <Notice kind="danger">{localize(verdict.problem)}</Notice>}
             {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
+            {verdict.problem === null && unprovable}
           </div>
           <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish}>
             <Price draft={draft} problemAt={problemAt} onChange={change} />
@@ -136,25 +139,44 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
         </aside>
       </div>
       {isAsking && reading.request !== null && (
-        <PublishDialog request={reading.request} onClose={() => setAsking(false)} onPublish={publication.begin} />
+        <PublishDialog request={reading.request} checks={checks} onClose={() => setAsking(false)} onPublish={publication.begin}>
+          {unprovable}
+        </PublishDialog>
       )}
     </Page>
   );
 }
 
 /** Asks the backend whether any data could meet the conditions. The hook waits for a pause in the user's typing before it asks. */
-function useFeasibilityCheck(requirement: RequirementDescriptionView | null): {
+function useFeasibilityCheck(
+  requirement: RequirementDescriptionView | null,
+  checkOnDelivery: boolean,
+): {
   problem: LocalizedText | null;
   error: Error | null;
   checked: RequirementDescriptionView | null;
 } {
   const isSettled = JSON.stringify(useSettled(requirement)) === JSON.stringify(requirement) && requirement !== null;
-  const check = useCall('requirement.check', { words: requirement ?? emptyRequirement }, { enabled: isSettled });
+  const check = useCall('requirement.check', { words: requirement ?? anyTest, checkOnDelivery }, { enabled: isSettled });
   if (!isSettled) return { problem: null, error: null, checked: null };
   return { problem: check.data?.problem ?? null, error: check.error, checked: check.data?.problem === null ? requirement : null };
 }
 
-const emptyRequirement: RequirementDescriptionView = { version: 2, slots: [{ asks: '', kind: 'text', claims: [] }], keywords: [] };
+/**
+ * Asks the backend how quality tests would be checked, and why the network cannot prove them, if that is so.
+ * The answer is the same for all tests. The hook therefore asks about a fixed test, and a condition has its label before it is filled in.
+ */
+function useChecks({ columns, checkOnDelivery }: RequestDraft): { checks: Checks; reason: LocalizedText | null } {
+  const enabled = columns.some((column) => column.type === 'number' && column.added.length + column.copiedTests.length > 0);
+  const tests = useCall('requirement.check', { words: anyTest, checkOnDelivery }, { enabled }).data?.tests;
+  return { checks: { checkOnDelivery, tests: tests?.check ?? null }, reason: tests?.reason ?? null };
+}
+
+const anyTest: RequirementDescriptionView = {
+  version: 2,
+  slots: [{ asks: '', kind: 'number', unit: '', claims: [], tests: [{ test: 'flat', readings: 1 }] }],
+  keywords: [],
+};
 
 function usePublication() {
   const t = useTexts('my-requests');
@@ -229,10 +251,14 @@ function Cost({
 
 function PublishDialog({
   request,
+  checks,
   onClose,
   onPublish,
+  children,
 }: {
   readonly request: PublishRequest;
+  readonly checks: Checks;
+  readonly children: ReactNode;
   readonly onClose: () => void;
   readonly onPublish: (request: PublishRequest) => void;
 }) {
@@ -240,9 +266,9 @@ function PublishDialog({
   const priceText = usePriceText();
   return (
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
-      <ConditionRows words={request.words} />
+      <ConditionRows words={request.words} checks={checks} />
+      {children}
       <p>{t('askText', { price: priceText(request.price) })}</p>
-      <p>{t(`check.${checkName(request)}.says`)}</p>
       <p>{t('askPublic')}</p>
     </ConfirmDialog>
   );

@@ -2,6 +2,7 @@
 
 import { Copy, Trash2, Undo2 } from 'lucide-react';
 import { useState } from 'react';
+import { checksOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { RequirementView } from '../../../core/trade/operations/requests.ts';
 import { isPast } from '../../../core/trade/rules/deadline.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
@@ -83,6 +84,7 @@ function Loaded({
       title={titleOf(words)}
       badge={<StateBadge state={isQueued ? 'queued' : state} />}
       onClose={onClose}
+      wide={requirement.offers > 0}
       actions={
         <>
           {isOver && state === 'open' && BigInt(escrow) > 0n && <Reclaim requirement={requirement} />}
@@ -104,7 +106,7 @@ function Loaded({
           </Notice>
         )}
         {words === null && <Notice kind="warning">{t('wordsMisleading')}</Notice>}
-        {words !== null && isDraft && <ConditionRows words={words} />}
+        {words !== null && isDraft && <ConditionRows words={words} checks={checksOf(words, requirement.terms)} />}
         {!isOver && <MisreadRequest words={words} />}
         {isQueued ? <QueuedNotice subject={requirement.requestId} error={obstacle} /> : <Obstacle error={obstacle} />}
         {isDraft && !isQueued && <Draft requirement={requirement} onDiscarded={onClose} />}
@@ -207,7 +209,7 @@ function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement:
 }
 
 function Offers({
-  requirement: { requestId, words },
+  requirement,
   offerId,
   isOpen,
 }: {
@@ -215,16 +217,17 @@ function Offers({
   readonly offerId: string | null;
   readonly isOpen: boolean;
 }) {
+  const { requestId, words, terms } = requirement;
   const offers = useCall('requirement.offers', { requestId });
   return (
     <>
-      {words !== null && !offers.data?.length && <ConditionRows words={words} />}
-      <Query result={offers}>{(all) => <OfferComparison offers={all} words={words} offerId={offerId} isOpen={isOpen} />}</Query>
+      {words !== null && !offers.data?.length && <ConditionRows words={words} checks={checksOf(words, terms)} />}
+      <Query result={offers}>{(all) => <OfferComparison offers={all} requirement={requirement} offerId={offerId} isOpen={isOpen} />}</Query>
     </>
   );
 }
 
-function Terms({ requirement: { terms, escrow } }: { readonly requirement: RequirementView }) {
+function Terms({ requirement: { terms, escrow, words } }: { readonly requirement: RequirementView }) {
   const t = useTexts('my-requests');
   return (
     <Disclosure title={t('priceTitle')} isOpen={terms.exclusiveUntil > 0}>
@@ -247,6 +250,8 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
           ...(terms.checkOnDelivery === undefined
             ? []
             : [{ label: t('check'), value: t(`check.${checkName(terms)}`), help: t(`check.${checkName(terms)}.says`) }]),
+          ...(words?.named ? [{ label: t('named.title'), value: t('named') }] : []),
+          ...(words?.keywords.length ? [{ label: t('keywords'), value: words.keywords.join(', ') }] : []),
           ...(escrow === '0' ? [] : [{ label: t('escrow'), value: <Amount wei={escrow} at="now" />, help: t('escrowHelp') }]),
         ]}
       />

@@ -6,13 +6,25 @@
 
 import { requestDefaults } from '../../../core/base/defaults.ts';
 import { DAY_SECONDS } from '../../../core/base/durations.ts';
-import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
+import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { readCoins, readCount, readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import type { Typed } from '../../../core/dataset/typed/typed.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
+import {
+  boundsProblem,
+  type ConditionField,
+  claimsOf,
+  conditionFields,
+  type FurtherCondition,
+  isTestKind,
+  optionalFields,
+  readField,
+  testsOf,
+} from '../../../core/proofs/conditions/further-conditions.ts';
 import { exactDecimal, formatRounded } from '../../../core/proofs/conditions/in-unit.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/requirement.ts';
+import { type QualityTest, TESTS_MAX } from '../../../core/proofs/quality/tests.ts';
 import { titleLengthMax, unitLengthMax } from '../../../core/trade/operations/datasets.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { publicationLimits } from '../../../core/trade/operations/requests.ts';
@@ -25,6 +37,11 @@ const TEXT_LENGTH_MAX = 1024;
 /** The form shows a preview of the request. In that preview, this placeholder stands for a missing or invalid value. */
 const MISSING = '…';
 
+/** A condition from the menu, with its values as they were typed. */
+export interface AddedCondition extends FurtherCondition {
+  readonly key: number;
+}
+
 export interface NumberColumnDraft {
   readonly key: number;
   readonly type: 'number';
@@ -32,11 +49,11 @@ export interface NumberColumnDraft {
   readonly unit: string;
   readonly low: string;
   readonly high: string;
-  readonly meanUsed: boolean;
-  readonly meanLow: string;
-  readonly meanHigh: string;
-  /** Whether rows may lack a value. */
+  /** Whether rows may lack a value. An added limit for empty cells takes its place. */
   readonly gapsAllowed: boolean;
+  readonly added: readonly AddedCondition[];
+  /** The quality tests of a copied request for which the menu has no entry. They can be removed, but not changed. */
+  readonly copiedTests: readonly QualityTest[];
 }
 export interface TextColumnDraft {
   readonly key: number;
@@ -84,7 +101,13 @@ export type DraftProblem =
   | 'nonexistent'
   | 'tooManyKeywords'
   | 'range'
-  | 'share';
+  | 'share'
+  | 'percent'
+  | 'noBound'
+  | 'tooManyTests';
+
+/** Returns the validation message for a field path such as `columns.0.low`, or null. */
+export type ProblemAt = (path: string) => string | null;
 
 export type PublishRequest = RequestOf<'requirement.publish'>;
 
@@ -111,10 +134,9 @@ export function emptyNumberColumn(key: number): NumberColumnDraft {
     unit: '',
     low: '',
     high: '',
-    meanUsed: false,
-    meanLow: '',
-    meanHigh: '',
     gapsAllowed: false,
+    added: [],
+    copiedTests: [],
   };
 }
 
@@ -202,6 +224,7 @@ function readRequirement(draft: RequestDraft, mark: DecimalMark, report: ReportP
   const minRows = valueOrReport(readCount(draft.minRows, mark, ROWS_MAX), 'minRows', 'whole', report);
   const rows: Claim[] = minRows === null || minRows === 1 ? [] : [{ fact: 'values', atLeast: String(minRows) }];
   const known = new Set<string>();
+  let testCount = draft.columns.flatMap((column) => (column.type === 'number' ? column.copiedTests : [])).length;
   const slots = draft.columns.map((column, index): Slot => {
     const path = `columns.${index}`;
     const name = column.name.trim().normalize('NFC');
@@ -211,9 +234,20 @@ function readRequirement(draft: RequestDraft, mark: DecimalMark, report: ReportP
     if (column.type === 'text') return { asks, kind: 'text', claims: [...readText(column, path, mark, report), ...rows] };
     const { unit, choices } = askedUnit(name, column.unit);
     report(`${path}.unit`, unit.length > unitLengthMax ? 'tooLong' : choices.length > 0 ? 'ambiguous' : undefined);
-    return { asks, kind: 'number', unit, claims: [...readNumbers(column, path, mark, report), ...rows] };
+    const added = column.added.flatMap((typed, position) => {
+      const condition = readAdded(typed, `${path}.added.${position}`, mark, report);
+      if (condition === null) return [];
+      testCount += testsOf(condition).length;
+      const firstField = `${path}.added.${position}.${conditionFields[typed.kind][0]}`;
+      report(firstField, testCount > TESTS_MAX && isTestKind(typed.kind) ? 'tooManyTests' : undefined);
+      return condition;
+    });
+    const claims = [...readRange(column, path, mark, report), ...added.flatMap(claimsOf)];
+    if (!column.gapsAllowed && !limitsEmptyCells(column)) claims.push({ fact: 'empty', atMost: '0' });
+    const tests = [...added.flatMap(testsOf), ...column.copiedTests];
+    return { asks, kind: 'number', unit, claims: [...claims, ...rows], ...(tests.length > 0 && { tests }) };
   });
-  const times = draft.timeUsed ? readPeriod(draft, mark, report) : [];
+  const times = readTimes(draft, mark, report);
   const keywords = keywordsOf(draft.keywords);
   const isLong = keywords.some((keyword) => keyword.length > KEYWORD_LENGTH_MAX);
   report('keywords', keywords.length > KEYWORDS_MAX ? 'tooManyKeywords' : isLong ? 'tooLong' : undefined);
@@ -227,29 +261,47 @@ function readRequirement(draft: RequestDraft, mark: DecimalMark, report: ReportP
   };
 }
 
-/**
- * Parses the conditions of a numeric column.
- * Each bound is optional. But if `meanUsed` is true, the mean needs at least one bound.
- */
-function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, report: ReportProblem): Claim[] {
+/** Parses the bounds for every value of a number column. Each bound is optional. */
+function readRange(column: NumberColumnDraft, path: string, mark: DecimalMark, report: ReportProblem): Claim[] {
+  const [low, high] = (['low', 'high'] as const).map((field) => {
+    if (column[field].trim() === '') return undefined;
+    return valueOrReport(readNumber(column[field], mark), `${path}.${field}`, 'notNumber', report) ?? MISSING;
+  });
+  if (boundsProblem({ kind: 'inRange', values: { low, high } }) === 'order') report(`${path}.high`, 'order');
   const claims: Claim[] = [];
-  const range = (low: 'low' | 'meanLow', high: 'high' | 'meanHigh', lower: string, upper: string): void => {
-    const isOpen = low === 'meanLow' && column[low].trim() === '' && column[high].trim() === '';
-    const bound = (field: typeof low | typeof high): string | null => {
-      if (!isOpen && column[field].trim() === '') return null;
-      return valueOrReport(readNumber(column[field], mark), `${path}.${field}`, 'notNumber', report) ?? MISSING;
-    };
-    const least = bound(low);
-    const most = bound(high);
-    if (least !== null) claims.push({ fact: lower, atLeast: least });
-    if (most !== null) claims.push({ fact: upper, atMost: most });
-    const [from, to] = [least, most].map((text) => (text === null ? null : parseDecimal(text, '.')));
-    if (from && to && compareDecimals(from, to) > 0) report(`${path}.${high}`, 'order');
-  };
-  range('low', 'high', 'least', 'greatest');
-  if (column.meanUsed) range('meanLow', 'meanHigh', 'meanDown', 'meanUp');
-  if (!column.gapsAllowed) claims.push({ fact: 'empty', atMost: '0' });
+  if (low !== undefined) claims.push({ fact: 'least', atLeast: low });
+  if (high !== undefined) claims.push({ fact: 'greatest', atMost: high });
   return claims;
+}
+
+/** Parses a condition from the menu. Returns null if one of its fields is missing or invalid. */
+function readAdded(
+  { kind, values: typed }: AddedCondition,
+  path: string,
+  mark: DecimalMark,
+  report: ReportProblem,
+): FurtherCondition | null {
+  const values: Partial<Record<ConditionField, string>> = {};
+  let isValid = true;
+  for (const field of conditionFields[kind]) {
+    const text = typed[field] ?? '';
+    if (text.trim() === '' && optionalFields.includes(field)) continue;
+    const read = readField(kind, field, text, mark);
+    const ofNumber = !read.ok && read.problem === 'range' ? 'range' : 'notNumber';
+    const value = valueOrReport(read, `${path}.${field}`, fieldProblems[field] ?? ofNumber, report);
+    if (value === null) isValid = false;
+    else values[field] = value;
+  }
+  if (!isValid) return null;
+  const problem = boundsProblem({ kind, values });
+  if (problem !== null) report(`${path}.high`, problem);
+  return problem === null ? { kind, values } : null;
+}
+
+const fieldProblems: Partial<Record<ConditionField, DraftProblem>> = { count: 'whole', jumps: 'whole', percent: 'percent' };
+
+export function limitsEmptyCells({ added }: NumberColumnDraft): boolean {
+  return added.some(({ kind }) => kind === 'empty');
 }
 
 function readText({ equals, share }: TextColumnDraft, path: string, mark: DecimalMark, report: ReportProblem): Claim[] {
@@ -265,7 +317,9 @@ function readText({ equals, share }: TextColumnDraft, path: string, mark: Decima
   ];
 }
 
-function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequestDraft, mark: DecimalMark, report: ReportProblem): Claim[] {
+/** Parses the conditions of the time column. The longest gap counts even without a time range. */
+function readTimes(draft: RequestDraft, mark: DecimalMark, report: ReportProblem): Claim[] {
+  const { from, to, minSpanDays } = draft.timeUsed ? draft : emptyDraft();
   const claims: Claim[] = [];
   const time = (path: 'from' | 'to', text: string, edge: 'start' | 'end') =>
     text.trim() === '' ? undefined : valueOrReport(readTime(text, edge), path, 'date', report);
@@ -282,7 +336,7 @@ function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequestDraft, 
   };
   const span = length('minSpanDays', minSpanDays, DAY_SECONDS);
   if (span !== null) claims.push({ fact: 'span', atLeast: span });
-  const gap = length('longestGapMinutes', longestGapMinutes, 60);
+  const gap = length('longestGapMinutes', draft.longestGapMinutes, 60);
   if (gap !== null) claims.push({ fact: 'longestGap', atMost: gap });
   return claims;
 }

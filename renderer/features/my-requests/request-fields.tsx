@@ -5,12 +5,14 @@
 import { Plus, Trash2 } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
+import type { Checks } from '../../../core/proofs/conditions/coverage.ts';
 import { LARGE_ROWS, provingAsked } from '../../../core/proofs/conditions/proving-time.ts';
 import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import { useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
 import { useOwnLabel } from '../names/own-label.ts';
+import { AddedConditions } from './added-conditions.tsx';
 import { CheckChoice } from './check-choice.tsx';
 import { Disclosure } from './disclosure.tsx';
 import styles from './request-builder.module.css';
@@ -18,14 +20,13 @@ import {
   type ColumnDraft,
   type DraftReading,
   emptyNumberColumn,
+  limitsEmptyCells,
   type NumberColumnDraft,
+  type ProblemAt,
   type RequestDraft,
   withColumn,
   withType,
 } from './request-draft.ts';
-
-/** Returns the validation message for a field path such as `columns.0.low`, or null. */
-export type ProblemAt = (path: string) => string | null;
 
 interface PartProps {
   readonly draft: RequestDraft;
@@ -35,9 +36,10 @@ interface PartProps {
 
 export function Columns({
   draft,
+  checks,
   problemAt,
   onChange,
-}: Omit<PartProps, 'onChange'> & { readonly onChange: (draft: RequestDraft) => void }) {
+}: Omit<PartProps, 'onChange'> & { readonly checks: Checks; readonly onChange: (draft: RequestDraft) => void }) {
   const t = useTexts('my-requests');
   const add = () => onChange(withColumn(draft, emptyNumberColumn(Math.max(...draft.columns.map(({ key }) => key)) + 1)));
   return (
@@ -48,6 +50,7 @@ export function Columns({
             key={column.key}
             column={column}
             index={index}
+            checks={checks}
             problemAt={(field) => problemAt(`columns.${index}.${field}`)}
             onChange={(changed) => onChange(withColumn(draft, changed))}
             onRemove={
@@ -69,6 +72,7 @@ export function Columns({
 
 interface ColumnProps<Draft extends ColumnDraft = ColumnDraft> {
   readonly column: Draft;
+  readonly checks: Checks;
   readonly problemAt: ProblemAt;
   readonly onChange: (column: ColumnDraft) => void;
 }
@@ -76,6 +80,7 @@ interface ColumnProps<Draft extends ColumnDraft = ColumnDraft> {
 function Column({
   column,
   index,
+  checks,
   problemAt,
   onChange,
   onRemove,
@@ -102,7 +107,7 @@ function Column({
           options={(['number', 'text'] as const).map((id) => ({ id, label: t(`type.${id}`), detail: t(`type.${id}.detail`) }))}
         />
         {column.type === 'number' ? (
-          <NumberFields column={column} problemAt={problemAt} onChange={onChange} />
+          <NumberFields column={column} checks={checks} problemAt={problemAt} onChange={onChange} />
         ) : (
           <>
             <TextField
@@ -126,11 +131,11 @@ function Column({
   );
 }
 
-function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
+function NumberFields({ column, checks, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
   const t = useTexts('my-requests');
   const localize = useLocalizedText();
   const { unit, choices, note } = askedUnit(column.name.trim(), column.unit);
-  const field = (name: 'unit' | 'low' | 'high' | 'meanLow' | 'meanHigh', help?: string) => (
+  const field = (name: 'unit' | 'low' | 'high', help?: string) => (
     <TextField
       label={t(name)}
       value={column[name]}
@@ -154,22 +159,14 @@ function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnD
           options={choices.map((id) => ({ id, label: id }))}
         />
       )}
-      <div className={styles.whole}>
-        <Switch isSelected={column.gapsAllowed} onChange={(gapsAllowed) => onChange({ ...column, gapsAllowed })}>
-          {t('gapsAllowed')}
-        </Switch>
-      </div>
-      <div className={styles.whole}>
-        <Switch isSelected={column.meanUsed} onChange={(meanUsed) => onChange({ ...column, meanUsed })}>
-          {t('meanUsed')}
-        </Switch>
-      </div>
-      {column.meanUsed && (
-        <>
-          {field('meanLow')}
-          {field('meanHigh')}
-        </>
+      {!limitsEmptyCells(column) && (
+        <div className={styles.whole}>
+          <Switch isSelected={column.gapsAllowed} onChange={(gapsAllowed) => onChange({ ...column, gapsAllowed })}>
+            {t('gapsAllowed')}
+          </Switch>
+        </div>
       )}
+      <AddedConditions column={column} unit={unit} checks={checks} problemAt={problemAt} onChange={onChange} />
     </>
   );
 }
@@ -184,6 +181,14 @@ export function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
           value={draft.minRows}
           onChange={(minRows) => onChange({ minRows })}
           problem={problemAt('minRows')}
+        />
+        <TextField
+          label={t('longestGap')}
+          value={draft.longestGapMinutes}
+          onChange={(longestGapMinutes) => onChange({ longestGapMinutes })}
+          suffix={t('minutesUnit')}
+          placeholder={t('noLimit')}
+          problem={problemAt('longestGapMinutes')}
         />
         <div className={styles.whole}>
           <Switch isSelected={draft.timeUsed} onChange={(timeUsed) => onChange({ timeUsed })} help={t('timeUsedHelp')}>
@@ -215,13 +220,6 @@ export function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
               suffix={t('daysUnit')}
               help={t('minSpanHelp')}
               problem={problemAt('minSpanDays')}
-            />
-            <TextField
-              label={t('longestGap')}
-              value={draft.longestGapMinutes}
-              onChange={(longestGapMinutes) => onChange({ longestGapMinutes })}
-              suffix={t('minutesUnit')}
-              problem={problemAt('longestGapMinutes')}
             />
           </>
         )}

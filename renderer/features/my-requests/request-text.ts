@@ -1,6 +1,9 @@
 /** React hooks that format the title and the conditions of a buyer's request as text in the user's language. */
+import { testsAsked } from '../../../core/proofs/conditions/requirement.ts';
+import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { testText } from '../../model/requirement-sentence.ts';
 import { useRequestText } from '../open-requests/request-text.tsx';
 
 /** Returns a function that gives a request's title. A request without a title is named after its columns. */
@@ -8,6 +11,16 @@ export function useRequestTitle(): (requirement: RequirementDescriptionView | nu
   const t = useTexts('my-requests');
   return (requirement) =>
     requirement?.title || requirement?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('request');
+}
+
+/** Returns a function that names the quality test which the received data fails. It gives null if no test failed. */
+export function useFailedTestText(): (purchase: Pick<OfferView, 'words' | 'failedTest'>) => string | null {
+  const t = useTexts('my-requests');
+  const language = useLanguage();
+  return ({ words, failedTest = -1 }) => {
+    const asked = words && testsAsked(words)[failedTest];
+    return asked ? t('failedTest', { column: words.slots[asked.slot]?.asks, test: testText(asked.test, asked.unit, language) }) : null;
+  };
 }
 
 /** Returns a function that formats the conditions as one sentence. The sentence omits keywords, because a proof says nothing about them. */

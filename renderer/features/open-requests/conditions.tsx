@@ -1,17 +1,29 @@
 /**
  * Shows the conditions of a buyer's request, with one row for each requested column (a slot) and a small drawing of each allowed range.
- * For an owner, the rows can also show whether its data meets each condition. For a buyer, they can show which conditions an offer proves.
+ * For an owner, the rows can also show whether its data meets each condition. For a buyer, they can show when each one is checked.
  */
-import { Check, CircleHelp, PackageSearch, X } from 'lucide-react';
+import { Check as CheckIcon, CircleHelp, Clock, PackageSearch, ShieldCheck, X } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
+import type { Check, Checks } from '../../../core/proofs/conditions/coverage.ts';
 import type { DryRunView, RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { type Condition, type ConditionRow, conditionRows, type Stretch } from '../../model/condition-rows.ts';
-import { VisuallyHidden } from '../../ui/index.ts';
+import { type Condition, type ConditionRow, checkOf, conditionRows, type Stretch } from '../../model/condition-rows.ts';
+import { Badge, VisuallyHidden } from '../../ui/index.ts';
 import styles from './conditions.module.css';
 
-const marks = { holds: <Check />, proved: <Check />, doubted: <CircleHelp />, 'does-not-hold': <X />, later: <PackageSearch /> };
+/** The first three states are the results of an owner's dry run. The others, and `doubted`, are what an offer shows to its buyer. */
+const marks = {
+  holds: <CheckIcon />,
+  'does-not-hold': <X />,
+  doubted: <CircleHelp />,
+  proved: <CheckIcon />,
+  'on-delivery': <PackageSearch />,
+  unproved: <Clock />,
+  unknown: <CircleHelp />,
+  'not-promised': <X />,
+  'not-proved': <X />,
+  failed: <X />,
+};
 type State = keyof typeof marks;
 
 interface ConditionsProps {
@@ -21,18 +33,16 @@ interface ConditionsProps {
    * If set, the rows also show the owner's values, and whether they meet each condition.
    */
   readonly trial?: DryRunView;
-  /** Marks which conditions an offer proves, and which are checked after delivery. */
-  readonly isProved?: boolean;
+  /** If set, each condition says whether it is proved before payment or checked on delivery. */
+  readonly checks?: Checks;
   /** Returns extra content to show below the name of the requested column at `index`. */
   readonly belowName?: (index: number) => ReactNode;
 }
 
-export function ConditionRows({ words, trial, isProved = false, belowName }: ConditionsProps) {
+export function ConditionRows({ words, trial, checks, belowName }: ConditionsProps) {
   const t = useTexts('open-requests');
   const rows = conditionRows(words, (key, values) => t(key, values ?? {}), useLanguage(), trial);
-  const stateOf = ({ slot, slotIndex }: ConditionRow, { claims, test, holds }: Condition): State | null => {
-    if (isProved && test !== undefined) return words.testRecords === undefined ? 'later' : 'proved';
-    if (isProved) return coverageOf({ ...words, slots: [{ ...slot, claims: [...claims] }] }).afterDelivery ? 'later' : 'proved';
+  const stateOf = ({ slotIndex }: ConditionRow, { holds }: Condition): State | null => {
     if (holds === null) return null;
     if (!holds) return 'does-not-hold';
     return slotIndex !== null && trial?.slots[slotIndex]?.doubt ? 'doubted' : 'holds';
@@ -47,12 +57,23 @@ export function ConditionRows({ words, trial, isProved = false, belowName }: Con
           </div>
           <div className={styles.conditions}>
             {[...row.conditions.entries()].map(([index, condition]) => (
-              <Line key={index} condition={condition} state={stateOf(row, condition)} />
+              <Line
+                key={index}
+                condition={condition}
+                state={stateOf(row, condition)}
+                check={checks ? checkOf(row.slot, condition, checks) : null}
+              />
             ))}
             {row.slot.claims.length === 0 && row.conditions.length === 0 && <span className={styles.label}>{t('row.any')}</span>}
           </div>
         </li>
       ))}
+      {words.hasUnknownTests && (
+        <li className={styles.row}>
+          <div className={styles.column}>{t('row.tests')}</div>
+          <div className={styles.conditions}>{t('row.unknown-tests')}</div>
+        </li>
+      )}
       {words.named && (
         <li className={styles.row}>
           <div className={styles.column}>{t('row.owner')}</div>
@@ -69,7 +90,14 @@ export function ConditionRows({ words, trial, isProved = false, belowName }: Con
   );
 }
 
-function Line({ condition: { label, asked, yours, drawn }, state }: { readonly condition: Condition; readonly state: State | null }) {
+interface LineProps {
+  readonly condition: Condition;
+  readonly state: State | null;
+  readonly check: Check | null;
+}
+
+function Line({ condition, state, check }: LineProps) {
+  const { yours, drawn } = condition;
   const t = useTexts('open-requests');
   return (
     <div className={styles.condition} data-state={state}>
@@ -80,13 +108,40 @@ function Line({ condition: { label, asked, yours, drawn }, state }: { readonly c
         </span>
       )}
       <div className={styles.statement}>
-        <div>
-          <span className={styles.label}>{label}:</span> <span className={styles.asked}>{asked}</span>
-        </div>
+        <ConditionText condition={condition} />
         {yours !== null && <div className={styles.yours}>{t('row.yours', { found: yours })}</div>}
-        {state === 'later' && <div className={styles.yours}>{t('row.later')}</div>}
+        {check !== null && <CheckLabel check={check} />}
         {drawn !== null && <Range {...drawn} />}
       </div>
+    </div>
+  );
+}
+
+export function ConditionText({ condition: { label, asked } }: { readonly condition: Condition }) {
+  return (
+    <div className={styles.text}>
+      <span className={styles.label}>{label}:</span> <span className={styles.asked}>{asked}</span>
+    </div>
+  );
+}
+
+/** Says when a condition is checked. */
+export function CheckLabel({ check }: { readonly check: Check }) {
+  const t = useTexts('open-requests');
+  return (
+    <Badge tone={check === 'proved' ? 'accent' : 'neutral'} icon={check === 'proved' ? <ShieldCheck /> : <PackageSearch />}>
+      {t(`row.offer.${check}`)}
+    </Badge>
+  );
+}
+
+/** Says what an offer shows about a condition. */
+export function ConditionState({ state }: { readonly state: Exclude<State, 'holds' | 'does-not-hold'> }) {
+  const t = useTexts('open-requests');
+  return (
+    <div className={styles.condition} data-state={state}>
+      <span className={styles.mark}>{marks[state]}</span>
+      {t(`row.offer.${state}`)}
     </div>
   );
 }

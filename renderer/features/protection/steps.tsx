@@ -86,7 +86,9 @@ function StepDetails({ step: { id, details, block }, view }: { readonly step: Pr
     <div className={styles.details}>
       <Stack gap={4}>
         {id === 'request' && words && <ConditionRows words={words} />}
-        {id === 'proof' && words && <ConditionRows words={provedConditions(words)} isProved={provesEveryReading} />}
+        {id === 'proof' && words && (
+          <ConditionRows words={provedConditions(words)} checks={{ checkOnDelivery: !provesEveryReading, tests: null }} />
+        )}
         {items.length > 0 && <KeyValueList items={items} />}
         {block && <Block number={block.number} view={view} />}
       </Stack>

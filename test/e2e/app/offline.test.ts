@@ -194,7 +194,7 @@ test('the analyst queues a request and a purchase, cancels both, and queues them
   await visit(`/requirements/${requests.answered}`);
   await hands.press('Buy');
   await hands.agree('Buy');
-  await window.getByRole('article').getByRole('button', { name: 'Cancel' }).click();
+  await window.getByRole('columnheader').getByRole('button', { name: 'Cancel' }).click();
   await hands.press('Buy');
   await hands.agree('Buy');
   await sees(LATER);

@@ -71,6 +71,9 @@ test('the app fills in the request form from an example file, and says whether t
   expect(await Promise.all(['Title', 'At least', 'At most', 'Unit'].map(field))).toEqual(['Our press', '61', '89', '°C']);
   await hands.type({ 'At most': '80' });
   await sees('Found: 88.25 °C');
+  await hands.pick('Add a condition', 'No spikes');
+  await hands.type({ 'Jumps, at most': '0', 'A jump is a step of more than': '20' });
+  await sees(/no jump of more than 20 °C\. Found: 1 jump/);
   await check('example');
 });
 
@@ -84,7 +87,16 @@ test('the buyer finds the dataset in the catalogue and asks for it', async () =>
   await hands.press('Ask for this data');
   expect(await Promise.all(['What it measures', 'Not before (UTC)'].map(field))).toEqual(['value', '2013-12-02']);
   await hands.type({ 'At least': '50', 'At most': '110', Price: '5' });
+  await hands.pick('Add a condition', 'Live sensor');
+  await hands.pick('Add a condition', 'Standard deviation');
+  await hands.type({ 'Flat readings in a row, at most': '60', 'Deviation at least': '31' });
+  await sees('The standard deviation cannot be more than half of the allowed range.');
+  await hands.type({ 'Deviation at least': '0.5' });
+  await running.window.getByRole('group', { name: 'Live sensor' }).getByText('Proved before payment').waitFor();
+  await running.window.getByRole('group', { name: 'Standard deviation' }).scrollIntoViewIfNeeded();
+  await check('conditions');
   await hands.press('Publish');
+  await running.window.getByRole('dialog').getByText('never flat for more than 60 readings').waitFor();
   await hands.agree('Publish');
   await sees('No offer yet', PATIENCE_MS);
   await hands.open('Coins & history');
@@ -105,20 +117,20 @@ test('the buyer compares two offers, and can buy only after agreeing to the term
   await hands.open('My requests');
   await check('requests');
   await hands.choose(/hydraulic press/);
-  await sees('Proved: the data meets the ticked conditions.');
-  expect(await window.getByText('between 50 and 110').count()).toBe(1);
-  const cards = ['600', '320'].map((rows) => window.getByRole('article').filter({ has: window.getByText(rows, { exact: true }) }));
-  for (const card of cards) await card.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
+  const cells = (row: RegExp) => window.getByRole('region', { name: 'Offers' }).getByRole('row', { name: row }).getByRole('cell');
+  for (const condition of [/between 50 and 110/, /never flat for more than 60 readings/])
+    await expect.poll(() => cells(condition).allInnerTexts(), { timeout: 60_000 }).toEqual(Array(2).fill('Proved before payment'));
+  expect(await cells(/^Rows, as the owner states/).allInnerTexts()).toEqual(['600', '320']);
+  for (const cell of await cells(/^Preview/).all())
+    await cell.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
   await hands.press('See sample rows');
   await window.getByRole('dialog').getByText('Checked preview').waitFor();
   expect(await window.getByRole('region', { name: '20 sample rows' }).getByRole('row').count()).toBe(21);
   await check('preview');
   await window.keyboard.press('Escape');
-  const [first, second] = await Promise.all(cards.map((card) => card.boundingBox()));
   await check('offers');
   expect(await window.locator('main button[class*="primary"]').allInnerTexts()).toEqual(['Buy']);
-  expect(first?.y).toBe(second?.y);
-  await cards[0]?.getByRole('button', { name: 'Buy' }).click();
+  await hands.press('Buy');
   await sees('<b>Do not</b> pass the data on.');
   expect(await window.getByRole('dialog').getByRole('button', { name: 'Buy' }).isDisabled()).toBe(true);
   await window.getByText('I agree to these terms of use').click();
@@ -193,7 +205,7 @@ test('the history shows the payment, and a copy of the request shows the price o
   await hands.press('Published request');
   await check('published');
   await hands.choose(/hydraulic press/);
-  expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
+  expect(await Promise.all(['At most', 'Flat readings in a row, at most', 'Price'].map(field))).toEqual(['110', '60', '5']);
 });
 
 test('if the buyer closes the request, the unsold offer ends, and the request is hidden from owners', async () => {
@@ -261,7 +273,12 @@ test(
     await hands.open('My requests');
     await hands.choose(/Hall/);
     await sees('column 3, which you did not request, is rounded to the nearest 0.0001');
-    expect(await window.getByText(/^Proved: /).count()).toBe(0);
+    expect(
+      await window
+        .getByRole('row', { name: /CO2.*at most 1,?000/ })
+        .getByRole('cell')
+        .innerText(),
+    ).toBe('Units in doubt');
     await check('rounded-offer');
     await hands.press('Buy');
     for (const text of [/at most 104/, 'Check the units', 'Some values are rounded'])

@@ -300,7 +300,8 @@ test('the request form asks what an ambiguous unit means, and repeats the reques
   await window.getByText('Check on delivery', { exact: true }).click();
   await hands.press('Publish');
   await window.getByRole('alertdialog').or(window.getByRole('dialog')).getByText('at most 3 mm³').waitFor();
-  await window.getByRole('dialog').getByText('the readings are checked on delivery').waitFor();
+  await window.getByRole('dialog').getByText('Checked on delivery').first().waitFor();
+  expect(await window.getByText('Proved before payment').count()).toBe(0);
   await check('publish');
 });
 
@@ -408,7 +409,8 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   expect(received).toMatchObject({ rows: 48, columns: [{ name: 'time' }, { name: 'Flow (m3/h)' }, { name: 'Temperature', scale: 1 }] });
   await hands.open('My requests');
   await hands.choose(/Flow of a plant/);
-  await see(/^The readings are checked on delivery/);
+  await window.getByRole('cell', { name: 'Checked on delivery' }).first().waitFor();
+  expect(await window.getByText('Proved before payment').count()).toBe(0);
   await check('on-delivery');
   await hands.open('Purchases');
   await hands.choose(/Flow/);

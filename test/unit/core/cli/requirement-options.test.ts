@@ -16,10 +16,10 @@ import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
 afterEach(() => vi.restoreAllMocks());
 
 /** Parses the options in the same way as the command does. Returns the requirement and the text that was written to standard error. */
-async function asked(options: string) {
+async function asked(options: string, range = '--between -5 9 ') {
   const publish = consumerCommands()[0]?.commands.find((command) => command.name() === 'publish');
   assert(publish !== undefined);
-  expect(publish.parseOptions(`--column level --between -5 9 ${options}`.split(' ')).unknown).toEqual([]);
+  expect(publish.parseOptions(`--column level ${range}${options}`.split(' ')).unknown).toEqual([]);
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true).mockClear();
   const requirement = await readRequirement(publish.opts());
   return { requirement, options: publish.opts<PublishOptions>(), warnings: write.mock.calls.map(([text]) => text).join('') };
@@ -61,6 +61,40 @@ test.each([
   expect((await asked(`${option} 2026-01-01`)).requirement.slots[1]?.claims).toEqual([claim]);
 });
 
+test.each([
+  ['--max-flat 60 --flat-tolerance 0.05', [{ test: 'flat', readings: 60, tolerance: '0.05' }]],
+  ['--min-deviation 2', [{ test: 'deviation', atLeast: '2' }]],
+  ['--max-jumps 0 20', [{ test: 'jumps', atMost: 0, above: '20' }]],
+  ['--min-in-range 99.50% -5 any', [{ test: 'range', from: '-5', atLeast: '99.5%' }]],
+  ['--min-below 5 -1', [{ test: 'range', below: '-1', atLeast: '5' }]],
+  [
+    '--min-above 50 7 --min-above 1 8',
+    [
+      { test: 'range', above: '7', atLeast: '50' },
+      { test: 'range', above: '8', atLeast: '1' },
+    ],
+  ],
+  ['--median any 3', [{ test: 'range', to: '3', moreThan: '50%' }]],
+  [
+    '--percentile 99.9 0 8',
+    [
+      { test: 'range', from: '0', moreThan: '0.1%' },
+      { test: 'range', to: '8', moreThan: '99.9%' },
+    ],
+  ],
+])('turns %s into quality tests, also without --between', async (options, tests) => {
+  expect((await asked(options, '')).requirement.slots).toEqual([
+    { asks: 'level', kind: 'number', unit: '', claims: [{ fact: 'empty', atMost: '0' }], tests },
+  ]);
+});
+
+test('limits empty cells and gaps with claims, which older versions can prove too', async () => {
+  expect((await asked('--max-empty 2 --max-gap 10min', '')).requirement.slots).toEqual([
+    { asks: 'level', kind: 'number', unit: '', claims: [{ fact: 'emptyPerMillion', atMost: '20000' }] },
+    { asks: 'time', kind: 'time', claims: [{ fact: 'longestGap', atMost: '600' }] },
+  ]);
+});
+
 test('keeps keywords, and warns that they are not checked', async () => {
   expect(await asked('--keyword pump tank')).toMatchObject({
     requirement: { keywords: ['pump', 'tank'] },
@@ -70,6 +104,16 @@ test('keeps keywords, and warns that they are not checked', async () => {
 
 test.each([
   '--mean 1',
+  '--max-flat 0',
+  '--flat-tolerance 1',
+  '--min-deviation -1',
+  '--min-deviation 3 --max-deviation 2',
+  '--max-jumps 3',
+  '--min-in-range 101 0 1',
+  '--min-above 1.5 3',
+  '--median any any',
+  '--max-gap 10',
+  '--file request.json --max-flat 60',
   '--min-days 1.5',
   '--mean 1,000 2',
   '--time-from 2026-02-30 --time-to 2026-03-31',
@@ -97,22 +141,23 @@ test('reads the units and the days in a file like those in options', async () =>
 
 test('repeats the request in words, and includes the last day', async () => {
   const { requirement, options } = await asked(
-    '--unit kWh --time-from 2024-03-01 --time-to 2024-03-31 --min-days 2 --price 2.5 --exclusive-until 2027-01-31',
+    '--unit kWh --max-flat 60 --time-from 2024-03-01 --time-to 2024-03-31 --min-days 2 --price 2.5 --exclusive-until 2027-01-31',
   );
   expect(requirement.slots[0]).toMatchObject({ unit: 'kW.h' });
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  printConditions(requirement);
+  printConditions(requirement, { checkOnDelivery: false, tests: 'on-delivery' });
   const { price, days, exclusiveUntil = 0 } = parseTerms(options);
   printTerms({ price, deadline: Date.UTC(2027, 0, 1 + days) / 1000, exclusiveUntil }, requirement);
   expect(write.mock.calls.join('')).toBe(`You ask for:
   level (kWh)
-    the least value at least -5 kWh
-    the greatest value at most 9 kWh
-    empty cells at most 0
+    the least value at least -5 kWh [proved before payment]
+    the greatest value at most 9 kWh [proved before payment]
+    empty cells at most 0 [proved before payment]
+    never flat for more than 60 readings [checked on delivery]
   time
-    the earliest time at least 1 March 2024, 00:00:00 UTC
-    the latest time at most 31 March 2024, 23:59:59.999 UTC
-    the time from first to last row at least 2 days
+    the earliest time at least 1 March 2024, 00:00:00 UTC [proved before payment]
+    the latest time at most 31 March 2024, 23:59:59.999 UTC [proved before payment]
+    the time from first to last row at least 2 days [proved before payment]
 You offer 2.5 coins for one dataset. The request is open until 8 January 2027, 00:00:00 UTC.
 Data that you buy may be sold to nobody else until 31 January 2027, 23:59:59 UTC.
 `);

@@ -1,6 +1,7 @@
 /** Tests the calculations behind the buyer's screens: prefilled drafts, similar prices, chart ranges, axis labels and payments. */
 import { describe, expect, test } from 'vitest';
 import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
+import type { FurtherCondition } from '../../../../core/proofs/conditions/further-conditions.ts';
 import type { RequirementDescriptionView } from '../../../../core/trade/operations/requests.ts';
 import { similarPrices } from '../../../../core/trade/rules/similar-prices.ts';
 import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/my-requests/draft-sources.ts';
@@ -17,11 +18,26 @@ const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementDesc
 
 describe('a draft', () => {
   test('keeps every field of the request that it was copied from, even if the decimal mark is a comma', () => {
+    const conditions: FurtherCondition[] = [
+      { kind: 'mean', values: { high: '0,5' } },
+      { kind: 'empty', values: { percent: '2,5' } },
+      { kind: 'flat', values: { count: '60', tolerance: '0,01' } },
+      { kind: 'deviation', values: { low: '0,1' } },
+      { kind: 'jumps', values: { jumps: '0', step: '0,2' } },
+      { kind: 'inRange', values: { percent: '99,9', low: '0', high: '1' } },
+      { kind: 'above', values: { count: '50', value: '0,9' } },
+      { kind: 'below', values: { count: '5', value: '-0,9' } },
+      { kind: 'median', values: { low: '0', high: '0,5' } },
+      { kind: 'percentile', values: { percent: '0,1', low: '-1' } },
+      { kind: 'percentile', values: { percent: '95', high: '1' } },
+    ];
+    const added = conditions.map((condition, key) => ({ ...condition, key }));
+    const copiedTests = [{ test: 'range', above: '1', atMost: '3' }] as const;
     const draft: RequestDraft = {
       ...emptyDraft(),
       title: 'Oil',
       columns: [
-        { ...emptyNumberColumn(0), name: 'Oil', unit: '°C', low: '-1,250', high: '1,125', meanUsed: true, meanHigh: '0,5' },
+        { ...emptyNumberColumn(0), name: 'Oil', unit: '°C', low: '-1,250', high: '1,125', gapsAllowed: true, added, copiedTests },
         { key: 1, type: 'text', name: 'State', equals: 'v1.2', share: '99,5' },
       ],
       minRows: '1000',
@@ -43,6 +59,7 @@ describe('a draft', () => {
 
   test('is marked as incomplete if the form cannot express a condition of the copied request', () => {
     expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
+    expect(startFromRequest({ ...asking('Oil', ''), hasUnknownTests: true }, { price: '10' }, '.').isWhole).toBe(false);
   });
 
   test('made from an example file has bounds that include all values in that file', () => {

@@ -9,7 +9,7 @@ import {
   type RequirementDescriptionView,
   requirementDescriptionView,
 } from '../../../../core/trade/operations/requests.ts';
-import { conditionRows } from '../../../../renderer/model/condition-rows.ts';
+import { checkOf, conditionRows } from '../../../../renderer/model/condition-rows.ts';
 import { localDecimal, localDuration, utcTime } from '../../../../renderer/model/figures.ts';
 import { isolated } from '../../../../renderer/model/isolated.ts';
 import { requirementSentence, type Slot, sentenceText, type Translate } from '../../../../renderer/model/requirement-sentence.ts';
@@ -128,6 +128,19 @@ describe('the rows of a requirement', () => {
       slots: slots.map((claims, column) => ({ column, fits: true, doubt: null, claims })),
       columns: slots.map((_, source) => ({ source, unit })),
     }) as DryRunView;
+
+  test('show a quality test, and call no condition proved if the readings are checked on delivery', async () => {
+    const claims = [complete, { fact: 'lowerMedian', atLeast: '1' }];
+    const slot: Slot = { asks: 'Oil', kind: 'number', unit: 'bar', claims, tests: [{ test: 'jumps', atMost: 3, above: '0.5' }] };
+    const words: RequirementDescriptionView = { version: 2, slots: [slot], keywords: [] };
+    const conditions = (await read(words))[0]?.conditions ?? [];
+    expect(conditions.at(-1)).toMatchObject({ label: 'Spikes', asked: 'at most 3 jumps of more than 0.5 bar' });
+    expect(requirementSentence(words, await translator('de'), 'de')).toContain('Oil (bar): höchstens 3 Sprünge um mehr als 0,5 bar');
+    const checks = (checkOnDelivery: boolean) =>
+      conditions.map((each) => checkOf(slot, each, { checkOnDelivery, tests: checkOnDelivery ? 'on-delivery' : 'proved' }));
+    expect(checks(false)).toEqual(['on-delivery', 'proved', 'proved']);
+    expect(checks(true)).toEqual(['on-delivery', 'on-delivery', 'on-delivery']);
+  });
 
   test('give each column one row, and lose no claim', async () => {
     const all = await read(whole);

@@ -1,6 +1,7 @@
 /** Tests the request form. The form either converts an input exactly, or refuses it and shows an error next to the input's field. */
 import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
+import type { FurtherCondition } from '../../../../../core/proofs/conditions/further-conditions.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/requirement.ts';
 import { contract } from '../../../../../electron/ipc-contract.ts';
 import { decimalMarkOf } from '../../../../../renderer/features/my-requests/decimal-input.ts';
@@ -14,6 +15,10 @@ import {
 
 const pressure: NumberColumnDraft = { ...emptyNumberColumn(0), name: 'Pressure', unit: 'bar', low: '0', high: '3.5' };
 const complete: RequestDraft = { ...emptyDraft(), columns: [pressure], price: '5' };
+const adding = (...conditions: FurtherCondition[]) => ({
+  columns: [{ ...pressure, added: conditions.map((condition, key) => ({ ...condition, key })) }],
+});
+const median: FurtherCondition = { kind: 'median', values: { low: '1', high: '2' } };
 
 test('the decimal mark depends on the language', () => {
   expect([decimalMarkOf('en'), decimalMarkOf('de')]).toEqual(['.', ',']);
@@ -70,7 +75,17 @@ describe('a draft', () => {
     [{ columns: [{ ...pressure, high: '1 5' }] }, 'columns.0.high', 'notNumber'],
     [{ price: '1,000' }, 'price', 'ambiguous'],
     [{ timeUsed: true, from: '2026-03-02', to: '2026-03-01' }, 'to', 'order'],
-    [{ timeUsed: true, longestGapMinutes: '0' }, 'longestGapMinutes', 'zero'],
+    [{ longestGapMinutes: '0' }, 'longestGapMinutes', 'zero'],
+    [adding({ kind: 'flat', values: {} }), 'columns.0.added.0.count', 'empty'],
+    [adding({ kind: 'flat', values: { count: '0' } }), 'columns.0.added.0.count', 'whole'],
+    [adding({ kind: 'jumps', values: { jumps: '3', step: '-1' } }), 'columns.0.added.0.step', 'range'],
+    [adding({ kind: 'above', values: { count: '3', value: '1,000' } }), 'columns.0.added.0.value', 'ambiguous'],
+    [adding({ kind: 'below', values: { count: '3', value: '1'.repeat(31) } }), 'columns.0.added.0.value', 'range'],
+    [adding({ kind: 'empty', values: { percent: '0.00001' } }), 'columns.0.added.0.percent', 'percent'],
+    [adding({ kind: 'percentile', values: { percent: '100', low: '1' } }), 'columns.0.added.0.percent', 'percent'],
+    [adding({ kind: 'deviation', values: {} }), 'columns.0.added.0.high', 'noBound'],
+    [adding({ kind: 'mean', values: { low: '2', high: '1' } }), 'columns.0.added.0.high', 'order'],
+    [adding(...Array(9).fill(median)), 'columns.0.added.8.low', 'tooManyTests'],
     [{ exclusive: true, exclusiveDays: '4000' }, 'exclusiveDays', 'range'],
   ])('a draft with %j has an error in the field %s: %s', (change, path, problem) => {
     const { problems, request } = readDraft({ ...complete, ...change }, '.');
@@ -109,6 +124,18 @@ describe('a draft', () => {
     const { suggestions, sketch } = readDraft({ ...complete, timeUsed: true, to: '03/04/2026', longestGapMinutes: '0,005' }, ',');
     expect(suggestions.get('to')).toEqual(['2026-04-03', '2026-03-04']);
     expect(sketch.slots[1]?.claims).toContainEqual({ fact: 'longestGap', atMost: '0.3' });
+  });
+
+  test('reads added conditions in the language of the user, and a limit for empty cells replaces "none"', () => {
+    const added = adding({ kind: 'flat', values: { count: '1.000', tolerance: '0,05' } }, { kind: 'empty', values: { percent: '2,5 %' } });
+    const { request } = readDraft({ ...complete, ...added, longestGapMinutes: '10' }, ',');
+    expect(contract['requirement.publish'].request.parse(request).words.slots).toMatchObject([
+      {
+        claims: [{ fact: 'least' }, { fact: 'greatest' }, { fact: 'emptyPerMillion', atMost: '25000' }],
+        tests: [{ test: 'flat', readings: 1000, tolerance: '0.05' }],
+      },
+      { kind: 'time', claims: [{ fact: 'longestGap', atMost: '600' }] },
+    ]);
   });
 
   test('trims and deduplicates keywords', () => {

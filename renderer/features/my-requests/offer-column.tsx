@@ -1,15 +1,14 @@
-/** The card that shows an offer to its buyer: key details, who acts next, and the available actions. */
+/** The top of an offer's column in the buyer's table of offers: the owner, the available actions, and who acts next. */
 
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
-import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
+  Badge,
   Button,
   ConfirmDialog,
-  Copyable,
   formatTime,
   LinkButton,
   Menu,
@@ -22,44 +21,44 @@ import {
 } from '../../ui/index.ts';
 import { OfferBadge } from '../my-offers/offer-badge.tsx';
 import { Party } from '../names/party.tsx';
-import { OfferChart } from '../previews/offer-preview.tsx';
-import { KeyTradeNotice } from '../protection/key-trade-notice.tsx';
-import { ProtectionButton } from '../protection/protection-button.tsx';
 import { PurchaseObstacle } from '../queue/notices.tsx';
 import { type Agreement, BuyDialog } from './buy-dialog.tsx';
-import { type BuyerAction, buyerTurn, isDone, needsConfirmation } from './buyer-turn.ts';
-import { Disclosure } from './disclosure.tsx';
+import { type BuyerAction, buyerTurn, type ComparedOffer, isDone, needsConfirmation } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
-import styles from './offer-card.module.css';
-import { OfferFacts } from './offer-facts.tsx';
-import { LocalizedLines } from './offer-notes.tsx';
+import styles from './offer-comparison.module.css';
+import { useFailedTestText } from './request-text.ts';
 
-/** One of the offers for a request, which the buyer sees side by side. */
-export type ComparedOffer = ResponseOf<'requirement.offers'>[number];
-
-/**
- * Returns the hash of the offer's description, which is needed to show the preview of its data.
- * Returns undefined if the offer has no preview, or is neither open nor sold.
- */
-export function previewDescriptionHash({ stated, chainState }: ComparedOffer): string | undefined {
-  return stated?.preview !== undefined && (chainState === 'open' || chainState === 'sold') ? stated.described : undefined;
-}
-
-interface OfferProps {
-  readonly offer: ComparedOffer;
-  /** True if this card has the screen's primary button. */
-  readonly isPrimary: boolean;
-  readonly isSought: boolean;
-  /** True if one of the neighbouring offers has a preview. */
-  readonly comparesPreviews: boolean;
-}
-
-export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: OfferProps) {
+/** Says where the trade stands, and who acts next. */
+export function OfferStatus({ offer }: { readonly offer: ComparedOffer }) {
   const t = useTexts('my-requests');
   const ofPreview = useTexts('previews');
-  const described = previewDescriptionHash(offer);
-  const { turn, mine, next, others } = buyerTurn(offer, useNowSeconds());
   const language = useLanguage();
+  const priceText = usePriceText();
+  const failure = useFailedTestText()(offer);
+  const { turn } = buyerTurn(offer, useNowSeconds());
+  const ofKeptData = failure === null ? ofPreview('turn.refused') : t('turn.failedTest');
+  return (
+    <>
+      {failure !== null && <Text tone="danger">{failure}</Text>}
+      <Text>{turn === 'refused' && offer.received ? ofKeptData : t(`turn.${turn}`, { price: priceText(offer.price) })}</Text>
+      {offer.dueAt !== null && offer.chainState !== 'open' && (
+        <Text size="small">{t('due', { time: formatTime(offer.dueAt * 1000, language) })}</Text>
+      )}
+    </>
+  );
+}
+
+interface HeadProps {
+  readonly offer: ComparedOffer;
+  /** True if this column has the screen's primary button. */
+  readonly isPrimary: boolean;
+  /** True if the table scrolls to this column. */
+  readonly isSought: boolean;
+}
+
+export function OfferHead({ offer, isPrimary, isSought }: HeadProps) {
+  const t = useTexts('my-requests');
+  const { turn, next, others } = buyerTurn(offer, useNowSeconds());
   const priceText = usePriceText();
   const actions = useBuyerActions(offer);
   const [asked, setAsked] = useState<BuyerAction | null>(null);
@@ -67,27 +66,14 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
   const more = others.map((id) => ({ id, label: t(`action.${id}`), isDisabled: actions.running, onAction: () => begin(id) }));
   const price = priceText(offer.price);
   const kind = isPrimary ? 'primary' : 'secondary';
+  const lacksTests = turn === 'not-promised' || turn === 'not-proved';
   return (
-    <article className={styles.offer} aria-label={t('offerId')} ref={isSought ? scrollCardIntoView : null}>
-      <Row justify="between" wrap>
-        <Party address={offer.owner} side="owner" />
-        {next !== 'buy' && <OfferBadge offer={turn === 'openLate' ? { ...offer, chainState: 'unsold' } : offer} />}
-      </Row>
-      {comparesPreviews && (
-        <div>
-          {described !== undefined && <OfferChart offer={offer} described={described} />}
-          {offer.stated?.preview === undefined && <Text tone="quiet">{ofPreview('none')}</Text>}
-        </div>
-      )}
-      <OfferFacts offer={offer} />
+    <th scope="col" ref={isSought ? scrollIntoView : null}>
       <Stack gap={2}>
-        <div className={mine ? styles.turnMine : styles.turn}>
-          <div className={styles.turnText}>
-            <p>{turn === 'refused' && offer.received ? ofPreview('turn.refused') : t(`turn.${turn}`, { price })}</p>
-            {offer.dueAt !== null && offer.chainState !== 'open' && (
-              <Text size="small">{t('due', { time: formatTime(offer.dueAt * 1000, language) })}</Text>
-            )}
-          </div>
+        <Party address={offer.owner} side="owner" />
+        <Row wrap>
+          {lacksTests && <Badge tone="danger">{t('cannotBuy')}</Badge>}
+          {next !== 'buy' && !lacksTests && <OfferBadge offer={turn === 'openLate' ? { ...offer, chainState: 'unsold' } : offer} />}
           {next !== null && (
             // `key` makes React create a new button when the action changes. Otherwise a press that began on the old action could trigger
             // the new action, which may be a payment.
@@ -101,12 +87,13 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
             </LinkButton>
           )}
           {more.length > 0 && <Menu label={t('moreActions')} items={more} />}
+        </Row>
+        <div className={styles.progress}>
+          {actions.tasks.map(({ action, task }) => (
+            <TaskProgress key={action} task={task} title={t(`doing.${action}`)} />
+          ))}
+          {!actions.running && actions.tasks.every(({ task }) => task.error === null) && <PurchaseObstacle offer={offer} />}
         </div>
-        {actions.tasks.map(({ action, task }) => (
-          <TaskProgress key={action} task={task} title={t(`doing.${action}`)} />
-        ))}
-        {!actions.running && actions.tasks.every(({ task }) => task.error === null) && <PurchaseObstacle offer={offer} />}
-        <Details offer={offer} />
       </Stack>
       {asked === 'buy' && <BuyDialog offer={offer} onBuy={(agreement) => actions.take('buy', agreement)} onClose={() => setAsked(null)} />}
       {asked !== null && asked !== 'buy' && (
@@ -122,7 +109,7 @@ export function OfferCard({ offer, isPrimary, isSought, comparesPreviews }: Offe
           <p>{t(`ask.${asked}.consequence`)}</p>
         </ConfirmDialog>
       )}
-    </article>
+    </th>
   );
 }
 
@@ -137,7 +124,7 @@ function useBuyerActions({ offerId }: OfferView) {
     confirm: useTask('purchase.confirm'),
   };
   const [, navigate] = useLocation();
-  // When the data arrives, this effect opens it. An effect runs only while the card is mounted.
+  // When the data arrives, this effect opens it. An effect runs only while the column is mounted.
   // So the app does not redirect a buyer who has already left this screen.
   const hasArrived = purchases.buy.value?.received === true && purchases.buy.value.workState !== 'refused';
   useEffect(() => {
@@ -147,7 +134,7 @@ function useBuyerActions({ offerId }: OfferView) {
   const [stepTaken, setStepTaken] = useState<BuyerAction>('refund');
   const perform = async (action: BuyerAction, agreement?: Agreement): Promise<void> => {
     if (action === 'buy' || action === 'fetch' || action === 'accept' || action === 'receive' || action === 'confirm') {
-      // Report success only if the action has completed. Otherwise the card shows what the action is waiting for.
+      // Report success only if the action has completed. Otherwise the column shows what the action is waiting for.
       if (isDone(action, await purchases[action].run({ offerId, ...agreement }))) toast({ kind: 'success', text: t(`done.${action}`) });
     } else {
       setStepTaken(action);
@@ -164,24 +151,6 @@ function useBuyerActions({ offerId }: OfferView) {
   };
 }
 
-function Details({ offer }: { readonly offer: OfferView }) {
-  const t = useTexts('my-requests');
-  const notes = useCall('market.stated', { offerId: offer.offerId }).data?.notes;
-  return (
-    <Disclosure title={t('details')}>
-      {notes?.isCoarse === false && <LocalizedLines lines={notes.rounding} />}
-      {(['offerId', 'datasetId'] as const).map((name) => (
-        <Row key={name} wrap>
-          <Text tone="quiet">{t(name)}</Text>
-          <Copyable text={offer[name]} label={t(name)} />
-        </Row>
-      ))}
-      <KeyTradeNotice trade={offer} />
-      <ProtectionButton trade={{ offerId: offer.offerId, side: 'consumer' }} size="small" />
-    </Disclosure>
-  );
-}
-
-function scrollCardIntoView(card: HTMLElement | null): void {
-  card?.scrollIntoView({ block: 'nearest' });
+function scrollIntoView(head: HTMLElement | null): void {
+  head?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
 }
