@@ -50,7 +50,14 @@ export default defineConfig({
     setupFiles: ['test/kit/runner/processor-time.ts', 'test/kit/runner/fixed-seeds.ts'],
     // A command under test must never open the developer's own home, or add results to a running `npm run check:all`.
     // No verdict may depend on this computer's clock battery, NTP or uptime.
-    env: { VOUCHSAFE_BOOT_DATE: 'set', VOUCHSAFE_HOME: '', VOUCHSAFE_PASSPHRASE_FILE: '', [checkedCommitVariable]: '' },
+    // Only the tests that ask for it wait for the key for quality tests (test/kit/networks/quality-key.ts).
+    env: {
+      VOUCHSAFE_BOOT_DATE: 'set',
+      VOUCHSAFE_QUALITY_KEY: 'off',
+      VOUCHSAFE_HOME: '',
+      VOUCHSAFE_PASSPHRASE_FILE: '',
+      [checkedCommitVariable]: '',
+    },
     allowOnly: false,
     passWithNoTests: false,
     retry: 0,

@@ -198,6 +198,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'network start': ['ownNetwork.start'],
   verify: ['ownNetwork.block', 'ownNetwork.checkBlock'],
   'network validators list': ['ownNetwork.validators'],
+  'network quality-key': ['ownNetwork.qualityKey', 'ownNetwork.addQualityKey'],
   'network checkpoint': ['ownNetwork.checkpoint', 'ownNetwork.publishCheckpoint'],
   'network reconcile': ['reconciliation.get', 'reconciliation.accept', 'reconciliation.useFile', 'reconciliation.dismiss'],
   'network certificates renew': ['ownNetwork.renewCertificates'],

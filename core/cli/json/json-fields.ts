@@ -411,6 +411,10 @@ const declarations = {
     { ...pick(operator.checkpointView, 'state', 'checkpoint', 'mayPublish', 'steps'), ...distributed },
     '`isDone` is null if the program cannot check the step. `changed` and `behind` appear with `--publish`, as for `network chain-nodes`.',
   ),
+  'network quality-key': object(
+    { ...operator.qualityKeyView.shape, ...distributed },
+    '`changed` and `behind` appear with `--add`, as for `network chain-nodes`.',
+  ),
   'network anchor': list(
     { home: text, ...verification, ...pick(verificationView, 'anchor', 'conflict') },
     '`anchor` is the newest verified block. `conflict` has the blocks of a fork with their votes; save it before `--reset`.',

@@ -17,6 +17,7 @@ import { companyNetwork } from '../../platform/network-file/renewal.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
 import { readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { retiredProxies } from '../../platform/rules/network/network-proxies.ts';
+import { qualityKeyState } from '../../platform/rules/network/quality-keys.ts';
 import { signerCode } from '../../platform/rules/network/signer-code.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { isUpgraded } from '../../program/operator/changes/upgrade.ts';
@@ -31,6 +32,7 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output/output.ts';
 import { auditorAccess } from './auditor-access.ts';
 import { fetchChainId } from './external-chain-id.ts';
+import { qualityKeyTexts } from './quality-key-action.ts';
 import { withOperator } from './with-operator.ts';
 
 interface CreateOptions extends HomeOptions, ReachOptions {
@@ -190,6 +192,7 @@ export async function show(file: string): Promise<void> {
     kind: content.markets.at(-1)?.ceremony
       ? 'proving keys made in a ceremony (not checked; see `ceremony check`)'
       : 'DEVELOPMENT: one party made the proving keys',
+    'quality tests': qualityKeyTexts[qualityKeyState(content)],
     signer,
     code: signerCode(signer),
     chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,

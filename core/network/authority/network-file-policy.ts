@@ -2,8 +2,9 @@
  * The network file lists a network's services and contracts, and a majority of the companies' authorities must sign each change to it.
  * This policy checks a proposed file, and describes the change for the operator who is asked to approve it.
  * Invariant: an accepted file makes exactly one kind of change.
- * It adds one market, closes the chain to outsiders, or changes the chain nodes (with the `agreement` setting), one exchange rate, the
- * checkpoint or the root certificate. All other content is unchanged, except for the serial number and the signer.
+ * It adds one market or one key for quality tests, closes the chain to outsiders, or changes the chain nodes (with the `agreement`
+ * setting), one exchange rate, the checkpoint or the root certificate. All other content is unchanged, except for the serial number and
+ * the signer.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -24,6 +25,7 @@ import { ruleOnCertificates } from './certificate-rule.ts';
 import { ruleOnCheckpoint } from './checkpoint-rule.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly, rawContent } from './file-change.ts';
+import { hasGenuineQualityKeys, ruleOnQualityKey } from './quality-key-rule.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 
 /** Checks the proving keys of the newest market in `next`, and describes them for the operator. */
@@ -53,6 +55,8 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isCurrent()) return refuse(say`the proposed network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const proposed = readNetworkFile(text).network;
+      if (!isDeepStrictEqual(proposed.quality, followed.network.quality))
+        return ruleOnQualityKey(followed, text, (next) => hasGenuineQualityKeys(context.provider, next));
       if (proposed.closed !== followed.network.closed) return ruleOnClosing(followed, text, countUnready());
       if (!isDeepStrictEqual(proposed.checkpoint, followed.network.checkpoint)) return ruleOnCheckpoint(context, text);
       if (!isDeepStrictEqual(proposed.rates, followed.network.rates)) return ruleOnRates(followed, text);

@@ -10,7 +10,7 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import { say } from '../../base/sentence.ts';
 import type { ChainProvider } from '../../platform/chain/connection/ethers-provider.ts';
-import { deployContracts } from '../../platform/chain/contracts/contract-deployment.ts';
+import { deployContracts, deployQualityKeys } from '../../platform/chain/contracts/contract-deployment.ts';
 import { withChainErrors } from '../../platform/chain/contracts/contract-events.ts';
 import { sendAndWait } from '../../platform/chain/transactions/ethers-transaction-sender.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
@@ -40,6 +40,8 @@ export const JUDGE_WEI = 10n ** 18n;
 export interface DeploymentSite {
   readonly network: Pick<Network, 'name' | 'chain' | 'authority'> & { readonly nodes?: NetworkNode[] };
   readonly market: Pick<TradeMarket, 'circuits' | 'threshold' | 'proxies'>;
+  /** Set if the network gets a key for proofs of quality tests. */
+  readonly qualityCircuit?: NetworkCircuit | undefined;
   readonly keys: Pick<OperatorKeys, 'treasuryKey' | 'networkKey'>;
   readonly provider: ChainProvider;
   /** Reports progress: called once for each contract and each verifying key that is deployed. */
@@ -69,7 +71,7 @@ export async function deployNetwork(
   members: AuthorityCard[],
   firstBlock: number,
 ): Promise<string> {
-  const { provider, keys, market } = site;
+  const { provider, keys, market, qualityCircuit } = site;
   const { contract, parameters, parametersHash } = secret;
   for (const { account } of members)
     if ((await withChainErrors(() => provider.getBalance(account))()) < JUDGE_WEI)
@@ -96,26 +98,25 @@ export async function deployNetwork(
     authorities: { contract, members },
     contracts: { entityRegistry, dataRecords, markets: [{ version: 2, address: tradeMarket, verifier: groth16Verifier, ...market }] },
   };
+  if (qualityCircuit !== undefined) content.quality = [await deployQualityKeys(deployerAt(site), { circuit: qualityCircuit })];
   return signNetworkFile(content, fromHex(keys.networkKey));
 }
 
-/**
- * Stores each circuit's proving key and witness calculator in the folder that the storage nodes (proxies) serve.
- * Each file's name is its hash.
- */
+/** Publishes the files of a market's circuits in `folder`. */
 export async function networkCircuits(folder: string, onStep: (step: Sentence) => void): Promise<Record<string, NetworkCircuit>> {
-  await writing(folder, () => mkdir(folder, { recursive: true }));
   const circuits: Record<string, NetworkCircuit> = {};
   for (const name of marketCircuits) {
-    const { witnessCalculator, provingKey, verifyingKey } = await circuitArtifacts(name);
-    circuits[name] = {
-      witnessCalculator: await publish(witnessCalculator, folder),
-      provingKey: await publish(provingKey, folder),
-      verifyingKey,
-    };
+    circuits[name] = await publishCircuit(name, folder);
     onStep(say`keys of ${name}`);
   }
   return circuits;
+}
+
+/** Stores a circuit's development key and witness calculator in the folder that the storage nodes (proxies) serve, named by their hashes. */
+export async function publishCircuit(name: string, folder: string): Promise<NetworkCircuit> {
+  await writing(folder, () => mkdir(folder, { recursive: true }));
+  const { witnessCalculator, provingKey, verifyingKey } = await circuitArtifacts(name);
+  return { witnessCalculator: await publish(witnessCalculator, folder), provingKey: await publish(provingKey, folder), verifyingKey };
 }
 
 /** The contract `Authorities` of a newly founded network, and the network's public parameters. */

@@ -27,6 +27,8 @@ const newNetwork = reach.extend({
   groups: z.array(z.int()).exactOptional(),
   chainId: z.int().optional(),
   firstPort: port.exactOptional(),
+  /** The default is true, unless the variable `VOUCHSAFE_QUALITY_KEY` is `off`. */
+  withQualityKey: z.boolean().exactOptional(),
   externalChain: z.strictObject({ rpcUrl: z.string(), confirmations: z.int() }).exactOptional(),
   founding: z.strictObject({ company: shortName.optional(), founders: authorityAddresses }).optional(),
 });

@@ -20,6 +20,7 @@ import {
   wei,
 } from '../../platform/operations/shapes.ts';
 import { nameStates, roleRequestStates } from '../../platform/rules/membership/enrolment.ts';
+import { qualityKeyStates } from '../../platform/rules/network/quality-keys.ts';
 
 export const applicationView = z.strictObject({
   applicationId: applicationIdText,
@@ -308,3 +309,5 @@ export const proposalView = z.object({
   remarks: z.array(localizedTextShape(line(20_000), sentenceDepth)),
 });
 export type ProposalView = z.infer<typeof proposalView>;
+
+export const qualityKeyView = z.strictObject({ state: z.enum(qualityKeyStates) });

@@ -198,6 +198,10 @@ export const operatorOperations = {
     },
   ),
 
+  'ownNetwork.qualityKey': operator.query(nothing, views.qualityKeyView),
+  /** Adds a development key for proofs of quality tests. `isNew` is false if the network has a usable key already. */
+  'ownNetwork.addQualityKey': operator.task(nothing, z.strictObject({ isNew: z.boolean() }), { cancellable: false }),
+
   'ownNetwork.ceremony': operator.query(nothing, ceremonyView.nullable()),
   /**
    * Begins a ceremony, in which members make new proving keys. The optional file holds a finished phase 1 (Powers of Tau).

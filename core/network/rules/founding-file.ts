@@ -35,9 +35,9 @@ export function withHash(engine: PairingEngine, parameters: Hex): FoundedParamet
 /** Whether `network` is the new network that the operators approved, and has the public parameters that the founders generated. */
 export function matchesFounding(network: Network, proposal: Proposal, founded: FoundedParameters): boolean {
   const { authorities, pkg, contracts, markets } = network;
-  // Refuse settings that the founders have not approved: exchange rates, a number of chain nodes that must agree, or a checkpoint after the
-  // genesis block.
-  if (authorities === undefined || network.rates !== undefined) return false;
+  // Refuse settings that the founders have not approved: exchange rates, keys for quality tests, a number of chain nodes that must agree,
+  // or a checkpoint after the genesis block.
+  if (authorities === undefined || network.rates !== undefined || network.quality !== undefined) return false;
   if (network.agreement !== undefined || (network.checkpoint?.height ?? 0) > 0) return false;
   const { name, chain, authority, firstBlock, nodes, checkpoint } = network;
   const approved = termsOf(proposal);

@@ -30,7 +30,7 @@ export type KeysOrigin = { readonly kind: 'development' } | { readonly kind: 'ce
 export type ListedKeys = TradeMarket | QualityKeys;
 type CeremonyFiles = Omit<Hosted, 'replaces' | 'isClosed'>;
 
-const checkedDocument = documentFamily('keys-checked-', z.object({ version: z.literal(1) }));
+export const checkedDocument = documentFamily('keys-checked-', z.object({ version: z.literal(1) }));
 
 /** Checks every curve point in the ceremony's latest files. Returns the verified contributors. @throws AppError `CEREMONY_*` */
 export async function checkFiles(

@@ -23,7 +23,8 @@ export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile
 
 /** Lists the files that members need and `folder` lacks. */
 export function missingKeyFiles(folder: string, network: Network): CeremonyFile[] {
-  const newest = Object.values(network.circuits).flatMap(({ witnessCalculator, provingKey }) => [witnessCalculator, provingKey]);
+  const circuits = [...Object.values(network.circuits), ...(network.quality ?? []).slice(-1).map(({ circuit }) => circuit)];
+  const newest = circuits.flatMap(({ witnessCalculator, provingKey }) => [witnessCalculator, provingKey]);
   const files = new Map([...newest, ...servedFiles(network)].map((file) => [file.sha256, file]));
   return [...files.values()].filter(
     ({ sha256, bytes }) => statSync(join(folder, sha256.slice(2)), { throwIfNoEntry: false })?.size !== bytes,

@@ -165,6 +165,11 @@ export class ProxyClient implements SignedRequests {
     await downloadFile(this.#connection, { ...file, path: ciphertextPath(file.sha256), signer: this.#signer() });
   }
 
+  /** Returns whether the proxy serves this proving key or circuit. */
+  async hasArtifact(sha256: Hex, signal: AbortSignal): Promise<boolean> {
+    return (await this.#connection.exchange({ method: 'HEAD', path: `/v1/keys/${sha256.slice(2)}`, signal })).status === 200;
+  }
+
   /** Downloads one of the network's proving keys or circuits. This request needs no signature from a pseudonym. */
   async downloadArtifact(file: FileRequest): Promise<void> {
     await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}`, allowsSlowLine: true });

@@ -25,6 +25,7 @@ import { networkResponseSchema } from '../rules/market/messages.ts';
 import { certifiedUrls, isSameIssuer } from '../rules/network/network-certificates.ts';
 import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } from '../rules/network/network-file.ts';
 import { keepsContracts, mayReplace } from '../rules/network/network-succession.ts';
+import { qualityKeysAt } from '../rules/network/quality-keys.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 import { textFile } from '../system/text-file.ts';
 import type { AddressRules } from './address-rules.ts';
@@ -375,9 +376,14 @@ export async function requireKnownContracts(network: Network, known: Network, op
   }
 }
 
-function* addedContracts({ markets, contracts, authorities }: Network, known: Network): Generator<[ContractName, Hex]> {
+function* addedContracts({ markets, quality = [], contracts, authorities }: Network, known: Network): Generator<[ContractName, Hex]> {
   for (const { address, verifier } of markets.slice(known.markets.length)) {
     yield ['tradeMarket', address];
+    yield ['groth16Verifier', verifier];
+  }
+  for (const { address, verifier } of quality) {
+    if (qualityKeysAt(known, address)?.verifier === verifier) continue;
+    yield ['qualityRecords', address];
     yield ['groth16Verifier', verifier];
   }
   if (authorities === undefined || known.authorities !== undefined) return;

@@ -33,6 +33,7 @@ import { entityRoles } from '../../platform/rules/chain/chain-reader.ts';
 import type { RequestedName } from '../../platform/rules/membership/name-messages.ts';
 import type { RequestedRole } from '../../platform/rules/membership/role-requests.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
+import { qualityKeyState } from '../../platform/rules/network/quality-keys.ts';
 import { retry } from '../../platform/system/polling.ts';
 import { systemClock } from '../../platform/system/system-clock.ts';
 import type { NetworkOperator, OperatedApplication } from './operator.ts';
@@ -338,6 +339,13 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     'ownNetwork.proposals': async () => (await (await ownAuthority()).history()).map(describeProposalForOperator),
     'ownNetwork.decideProposal': async ({ id, outcome, reason }) =>
       describeProposalForOperator(await (await ownAuthority()).decide(id as Hex, outcome, reason)),
+
+    'ownNetwork.qualityKey': async () => ({ state: qualityKeyState(await network()) }),
+    'ownNetwork.addQualityKey': async (_, context) => {
+      const { addQualityKey } = await import('./changes/quality-key.ts');
+      const { isNew } = await operator.whileClosed(() => addQualityKey(home, lock, context));
+      return { isNew };
+    },
 
     'ownNetwork.ceremony': async () => (await findCeremony((await networkIn(home)).network))?.open ?? null,
     'ownNetwork.beginCeremony': ({ path, isRehearsal = false }, context) =>

@@ -104,7 +104,7 @@ export class Networks {
    * If `plan.founding` names other companies, creates this company's node instead, and proposes to found the network together.
    * `plan.tls` holds file paths, not the window's file tokens. A failure leaves no files.
    */
-  async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
+  async create(plan: RequestOf<'ownNetwork.create'> & { readonly withQualityKey?: boolean }, context: CallContext): Promise<string> {
     const { services, appFolders } = this.#ports;
     const { name, host, tls, founding } = plan;
     if (founding !== undefined) {

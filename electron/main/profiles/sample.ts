@@ -36,7 +36,8 @@ export interface SamplePorts {
  * A retry therefore creates no duplicates.
  */
 export async function trySample(ports: SamplePorts, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
-  const network = await ports.networks.create({ name: sampleNetworkName, ...networkDefaults }, scaled(context, 0, 0.5));
+  const plan = { name: sampleNetworkName, ...networkDefaults, withQualityKey: true };
+  const network = await ports.networks.create(plan, scaled(context, 0, 0.5));
   ports.installation.update({ unfinishedSample: network });
   try {
     const people = await createSampleProfiles(ports, network, context);

@@ -9,6 +9,7 @@ import { YourNode } from '../node/your-node.tsx';
 import { Companies } from './companies.tsx';
 import { OwnNode } from './own-node.tsx';
 import { Proposals } from './proposals.tsx';
+import { QualityKey } from './quality-key.tsx';
 
 export default function Authorities() {
   const t = useTexts('authorities');
@@ -25,6 +26,7 @@ export default function Authorities() {
             <YourNode network={running} />
             {!running.isNode && <OwnNode network={running} />}
             <HostCeremony network={running} />
+            <QualityKey networkId={running.id} />
           </Stack>
         )}
       </WhileRunning>

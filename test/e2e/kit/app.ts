@@ -43,6 +43,8 @@ interface LaunchOptions {
   readonly program?: string;
   /** Gives new networks the real development keys. In `npm run e2e`, they otherwise get those of test/kit/runner/quick-proofs.ts. */
   readonly realProofs?: boolean;
+  /** Gives new networks the key for quality tests. The sample's network always has it. */
+  readonly qualityKey?: boolean;
   /** Keeps the pages' animations, which are off by default. */
   readonly animations?: boolean;
   readonly environment?: Readonly<Record<string, string>>;
@@ -94,9 +96,10 @@ function words(userData: string, { keyring, program = project, words: more = [] 
   return [program, `--user-data-dir=${userData}`, ...(process.platform === 'linux' ? [store] : sharedDesktopSwitches), ...more];
 }
 
-function environmentFor({ environment, realProofs }: LaunchOptions): Record<string, string> {
+function environmentFor({ environment, realProofs, qualityKey }: LaunchOptions): Record<string, string> {
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
   if (!realProofs && env.VOUCHSAFE_E2E_QUICK_CACHE !== undefined) env.XDG_CACHE_HOME = env.VOUCHSAFE_E2E_QUICK_CACHE;
+  env.VOUCHSAFE_QUALITY_KEY = qualityKey ? '' : 'off';
   return { ...(env as Record<string, string>), ...environment };
 }
 

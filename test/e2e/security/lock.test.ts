@@ -568,6 +568,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.stopGroup': { networkId, group: 0 },
   'ownNetwork.validators': { networkId },
   'ownNetwork.checkpoint': { networkId },
+  'ownNetwork.qualityKey': { networkId },
+  'ownNetwork.addQualityKey': { networkId },
   'ownNetwork.renewCertificates': { networkId },
   'ownNetwork.publishCheckpoint': { networkId },
   'ownNetwork.changeValidators': { networkId, change: { kind: 'remove', key: id } },

@@ -1,5 +1,5 @@
 /** The content of a network file, for tests that only read the file. The file describes a network that is not running. */
-import type { NetworkContent } from '../../../core/platform/rules/network/network-file.ts';
+import type { NetworkContent, QualityKeys } from '../../../core/platform/rules/network/network-file.ts';
 
 export const repeated = (byte: string, length: number) => `0x${byte.repeat(length)}` as const;
 /** The key that signs the file. */
@@ -34,3 +34,18 @@ export const tradeNetwork: Extract<NetworkContent, { version: 2 }> = {
   serial: 1,
   contracts: { ...paperNetwork.contracts, markets: [market] },
 };
+
+const file = { sha256: repeated('0d', 32), bytes: 1 };
+export const paperCeremony = { powers: file, contributors: [], transcripts: {} };
+
+/** Returns a development key for quality tests, whose record has an address that repeats `byte`. */
+export function paperQualityKeys(byte: string): QualityKeys {
+  const circuit = { witnessCalculator: file, provingKey: file, verifyingKey: {} };
+  return { address: repeated(byte, 20), verifier: repeated('0e', 20), circuit };
+}
+
+/** Adds a market whose keys come from a ceremony. */
+export function afterCeremony(content: typeof tradeNetwork): typeof tradeNetwork {
+  const markets = [...content.contracts.markets, { ...market, address: repeated('0f', 20), ceremony: paperCeremony }];
+  return { ...content, contracts: { ...content.contracts, markets } };
+}

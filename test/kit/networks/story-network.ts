@@ -32,7 +32,11 @@ export const storyServices = 1 + storyShape.proxies + validators;
  * Creates a network in `folder`/network, with twelve validators, the PKG, and four proxies with a threshold of two. `services` has one
  * entry for each process to start. The validators of a group share one process.
  */
-export async function createStoryNetwork(folder: string, passphrase: string): Promise<{ network: Network; services: ServiceHomes[] }> {
+export async function createStoryNetwork(
+  folder: string,
+  passphrase: string,
+  { withQualityKey = false } = {},
+): Promise<{ network: Network; services: ServiceHomes[] }> {
   const home = join(folder, 'network');
   const network = await createNetwork({
     home,
@@ -41,6 +45,7 @@ export async function createStoryNetwork(folder: string, passphrase: string): Pr
     chainId,
     ...storyShape,
     threshold: 2,
+    withQualityKey,
     // One port for the PKG, one per proxy and two per validator.
     firstPort: await freePortsInARow(1 + storyShape.proxies + 2 * validators),
   });

@@ -26,9 +26,14 @@ export type TradeNetwork = Awaited<ReturnType<typeof startTradeNetwork>>;
 export type TestLog = (event: string, data?: unknown) => void;
 
 /** Starts the chain and the services. `log` receives the services' events. `nodeFor` can put another node in front of the chain. */
-export async function startTradeNetwork(log: TestLog = () => undefined, nodeFor = (chainUrl: string) => chainUrl) {
+export async function startTradeNetwork(
+  log: TestLog = () => undefined,
+  nodeFor = (chainUrl: string) => chainUrl,
+  { withQualityKey = false } = {},
+) {
   const site = await startSite(log);
-  const network = await createNetwork({ ...site.plan, externalChain: { rpcUrl: nodeFor(site.anvil.url), confirmations: 0 } });
+  const externalChain = { rpcUrl: nodeFor(site.anvil.url), confirmations: 0 };
+  const network = await createNetwork({ ...site.plan, externalChain, withQualityKey });
   return runNetwork(site, network, async (applicationId, account) => {
     const operator = await openNetworkOperator(site.plan.home, network, lock);
     try {

@@ -173,7 +173,11 @@ function invitedState(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Pr
 async function requireKnownCode(proposal: Proposal, { rpcUrl, access }: AuthorityBase): Promise<void> {
   if (proposal.kind === 'change') {
     const { network } = readNetworkFile(proposal.file);
-    return withChainErrors(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, { rpcUrl, access });
+    return withChainErrors(requireKnownContracts)(
+      network,
+      { ...network, markets: [], quality: [], authorities: undefined },
+      { rpcUrl, access },
+    );
   }
   const { network, contract } = proposal;
   const provider = providerOf(network, { rpcUrl, access });

@@ -2,6 +2,7 @@
 import { getCreateAddress, type TransactionResponse } from 'ethers';
 import type { Hex } from '../../../base/bytes.ts';
 import type { ContractName } from '../../rules/chain/chain.ts';
+import type { QualityKeys } from '../../rules/network/network-file.ts';
 import type { ChainProvider } from '../connection/ethers-provider.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { findLogs, hex } from './contract-events.ts';
@@ -12,6 +13,11 @@ import { findLogs, hex } from './contract-events.ts';
  */
 export async function isKnownCode(provider: ChainProvider, name: ContractName, address: Hex): Promise<boolean> {
   return (await creationOf(provider, name, address))?.data.startsWith(loadContractArtifact(name).bytecode) ?? false;
+}
+
+/** Returns whether both contracts of a key for quality tests have the known bytecode. */
+export async function hasKnownQualityCode(provider: ChainProvider, { address, verifier }: QualityKeys): Promise<boolean> {
+  return (await isKnownCode(provider, 'qualityRecords', address)) && isKnownCode(provider, 'groth16Verifier', verifier);
 }
 
 /** Returns the transaction that deployed a contract. Returns null if none is found, or if another contract created the contract. */

@@ -15,6 +15,7 @@ import { parseVerifyingKey } from '../../../proofs/verifying-key.ts';
 import { isEarlierMarket } from '../../rules/authorities/split.ts';
 import { type ContractName, noContract, type Registers } from '../../rules/chain/chain.ts';
 import type { Network } from '../../rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../../rules/network/quality-keys.ts';
 import { chainFailure } from '../connection/chain-failure.ts';
 import { type ContractReader, contractReader } from './contract-calls.ts';
 
@@ -58,6 +59,11 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
     if ((await market('proxies', [])).join(',') !== proxies.map(({ account }) => account).join(','))
       yield say`its market has a different list of storage nodes`;
   }
+  for (const { address, verifier, circuit } of network.quality ?? []) {
+    const records = await open(provider, 'qualityRecords', address);
+    if ((await records('verifier', [])) !== verifier) yield say`its record of quality tests uses a different verifier`;
+    yield* verifierDifferences(provider, verifier, { [QUALITY_CIRCUIT]: circuit });
+  }
 }
 
 /** Returns a reader of the contract at `address`. @throws AppError `NETWORK_CHAIN_MISMATCH` if there is no contract */
@@ -89,6 +95,10 @@ async function* marketDifferences(
   if ((await market('registry', [])) !== contracts.entityRegistry) yield say`its market belongs to another registry`;
   if ((await market('records', [])) !== contracts.dataRecords) yield say`its market belongs to other data records`;
   if ((await market('verifier', [])) !== verifier) yield say`its market uses a different verifier`;
+  yield* verifierDifferences(provider, verifier, circuits);
+}
+
+async function* verifierDifferences(provider: JsonRpcProvider, verifier: Hex, circuits: Network['circuits']): AsyncGenerator<Sentence> {
   const keys = await open(provider, 'groth16Verifier', verifier);
   if (!(await keys('isSealed', []))) yield say`verifying keys can still be added to its verifier`;
   for (const [circuit, { verifyingKey }] of Object.entries(circuits)) {

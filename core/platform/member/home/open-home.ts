@@ -292,10 +292,15 @@ export class OpenHome {
   /**
    * Members create the keys for proofs together, in a ceremony.
    * This checks their contributions to a market's keys, by default the newest market's, and to the key for quality tests if one is given.
-   * @throws AppError `CEREMONY_*`
+   * It also checks that key's contracts. @throws AppError `CEREMONY_*`, `NETWORK_*`, `CHAIN_*`
    */
   checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1), quality?: QualityKeys): Promise<KeysOrigin> {
     return this.#checkingKeys(async () => {
+      if (quality !== undefined) {
+        const { requireKnownQualityCode } = await import('../../ceremony/quality-code.ts');
+        await this.checkNetwork();
+        await requireKnownQualityCode(this.#provider, this.documents, quality);
+      }
       const { checkContributions } = await import('../../ceremony/checks.ts');
       const { Workspace } = await import('../../ceremony/workspace.ts');
       return checkContributions(new Workspace(join(this.home, KEYS_CHECK_FOLDER), this.documents, this), market, quality, watch);

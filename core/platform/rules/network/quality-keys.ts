@@ -18,6 +18,16 @@ export function qualityKeysForRequests({ quality, markets }: Pick<Network, 'qual
   return isWeakerThanMarket ? undefined : newest;
 }
 
+/** Which key new requests use. With `missing` and `needs-ceremony` they use none, and only a ceremony can add a key in the second case. */
+export const qualityKeyStates = ['missing', 'needs-ceremony', 'development', 'ceremony'] as const;
+export type QualityKeyState = (typeof qualityKeyStates)[number];
+
+export function qualityKeyState(network: Pick<Network, 'quality' | 'markets'>): QualityKeyState {
+  const keys = qualityKeysForRequests(network);
+  if (keys !== undefined) return keys.ceremony === undefined ? 'development' : 'ceremony';
+  return network.markets.at(-1)?.ceremony === undefined ? 'missing' : 'needs-ceremony';
+}
+
 /** Returns the keys of the record at `address`, or undefined if the network has no such record. */
 export function qualityKeysAt({ quality }: Pick<Network, 'quality'>, address: Hex): QualityKeys | undefined {
   return quality?.find((keys) => keys.address === address);

@@ -23,7 +23,7 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { chainIdMax, type GenesisDocument, genesisHash } from '../../../ledger/genesis.ts';
 import { addressOf } from '../../../network/authority/home.ts';
 import { openOperatorKeys } from '../../../network/company/operator-keys.ts';
-import { type NetworkSite, networkCircuits } from '../../../network/founding/deployment.ts';
+import { type NetworkSite, networkCircuits, publishCircuit } from '../../../network/founding/deployment.ts';
 import { randomChainId, TREASURY_WEI } from '../../../network/founding/new-chain.ts';
 import { planInvalid } from '../../../network/rules/founding-file.ts';
 import { ChainProvider } from '../../../platform/chain/connection/ethers-provider.ts';
@@ -40,6 +40,7 @@ import { type NetworkShape, networkFolders } from '../../../platform/network-fil
 import { makeMissingCircuits } from '../../../platform/proving/circuit-artifacts.ts';
 import { type Network, readNetworkFile } from '../../../platform/rules/network/network-file.ts';
 import { firstProxies } from '../../../platform/rules/network/network-proxies.ts';
+import { QUALITY_CIRCUIT } from '../../../platform/rules/network/quality-keys.ts';
 import { systemWorld } from '../../../platform/scheduler/service-scheduler.ts';
 import { writeFileAtomically, writing } from '../../../platform/system/atomic-file.ts';
 import { freePorts, requireFreePorts } from '../../../platform/system/free-ports.ts';
@@ -93,6 +94,8 @@ export interface NetworkPlan {
   readonly sharedPeers?: { readonly host: string; readonly port: number; readonly otherPorts: readonly number[] };
   /** Set if other companies are co-founders of the network. */
   readonly founding?: Founding;
+  /** Adds a key for proofs of quality tests. Ignored if there are co-founders, because one with 0.5.0 would refuse the network file. */
+  readonly withQualityKey?: boolean;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
   /** Reports the progress of building any missing proving keys. Building takes minutes, and happens only in a source checkout. */
@@ -215,9 +218,11 @@ async function prepareSite(
   });
   onStep(say`keys and public parameters`);
 
-  await makeMissingCircuits(marketCircuits, onProvingKeys, plan.signal);
+  const withQualityKey = plan.withQualityKey === true && plan.founding === undefined;
+  await makeMissingCircuits(withQualityKey ? [...marketCircuits, QUALITY_CIRCUIT] : marketCircuits, onProvingKeys, plan.signal);
   enterStage(plan, 'circuits');
   const circuits = await networkCircuits(folders.artifacts, onStep);
+  const qualityCircuit = withQualityKey ? await publishCircuit(QUALITY_CIRCUIT, folders.artifacts) : undefined;
   enterStage(plan, 'chain');
   // With `sharedPeers`, all validators run in one process.
   // Their homes then share one encryption key, so that the process needs the slow passphrase hash only once when it starts.
@@ -235,8 +240,8 @@ async function prepareSite(
   const services = [...(plan.founding ? [] : [pkg]), ...proxyHomes, ...validators];
   const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
 
-  // For the progress bar, each of the five contracts and each verifying key counts as one equal part.
-  const parts = 5 + Object.keys(circuits).length;
+  // For the progress bar, each contract and each verifying key counts as one equal part.
+  const parts = 5 + Object.keys(circuits).length + (withQualityKey ? 3 : 0);
   let deployedParts = 0;
   const onDeployed = (step: Sentence): void => {
     onStep(step);
@@ -244,7 +249,7 @@ async function prepareSite(
   };
   const provider = new ChainProvider(chain.rpcUrls, chainId, trusted);
   const network = { name, chain, ...trusted };
-  return { network, market: { circuits, threshold, proxies }, keys, operator, pkg, validators, provider, onDeployed };
+  return { network, market: { circuits, threshold, proxies }, qualityCircuit, keys, operator, pkg, validators, provider, onDeployed };
 }
 
 /**

@@ -30,6 +30,7 @@ export async function initNetwork(order: InitOptions, log: (line: string) => voi
   };
   const { name, development } = await createNetwork({
     firstPort: 0,
+    withQualityKey: process.env.VOUCHSAFE_QUALITY_KEY !== 'off',
     ...plan,
     groups,
     chainId: plan.chainId ?? (await ownChainId(plan.home)),

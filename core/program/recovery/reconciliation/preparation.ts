@@ -112,9 +112,9 @@ async function fillAllNonces(openHome: OpenHome, provider: ChainProvider, signal
   }
 }
 
-/** Checks the code of every market again, because the address of a lost market can hold other code now (rule L5). */
+/** Checks the code of every market and record of quality tests again, because a lost contract's address can hold other code now (rule L5). */
 function requireOnChain(network: Network, options: ConnectOptions): Promise<void> {
-  return requireKnownContracts(network, { ...network, markets: [] }, options);
+  return requireKnownContracts(network, { ...network, markets: [], quality: [] }, options);
 }
 
 function requireSameNetwork(held: HeldNetwork, { network }: HeldNetwork): void {
