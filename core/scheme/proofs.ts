@@ -16,7 +16,7 @@ import { systemRandom } from '../platform/system/system-random.ts';
 import { columnMappingOf, readPublishedMapping } from '../proofs/conditions/column-mapping.ts';
 import { encodeSlots, requirementHash } from '../proofs/conditions/encoding.ts';
 import { exampleFor } from '../proofs/conditions/example.ts';
-import { parseRequirement, type Requirement } from '../proofs/conditions/requirement.ts';
+import { hasTests, parseRequirement, type Requirement } from '../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import { proofShape } from '../proofs/proof.ts';
 import type { DataRecord } from './encryption.ts';
@@ -130,6 +130,7 @@ async function proveStatement(commitment: Commitment, requirement: Requirement, 
 function requirementOf(conditions: readonly Condition[]): Requirement {
   const read = parseRequirement({ version: 2, keywords: [], slots: conditions.map((condition) => ({ ...condition, kind: 'number' })) });
   if ('problem' in read) throw new TypeError(`The conditions are not valid: ${read.problem}`);
+  if (hasTests(read.requirement)) throw new TypeError('The conditions have quality tests, which this proof does not cover.');
   return read.requirement;
 }
 

@@ -23,6 +23,7 @@ export const listingCodes = {
   LISTING_RECORDS_LATER: 'The feed does not promise to record its periods as soon as you require.',
   LISTING_UNKNOWN: 'No listing has this id or link.',
   LISTING_UNREADABLE: 'The listing is invalid, or its copies on the storage nodes differ.',
+  LISTING_WITH_TESTS: 'Listings, feeds and shares cannot have quality tests.',
   ORDER_UNKNOWN: 'You have no such order.',
   PERIODS_BOUGHT_BEFORE: 'You have bought some of these periods before, for example on another computer or before a restore.',
   RULE_OBJECTS: 'An automatic purchase was not sent, because it no longer met the rules of your order or subscription.',

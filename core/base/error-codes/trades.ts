@@ -17,6 +17,8 @@ export const tradeCodes = {
   OFFER_OTHER_PRICE: 'The owner made the offer for a different price or exclusive period than the request states.',
   OFFER_OVERLAP_UNKNOWN: 'Vouchsafe cannot tell whether two datasets have readings in common, which matters for an exclusive sale.',
   OFFER_RECEIPTS_MISSING: 'Too few storage nodes promised to deliver the data.',
+  OFFER_TESTS_NOT_PROMISED: 'The request has quality tests, and the offer does not promise them.',
+  OFFER_TESTS_NOT_PROVED: 'The request demands proofs of its quality tests, and one of them is not recorded for this offer.',
   OFFER_TESTS_UNKNOWN:
     'This version cannot read the quality tests of the request, or the network does not list the contract for their proofs.',
   OFFER_TOO_EARLY: "This step is possible only after the trade's deadline.",
@@ -31,7 +33,8 @@ export const tradeCodes = {
   PREVIEW_NEEDS_UPDATE: 'Some storage nodes need an update before they can store previews.',
   PREVIEW_NONE: 'The owner made this offer without a preview.',
   PREVIEW_UNKNOWN: 'The offer has a kind of preview that this version of Vouchsafe does not know.',
-  PURCHASE_NOT_AS_RECORDED: 'The received data failed its check, differs from its preview, or was not checked in time.',
+  PURCHASE_NOT_AS_RECORDED:
+    'The received data failed its check, differs from its preview, fails a quality test, or was not checked in time.',
   PURCHASE_NOT_ENDED: 'The data cannot be deleted until the purchase has ended.',
   PURCHASE_NOT_RECEIVED: "The purchase's data was not received here or was deleted, or the record of its origin is missing.",
   QUEUE_ENTRY_UNKNOWN: 'The entry is not in the queue. It may already have been sent.',
@@ -49,4 +52,5 @@ export const tradeCodes = {
   TERMS_OF_USE_INVALID: 'The terms of use are empty, are too long, or contain invisible characters.',
   TERMS_OF_USE_MISSING: 'No storage node supplied the text of the terms of use.',
   TERMS_OF_USE_NOT_AGREED: 'The data has terms of use that you have not agreed to.',
+  TESTS_NEED_UPDATE: 'Too few authorities can check quality tests, or the network file lacks the key for their proofs.',
 };

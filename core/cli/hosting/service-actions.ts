@@ -16,6 +16,7 @@ import { INVITED_PSEUDONYMS_MAX, PSEUDONYMS_MAX } from '../../platform/rules/mem
 import { applicationUnknown, reasonSchema } from '../../platform/rules/messages/pkg-messages.ts';
 import { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
 import { type Running, startService } from '../../program/launch/service-home.ts';
+import { isFailedTest, TESTS_WITHOUT_COLUMNS } from '../../trade/rules/failed-tests.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
 import { roleArgument, roleLabel } from '../input/role-names.ts';
@@ -305,6 +306,11 @@ function warnOfMixedScripts(applicationId: string, name: string): void {
 
 const judgedSteps = { 1: 'the header', 2: 'the file', 3: 'the table', 4: 'the root' } as const;
 
+function judgedPart(step: keyof typeof judgedSteps, reason: string): string {
+  if (isFailedTest(reason) || reason === TESTS_WITHOUT_COLUMNS) return 'the quality tests';
+  return reason === FALSE_PREVIEW ? 'the preview' : judgedSteps[step];
+}
+
 /** Checks whether an offer's data matches what the owner recorded. With `--decide`, also pays the owner or the buyer accordingly. */
 export async function judge(offer: string, options: OperatorOptions & { readonly decide?: boolean }): Promise<void> {
   const offerId = String(offerIdArgument(offer));
@@ -312,7 +318,7 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
     const { step, reason } = await call('ownNetwork.judge', { offerId, decide: options.decide === true });
     addResult('judge', { offerId, asRecorded: step === null, step, reason, decided: options.decide === true });
     if (step === null) print('The data matches what the owner recorded.');
-    else print(`Step ${step} fails, ${reason === FALSE_PREVIEW ? 'the preview' : judgedSteps[step]}: ${reason}.`);
+    else print(`Step ${step} fails, ${judgedPart(step, reason ?? '')}: ${reason}.`);
     if (options.decide) print(step === null ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
   });
 }

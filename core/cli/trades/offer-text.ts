@@ -2,6 +2,7 @@
  * Formats what an offer states about its data, for the buyer: each column's name, unit and precision, and any warnings.
  * The offered columns correspond to the *slots* of the buyer's request, whose conditions are called *claims*.
  */
+
 import { english } from '../../base/sentence.ts';
 import { nameForPeople } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
@@ -9,6 +10,7 @@ import type { ResponseOf } from '../../platform/operations/table.ts';
 import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
 import type { Requirement, RequirementSlot } from '../../proofs/conditions/requirement.ts';
 import type { StatedView } from '../../trade/operations/offers.ts';
+import { failedTestWarning } from '../../trade/rules/failed-tests.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { describeClaim } from './trade-text.ts';
 
@@ -49,10 +51,17 @@ export function noteFields(notes: StatedView['notes']) {
 }
 
 /** Says how received data differs from what its offer stated. */
-export function differences({ isAsStated, hasFalsePreview, concealed }: NonNullable<ResponseOf<'market.origin'>>): string[] {
+export function differences({
+  isAsStated,
+  hasFalsePreview,
+  words,
+  failedTest,
+  concealed,
+}: NonNullable<ResponseOf<'market.origin'>>): string[] {
   return [
     ...(isAsStated === false ? ['Rows or time range differ from what the offer stated.'] : []),
     ...(hasFalsePreview ? ['The data differs from the preview of the offer.'] : []),
+    ...(failedTest === undefined ? [] : [english(failedTestWarning(words, failedTest))]),
     ...concealed.map((note) => `The offer did not state this rounding: ${english(note)}`),
   ];
 }

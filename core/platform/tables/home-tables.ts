@@ -375,7 +375,7 @@ export class HomeTables extends HomeFolders {
     offerId: string,
     requirement: Requirement,
     positions: readonly number[],
-    { signal }: TransferOptions = {},
+    { signal }: TransferOptions,
   ): Promise<(TestResult | null)[]> {
     return withTable(this.receivedFiles(offerId), (table) => evaluateTests(table, requirement, positions), signal);
   }

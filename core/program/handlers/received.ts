@@ -65,6 +65,7 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
         extent,
         isAsStated,
         ...(origin.hasFalsePreview && { hasFalsePreview: origin.hasFalsePreview }),
+        ...(origin.failedTest !== undefined && { failedTest: origin.failedTest }),
         ...(findMessage(openHome, offerId) && { isOnlySigned: true }),
         terms: termsView(stated.terms),
         ...columnNotes(origin),

@@ -15,7 +15,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { closeRequest } from '../../trade/buyer/requests/close-request.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from '../../trade/buyer/requests/own-requests.ts';
 import { requireOwnRequest, saveRequestDraft } from '../../trade/buyer/requests/publish-request.ts';
-import { requirementProblem } from '../../trade/market/requests/requirement-check.ts';
+import { checkRequest } from '../../trade/buyer/requests/request-check.ts';
 import { timeNow } from '../../trade/market/requests/views.ts';
 import { requirementDescriptionView } from '../../trade/operations/requests.ts';
 import { requestDocument } from '../../trade/rules/request-workflow.ts';
@@ -36,7 +36,7 @@ export function requestHandlers(member: MemberContext) {
       requestView(member, requestId as Hex).catch((error: unknown) => {
         throw !isCommand && isAppError(error, 'REQUIREMENT_UNKNOWN') ? unknownRequirement(requestId as Hex) : error;
       }),
-    'requirement.check': async ({ words }) => ({ problem: (await requirementProblem(openHome, words))?.sentences.what ?? null }),
+    'requirement.check': (request) => checkRequest(openHome, request),
     'requirement.publish': (request, context) => publish(member, request, context),
     'requirement.continue': (request, context) => resume(member, request.requestId as Hex, context),
     'requirement.discard': ({ requestId }) => discard(member, requestId as Hex),

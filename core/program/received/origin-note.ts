@@ -16,6 +16,7 @@ import type { TransferOptions } from '../../platform/rules/messages/service-port
 import { writeFileAtomically } from '../../platform/system/atomic-file.ts';
 import { termsText } from '../../trade/datasets/terms-of-use.ts';
 import { notePathOf, onlySigned } from '../../trade/operations/purchases.ts';
+import { failedTestWarning } from '../../trade/rules/failed-tests.ts';
 import type { Origin } from './origin.ts';
 import { columnNotes, originOf } from './origin.ts';
 
@@ -106,7 +107,9 @@ function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }:
 
 function proofParagraphs(origin: Origin | null, { conditions }: NoteLocalization): LocalizedText[][] {
   if (origin === null) return [checkLines(null)];
-  return [[say`Conditions that the data meets: ${conditions}`, ...checkLines(origin)], roundingLines(origin)];
+  const heading =
+    origin.failedTest === undefined ? say`Conditions that the data meets: ${conditions}` : say`Conditions of the request: ${conditions}`;
+  return [[heading, ...checkLines(origin)], roundingLines(origin)];
 }
 
 function checkLines(origin: Origin | null): LocalizedText[] {
@@ -116,6 +119,7 @@ function checkLines(origin: Origin | null): LocalizedText[] {
     ...(origin?.isAsStated === true ? [say`Rows and time range are as the offer stated.`] : []),
     ...(origin?.isAsStated === false ? [say`Rows or time range differ from what the offer stated.`] : []),
     ...(origin?.hasFalsePreview ? [say`The data differs from the preview of the offer.`] : []),
+    ...(origin?.failedTest === undefined ? [] : [failedTestWarning(origin.requirement, origin.failedTest)]),
     ...(origin === null ? [] : columnNotes(origin).doubts),
     ...(origin === null ? [] : columnNotes(origin).outliers),
     say`A proof cannot show that readings are genuine.`,

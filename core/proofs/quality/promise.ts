@@ -20,3 +20,9 @@ export function promisedTests(offerDescription: string): Hex | null {
   const { tests } = Object(tryParseJson(offerDescription)) as { readonly tests?: unknown };
   return isHex(tests) ? tests : null;
 }
+
+/** Whether the request has quality tests, and the offer's description promises exactly these. */
+export function promisesTests(requirement: Requirement, offerDescription: string): boolean {
+  const demanded = testsHash(requirement);
+  return demanded !== null && promisedTests(offerDescription) === demanded;
+}

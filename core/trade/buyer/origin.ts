@@ -25,6 +25,8 @@ const originSchema = z.strictObject({
   delivery: deliveredPeriod.exactOptional(),
   /** Set if the data differs from the preview of its offer. */
   hasFalsePreview: z.literal(true).exactOptional(),
+  /** The index of the request's first quality test that the data fails. */
+  failedTest: z.int().min(0).exactOptional(),
 });
 export const originDocument = documentFamily('origin-', originSchema);
 export type StoredOrigin = z.infer<typeof originSchema>;

@@ -29,10 +29,12 @@ import { statedIn } from '../rules/offer-description.ts';
 import { type BoughtWork, type BuyingRule, boughtDocument, boughtMachine, unknownHere } from '../rules/purchase-workflow.ts';
 import { requireStatedPrice } from '../rules/stated-price.ts';
 import { dropCiphertexts, isFinished } from './bought-ciphertexts.ts';
+import { checkDeliveredTests, requireOfferedTests } from './offered-tests.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { loadOrigin, provedPositions, saveOrigin } from './origin.ts';
 import { checkNameAtPayment } from './owner-names.ts';
 import type { ChooseBuyerPolicy } from './policy.ts';
+import { requireTestSupport } from './test-support.ts';
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
 async function startPurchase(openHome: ReadingHome, offerId: bigint): Promise<BoughtWork> {
@@ -114,6 +116,8 @@ export async function advanceBoughtWork(
     requireAgreed: async ({ owner }) => {
       await requireStatedPrice(openHome.trade, { offerId, requestId: work.requestId });
       await policy.requirePayable();
+      await requireTestSupport(openHome, requirement, request.market, say`Nothing was paid.`, watch);
+      await requireOfferedTests(openHome, requirement, offerId, { words, answer: proved });
       await requireSameData(openHome, work.offerId, watch);
       await checkNameAtPayment(openHome, work.offerId, owner, requirement.named);
       await requireFreeElsewhere(openHome.trade, request, work.datasetId);
@@ -130,16 +134,29 @@ export async function advanceBoughtWork(
       // If the data is already stored, keep the owner's address that was used to check it.
       // A forged chain must not be able to replace that owner.
       const owner = (hasReceived(openHome, id) ? (await loadOrigin(openHome, id))?.owner : undefined) ?? recorder;
-      const { words: soldDescription } = await openHome.trade.publishedOffer(offerId);
+      const sold = await openHome.trade.publishedOffer(offerId);
+      const soldDescription = sold.words;
       const opening = await policy.open(soldDescription, owner);
       if ('reason' in opening) return opening.reason;
       const origin = { ...opening.origin, owner, requestId, datasetId, stated: statedIn(soldDescription) };
       const checkClaims = async () => {
         const reason = await policy.checkAfterDelivery(soldDescription, origin);
         if (reason !== null) return reason;
-        if (await isAsPreviewed(openHome, id, soldDescription, watch.signal)) return null;
-        await saveOrigin(openHome, id, { ...origin, hasFalsePreview: true });
-        return FALSE_PREVIEW;
+        const { failedTest, reason: brokenPromise } = await checkDeliveredTests(
+          openHome,
+          requirement,
+          id,
+          sold,
+          transferOf(openHome, watch),
+        );
+        const hasFalsePreview = !(await isAsPreviewed(openHome, id, soldDescription, watch.signal));
+        if (failedTest !== null || hasFalsePreview)
+          await saveOrigin(openHome, id, {
+            ...origin,
+            ...(failedTest !== null && { failedTest }),
+            ...(hasFalsePreview && { hasFalsePreview }),
+          });
+        return brokenPromise ?? (hasFalsePreview ? FALSE_PREVIEW : null);
       };
       // `tables.receive` creates the purchase's folder only after it has unpacked and checked the data.
       // So if the folder exists, only the offer's claims are left to check.

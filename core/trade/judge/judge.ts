@@ -35,6 +35,8 @@ import type { ServiceScheduler } from '../../platform/scheduler/service-schedule
 import { readPublishedMapping } from '../../proofs/conditions/column-mapping.ts';
 import { readPublishedRequirement } from '../../proofs/conditions/encoding.ts';
 import { textsAsked } from '../../proofs/conditions/texts.ts';
+import { promisesTests, testsHash } from '../../proofs/quality/promise.ts';
+import { TESTS_WITHOUT_COLUMNS } from '../rules/failed-tests.ts';
 import { identityOfDataset, type RecordDeployment, readHeader } from '../rules/header-check.ts';
 import { requireStatedPrice } from '../rules/stated-price.ts';
 import type { JudgePolicy } from './policy.ts';
@@ -85,6 +87,8 @@ export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
  */
 interface OfferPromises {
   readonly asked: JudgedFile['expected']['asked'];
+  /** Whether the offer promises the quality tests of its request. */
+  readonly hasTests: boolean;
   readonly preview: PreviewClaim | null;
   readonly claims: unknown;
 }
@@ -220,6 +224,7 @@ export class Judge {
     if (stored !== undefined) return stored;
     if (await this.#options.policy.passesUnchecked(this.#options.trade, offer)) return { ok: true };
     const promised = await this.#promisedIn(offer);
+    if (promised.hasTests && promised.asked === null) return { ok: false, step: 4, reason: TESTS_WITHOUT_COLUMNS };
     const cacheKey = judgementCacheKey(offer, promised);
     if (this.#passed.has(cacheKey)) return { ok: true };
     const first = await this.#judgeOnce(offer, promised);
@@ -230,7 +235,7 @@ export class Judge {
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
 
-  async #judgeOnce(offer: TradeOffer, { asked, preview, claims }: OfferPromises): Promise<Judgement> {
+  async #judgeOnce(offer: TradeOffer, { asked, hasTests, preview, claims }: OfferPromises): Promise<Judgement> {
     const { policy, access, chain, trade, network, folder } = this.#options;
     const proxies = holdersOf(trade.markets(), offer.market);
     const record = await chain.dataRecord(offer.datasetId);
@@ -241,7 +246,7 @@ export class Judge {
       const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), workFolder, proxies);
       if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
       const { datasetId, datasetRoot } = record;
-      const file: JudgedSale = { ...opened, expected: { datasetId, datasetRoot, asked }, preview, claims };
+      const file: JudgedSale = { ...opened, expected: { datasetId, datasetRoot, asked }, hasTests, preview, claims };
       return await this.#inThread<Judgement>(policy.thread, file);
     } finally {
       await rm(workFolder, { recursive: true, force: true });
@@ -273,7 +278,7 @@ export class Judge {
   /**
    * Reads what an offer promises from the published JSON of the request and of the offer (`words`).
    * `answer` is the hash of the offered columns. `asked` is null if either JSON text does not match its hash on the chain.
-   * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
+   * Unless the offer promises tests, the judge does not blame the owner for that, because the buyer could see the mismatch before buying.
    */
   async #promisedIn({ offerId, requestId }: TradeOffer): Promise<OfferPromises> {
     const { policy, trade } = this.#options;
@@ -283,7 +288,8 @@ export class Judge {
     const { words, answer } = await trade.publishedOffer(offerId);
     const columns = requirement === null ? null : readPublishedMapping(words, requirement, answer, hash);
     const asked = requirement && columns && { requirement, positions: columns.columns.map(({ position }) => position) };
-    return { asked, preview: bindingClaimIn(words), claims: policy.claimsIn(words) };
+    const hasTests = requirement !== null && promisesTests(requirement, words);
+    return { asked, hasTests, preview: bindingClaimIn(words), claims: policy.claimsIn(words) };
   }
 
   async #inThread<Result>(script: URL, data: object): Promise<Result> {
@@ -337,9 +343,11 @@ export class Judge {
   }
 }
 
-/** Returns the cache key of a judgement: the dataset id, the text values that the request asks for, the preview and the claims. */
-function judgementCacheKey({ datasetId }: TradeOffer, { asked, preview, claims }: OfferPromises): string {
-  return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions), preview, claims]);
+/** Returns the cache key of a judgement: the dataset id, the requested texts and promised tests with their columns, the preview and the claims. */
+function judgementCacheKey({ datasetId }: TradeOffer, { asked, hasTests, preview, claims }: OfferPromises): string {
+  const texts = asked === null ? [] : textsAsked(asked.requirement, asked.positions);
+  const tests = hasTests && asked !== null ? [testsHash(asked.requirement), asked.positions] : null;
+  return JSON.stringify([datasetId, texts, tests, preview, claims]);
 }
 
 function notComparable(what: Sentence): AppError {

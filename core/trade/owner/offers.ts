@@ -319,7 +319,7 @@ async function proveMapping(
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
 
-  const words = await policy.describe(openHome, { work, request, columns }, signal ? { signal } : {});
+  const words = await policy.describe(openHome, { work, request, requirement, columns }, signal ? { signal } : {});
   if (words === null)
     throw new AppError('OFFER_WORDS_TOO_LONG', {
       what: 'The titles of the chosen columns are too long for the market.',

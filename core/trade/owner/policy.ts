@@ -3,6 +3,7 @@
  * argument, and core/program/policies/owner.ts chooses the rules from each stored record. This file also has the plain rules, those of the
  * paper's trade. They refuse a record that belongs to a feature, so a wrong choice stops the work instead of skipping a guard.
  */
+
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Column } from '../../dataset/table/table.ts';
@@ -15,6 +16,8 @@ import type { TradeTools } from '../../platform/rules/market/tools.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { columnMappingOf } from '../../proofs/conditions/column-mapping.ts';
+import type { Requirement } from '../../proofs/conditions/requirement.ts';
+import { testsHash } from '../../proofs/quality/promise.ts';
 import { lineageOf } from '../datasets/lineage.ts';
 import { termsOfDataset } from '../datasets/terms-of-use.ts';
 import { claimOf } from '../market/previews/previews.ts';
@@ -45,7 +48,7 @@ export interface SalePolicy {
   /** Whether the offer is checked against the exclusive trades of datasets with the same readings. */
   readonly checksOverlaps: boolean;
   /** Throws unless the dataset may be offered for the request. It is called before the draft, and again before each proof. */
-  requireMayOffer(dataset: DatasetWork, request: TradeRequest): void;
+  requireMayOffer(dataset: DatasetWork, request: TradeRequest & { readonly words: string }): void;
   /** Returns the offer's public JSON description, or null if it is too long for the market. */
   describe(openHome: TradingHome, offer: DraftedOffer, options: TransferOptions): Promise<string | null>;
   /** Throws if the offer must not be sent any more. It is called just before the transaction. */
@@ -57,6 +60,7 @@ export interface SalePolicy {
 export interface DraftedOffer {
   readonly work: SaleWork;
   readonly request: TradeRequest;
+  readonly requirement: Requirement;
   /** All columns of the dataset. */
   readonly columns: readonly Column[];
 }
@@ -80,8 +84,10 @@ export function plainSale({ listed }: SaleKind): SalePolicy {
     checksName: true,
     checksOverlaps: true,
     requireMayOffer: requirePlainDataset,
-    describe: async (openHome, offer, options) =>
-      describeOffer(openHome, offer, { terms: await termsOfDataset(openHome, offer.work.datasetId) }, options),
+    async describe(openHome, offer, options) {
+      const terms = await termsOfDataset(openHome, offer.work.datasetId);
+      return describeOffer(openHome, offer, { terms, tests: testsHash(offer.requirement) }, options);
+    },
     requireMaySend: async () => undefined,
     toolsFor: (openHome, request, watch) => tradeTools(openHome, watch, request.market),
   };
@@ -97,12 +103,13 @@ export function plainDataset(dataset: DatasetWork): DatasetPolicy {
 export async function describeOffer(
   openHome: TradingHome,
   { work: { datasetId, positions, preview }, request, columns }: DraftedOffer,
-  { terms, delivery }: { readonly terms: Hex | null; readonly delivery?: Delivery },
+  { terms, tests, delivery }: { readonly terms: Hex | null; readonly tests?: Hex | null; readonly delivery?: Delivery },
   options: TransferOptions,
 ): Promise<string | null> {
   return describedOffer(columnMappingOf(columns, positions), {
     ...statedPrice(request),
     terms,
+    ...(tests && { tests }),
     extent: await (await openHome.tables).extent(datasetId, options),
     rounding: roundingOf(columns),
     outliers: statedOutliers((await lineageOf(openHome, datasetId)).outliers, positions),

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { utf8 } from '../../base/bytes.ts';
+import { type Hex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import type { Delivery } from '../../platform/rules/market/delivery-claim.ts';
@@ -27,6 +27,8 @@ export type Stated = z.infer<typeof statedShape>;
 
 interface Description extends Stated, Partial<StatedPrice> {
   readonly rounding: StatedRounding;
+  /** The hash of the quality tests that the offer promises. */
+  readonly tests?: Hex;
   readonly preview?: PreviewClaim;
   readonly delivery?: Delivery;
 }

@@ -31,6 +31,7 @@ import { failureToReport, resultsOf } from '../../platform/rules/messages/servic
 import type { Guard } from '../../platform/rules/workflows/outbox.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import type { Machine } from '../../platform/rules/workflows/workflow.ts';
+import { isFailedTest } from './failed-tests.ts';
 import { fromBalance } from './from-balance.ts';
 import { readHeader } from './header-check.ts';
 import { endOf } from './offer-end.ts';
@@ -60,15 +61,15 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
   fetched.extend({ state: z.literal('bought') }),
   opened.extend({ state: z.literal('opened') }),
   opened.extend({ state: z.literal('received') }),
-  /** The data differs from its record on the chain or from its preview, or cannot be decrypted. The judge decides the trade. */
+  /** The data differs from its record on the chain or from its preview, fails a test, or cannot be decrypted. The judge decides the trade. */
   commonFields.extend({ state: z.literal('refused'), reason: z.string() }),
   commonFields.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
 
-/** Whether the buyer has kept the data of a refused purchase. That is the case if the data differs only from its preview. */
+/** Whether the buyer has kept the data of a refused purchase. It has if only the preview or a quality test was false. */
 export function isKept(work: BoughtWork): boolean {
-  return work.state === 'refused' && work.reason === FALSE_PREVIEW;
+  return work.state === 'refused' && (work.reason === FALSE_PREVIEW || isFailedTest(work.reason));
 }
 
 /** Returns the name under which a purchase's record is stored. */
@@ -88,7 +89,7 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   requireAgreedSize(record: ChainDataRecord): void;
   /**
    * Decrypts the data and compares it with the record on the chain and the preview. Returns the problem, or null if the data matches.
-   * Data that fails only its preview is kept.
+   * Data that fails only its preview or a quality test is kept.
    */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
   /**

@@ -14,7 +14,7 @@ import type { TradeTools } from '../../platform/rules/market/tools.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { Machine } from '../../platform/rules/workflows/workflow.ts';
 import { tradeRequestId } from '../../proofs/conditions/identifiers.ts';
-import { parsePublished, type Requirement, serializeForPublishing } from '../../proofs/conditions/requirement.ts';
+import { hasTests, parsePublished, type Requirement, serializeForPublishing, TESTS_KEYWORD } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
@@ -59,7 +59,8 @@ export function draftRequest(
   terms: StoredTerms,
   salt = toHex(random.bytes(32)),
 ): RequestWork {
-  const words = serializeForPublishing(requirement);
+  const keywords = hasTests(requirement) ? [...requirement.keywords, TESTS_KEYWORD] : requirement.keywords;
+  const words = serializeForPublishing({ ...requirement, keywords });
   if (words === null)
     throw new AppError('REQUIREMENT_INVALID', {
       what: 'The text of the request is too long for the market.',
@@ -76,10 +77,14 @@ export function draftRequest(
   return { version: 2, state: 'drafted', requestId, salt, pseudonymIndex: index, buyer: account.address, words, terms };
 }
 
-/** Creates the state machine of a request. `prove` must prove that the request's conditions can be met. */
+/**
+ * Creates the state machine of a request. `prove` must prove that the request's conditions can be met.
+ * `requireSupported` runs just before the request is sent, because the network can change while a draft waits.
+ */
 export function requestMachine(
   { documents, outbox, keysOf, transfer }: TradeTools,
   prove: (work: RequestWork) => Promise<ProvedStatement>,
+  requireSupported: () => Promise<void>,
 ): Machine<RequestWork['state'], RequestWork> {
   return {
     save: (work) => documents.save(requestDocument(work.requestId), work),
@@ -92,6 +97,7 @@ export function requestMachine(
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'proved') return undefined;
+          await requireSupported();
           const { statement, ...published } = work;
           const [, requirementHash, exampleRoot] = statement.publicSignals as [string, string, string];
           const { price, deadline, exclusiveUntil, everyReading } = work.terms;

@@ -2,7 +2,9 @@
  * Shows a buyer where received data came from: the owner, the request, the price, the proved conditions and the terms of use.
  * It also provides the warnings that appear above the data.
  */
+
 import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
+import { failedTestWarning } from '../../../core/trade/rules/failed-tests.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -43,6 +45,11 @@ export function OriginWarnings({ offerId }: { readonly offerId: string }) {
     <>
       {origin.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
       {origin.hasFalsePreview && <Notice kind="warning">{ofPreview('differs')}</Notice>}
+      {origin.failedTest !== undefined && (
+        <Notice kind="warning">
+          <LocalizedLines lines={[failedTestWarning(origin.words, origin.failedTest)]} />
+        </Notice>
+      )}
       <Doubts doubts={origin.doubts} />
       <Outliers notes={origin.outliers} />
       {origin.concealed.length > 0 && (

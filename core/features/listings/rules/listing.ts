@@ -27,7 +27,7 @@ import { datasetDescriptionSchema } from '../../../platform/rules/market/dataset
 import { outliersField } from '../../../platform/rules/market/stated-outliers.ts';
 import { contractDomain, hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import { cadenceSchema } from '../../../platform/rules/periods/periods.ts';
-import { requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
+import { hasTests, requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
 import type { ListingName } from './link.ts';
@@ -80,7 +80,7 @@ export const listingSchema = z
     /** The tags of a sealed listing's partners who were confirmed only by name, including those whose share has ended. */
     vouched: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     everyReading: z.boolean(),
-    conditions: requirementSchemaFor(text),
+    conditions: requirementSchemaFor(text).refine((conditions) => !hasTests(conditions)),
     /**
      * Set if a feed promises a coverage, the percentage of expected readings.
      * It shows how the counts in `conditions` were derived, and has the sampling interval of each series (one sensor's readings).

@@ -14,6 +14,8 @@ import { chainPrice, ORDER_SECONDS_MAX, type Order, orderMac } from './order.ts'
 export interface ListingRequest extends Omit<TradeRequest, 'market'> {
   readonly atSeconds: number;
   readonly order: Order;
+  /** Whether the request has quality tests, which `requirementHash` does not cover. */
+  readonly hasTests: boolean;
 }
 
 /** The version of the listing that a request names. */
@@ -47,10 +49,11 @@ export const requestRules = {
    */
   O1: ({ price, exclusiveUntil }, promised) => price === chainPrice(promised.price) && exclusiveUntil === 0n,
   /**
-   * The request must have exactly the listed conditions.
+   * The request must have exactly the listed conditions, and no quality tests.
    * By varying them, a buyer could find a secret statistic, such as the mean, by bisection.
    */
-  O2: ({ requirementHash, everyReading, order }, promised) =>
+  O2: ({ requirementHash, hasTests, everyReading, order }, promised) =>
+    !hasTests &&
     requirementHash === promised.requirementHash &&
     everyReading === promised.everyReading &&
     (order.subscription !== undefined) === promised.isFeed,

@@ -16,6 +16,7 @@ import { ifWritable } from '../../../platform/system/atomic-file.ts';
 import { type Order, orderIn } from '../rules/order.ts';
 import type { ListingRequest } from '../rules/owner-rules.ts';
 import { PeriodSet } from '../rules/period-set.ts';
+import { demandsTests } from '../rules/without-tests.ts';
 import { recordDeliveries } from './delivered.ts';
 
 export type BookedRequest = ListingRequest & Pick<IndexedRequest, 'market' | 'blockNumber'>;
@@ -188,12 +189,13 @@ function noteRequest(book: BookState, { words, ...request }: IndexedRequest): vo
   const order = orderIn(words);
   const account = order && ensureAccount(book, order.listing, request.buyer);
   if (!order || !account) return;
+  const booked = { ...request, order, hasTests: demandsTests(words) };
   const at = account.requests.findIndex(({ requestId }) => requestId === request.requestId);
-  account.requests[at === -1 ? account.requests.length : at] = { ...request, order };
+  account.requests[at === -1 ? account.requests.length : at] = booked;
   account.requests.sort((left, right) => left.blockNumber - right.blockNumber);
   if (order.subscription === undefined) return;
   const key = historyKey(order);
-  account.history.set(key, (account.history.get(key) ?? new Map()).set(request.requestId, { ...request, order }));
+  account.history.set(key, (account.history.get(key) ?? new Map()).set(request.requestId, booked));
 }
 
 function noteOffer(book: BookState, tables: IndexTables, offer: IndexedOffer): void {

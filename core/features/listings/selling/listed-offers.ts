@@ -10,6 +10,7 @@ import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
 import { describeOffer, plainSale, type SalePolicy } from '../../../trade/owner/policy.ts';
 import { requirePlainDataset } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { SaleKind, SaleWork } from '../../../trade/rules/sale-record.ts';
+import { requireOrderWithoutTests } from '../rules/without-tests.ts';
 import { breaksShare } from './partners.ts';
 
 export type Listed = NonNullable<SaleWork['listed']>;
@@ -24,7 +25,10 @@ export function listedSale(listed: Listed): SalePolicy {
   assert(listed.seal === undefined, 'a sealed offer needs the policy of seals');
   return {
     ...checksOf(listed),
-    requireMayOffer: requirePlainDataset,
+    requireMayOffer(dataset, { words }) {
+      requirePlainDataset(dataset);
+      requireOrderWithoutTests(words);
+    },
     describe: (openHome, offer, options) => describeOffer(openHome, offer, listed, options),
     requireMaySend: requireShareKept,
     toolsFor: (openHome, { market }, watch) => tradeTools(openHome, watch, market),

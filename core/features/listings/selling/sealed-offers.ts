@@ -24,6 +24,7 @@ import { innerKeyOf, offerInnerKey } from '../rules/seals/keys.ts';
 import { signOrigin } from '../rules/seals/origin.ts';
 import { SEAL_SALT_BYTES, sealedLength } from '../rules/seals/payload.ts';
 import { isSealedFor } from '../rules/seals/purpose.ts';
+import { requireOrderWithoutTests } from '../rules/without-tests.ts';
 import { checksOf, type Listed, requireShareKept } from './listed-offers.ts';
 
 type SealedListed = Listed & Required<Pick<Listed, 'seal'>>;
@@ -46,7 +47,10 @@ export function sealedDataset(purpose: SealPurpose): DatasetPolicy {
 export function sealedSale(listed: SealedListed): SalePolicy {
   return {
     ...checksOf(listed),
-    requireMayOffer: (dataset, request) => requireSealKept(dataset, request, listed),
+    requireMayOffer(dataset, request) {
+      requireSealKept(dataset, request, listed);
+      requireOrderWithoutTests(request.words);
+    },
     describe: (openHome, offer) => describeSealedOffer(openHome, offer, listed),
     requireMaySend: requireShareKept,
     toolsFor: (openHome, { market, price }, watch) => tradeTools(openHome, watch, market, { isSealed: true, price }),

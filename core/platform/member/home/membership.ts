@@ -139,6 +139,11 @@ export class Membership {
     if (!this.#identity.hasChannels) await this.#changeIdentity((identity) => ({ ...identity, hasChannels: true }));
   }
 
+  /** Marks the home so that version 0.5.0 refuses to open it. Call this before saving a request with quality tests. */
+  async noteTests(): Promise<void> {
+    if (!this.#identity.hasTests) await this.#changeIdentity((identity) => ({ ...identity, hasTests: true }));
+  }
+
   /** Stores how many coins this delegate keeps for itself when it pays out its earnings. */
   setWorkingBalance(wei: bigint): Promise<void> {
     return this.#changeIdentity((identity) => {

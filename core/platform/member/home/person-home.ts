@@ -54,6 +54,11 @@ const holderSchema = z.strictObject({
    * Version 0.4.0 would trade those periods again in public, so this field makes that version refuse the home.
    */
   hasChannels: z.literal(true).exactOptional(),
+  /**
+   * Set once the home has a request with quality tests.
+   * Version 0.5.0 would pay for its offers without checking the tests, so this field makes that version refuse the home.
+   */
+  hasTests: z.literal(true).exactOptional(),
   /** Pseudonyms whose enrolment is final on chain. */
   pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
 });

@@ -71,7 +71,7 @@ export const judgementSchema = z.union([
   z.object({ ok: z.literal(true) }),
   z.object({ ok: z.literal(false), step: z.literal([1, 2, 3, 4]), reason: z.string().max(REASON_LENGTH_MAX) }),
 ]);
-/** On failure, `step` identifies the faulty part: 1 = header, 2 = file, 3 = table, 4 = dataset root or preview. */
+/** On failure, `step` identifies the faulty part: 1 = header, 2 = file, 3 = table, 4 = dataset root, preview or quality test. */
 export type Judgement = z.infer<typeof judgementSchema>;
 export const judgementResponseSchema = z.object({
   version,

@@ -9,11 +9,10 @@ import type { Network, QualityKeys } from '../../../platform/rules/network/netwo
 import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
 import type { ColumnMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { type Requirement, testsAsked } from '../../../proofs/conditions/requirement.ts';
-import { encodeTest } from '../../../proofs/quality/encoding.ts';
 import type { TestResult } from '../../../proofs/quality/evaluate.ts';
 import { promisedTests, testsHash } from '../../../proofs/quality/promise.ts';
 import { describeTest } from '../../../proofs/quality/sentences.ts';
-import { testSubject } from '../../../proofs/quality/statements.ts';
+import { testSubjects } from '../../../proofs/quality/subjects.ts';
 import type { TestAssurance } from '../../operations/protection.ts';
 
 export interface OfferedTests {
@@ -38,10 +37,7 @@ export function readOfferedTests(requirement: Requirement, offer: OfferedColumns
   if (promisedTests(offer.words) !== demanded) return { assurance: 'not-promised', keys: undefined, subjects: [] };
   if (requirement.testRecords === undefined) return { assurance: 'on-delivery', keys: undefined, subjects: [] };
   const keys = qualityKeysAt(network, requirement.testRecords as Hex);
-  const subjects = (keys === undefined ? [] : testsAsked(requirement)).map(({ slot, unit, test }) => {
-    const column = offer.mapping.columns[slot] as ColumnMapping['columns'][number];
-    return testSubject(offer.summaries[slot] as bigint, encodeTest(test, unit, column), hash);
-  });
+  const subjects = keys === undefined ? [] : testSubjects(requirement, offer.mapping, offer.summaries, hash);
   return { assurance: 'unproved', keys, subjects };
 }
 

@@ -84,7 +84,7 @@ async function offersForRequest(
 
 function statedView(seen: DescribedOffer | null): StatedView {
   if (seen === null) return { columns: null, terms: null, extent: null, notes: null };
-  const { terms, extent, described, notes, preview } = seen;
+  const { terms, extent, described, notes, preview, tests } = seen;
   return {
     columns: columnsView(seen),
     terms: termsView(terms),
@@ -93,6 +93,7 @@ function statedView(seen: DescribedOffer | null): StatedView {
     described,
     notes,
     ...(preview && { preview: preview === 'unknown' ? preview : preview.level }),
+    ...(tests && { tests: tests.state }),
   };
 }
 

@@ -150,6 +150,7 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
   return {
     ...(await withSeal(member, view)),
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
+    ...(origin?.failedTest !== undefined && { failedTest: origin.failedTest }),
     datasetName: (await datasetNameOf(member.openHome, ownId)) ?? null,
     owner: owned?.owner ?? zeroAddress,
     consumer: known?.request.buyer ?? view.consumer,

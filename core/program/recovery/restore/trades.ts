@@ -7,6 +7,7 @@
 import { say } from '../../../base/sentence.ts';
 import { orderIn } from '../../../features/listings/rules/order.ts';
 import type { ChainHistory, PublishedRequest } from '../../../platform/chain/readers/chain-history.ts';
+import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { ReadingHome, TradingHome } from '../../../platform/member/home/ports.ts';
 import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
@@ -16,6 +17,7 @@ import { marketOutcomes } from '../../../platform/rules/market/market.ts';
 import { bindingClaimIn } from '../../../platform/rules/market/preview-claim.ts';
 import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
+import { hasTests } from '../../../proofs/conditions/requirement.ts';
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { savePreviewSent } from '../../../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../../../trade/market/requests/published-requests.ts';
@@ -26,14 +28,14 @@ import { requestDocument } from '../../../trade/rules/request-workflow.ts';
 import { saleDocument } from '../../../trade/rules/sale-record.ts';
 import { advanceBuying } from '../../policies/buyer.ts';
 
-export async function restoreRequest(openHome: TradingHome, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {
+export async function restoreRequest(openHome: OpenHome, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {
   const { documents, trade } = openHome;
   const { requestId, blockNumber, transactionHash } = item;
   const name = requestDocument(requestId);
   const known = await documents.load(name);
   if (known !== undefined) return { state: known.state, known: true };
 
-  const { request } = await requirePublishedRequest(openHome, requestId);
+  const { request, requirement } = await requirePublishedRequest(openHome, requestId);
   const { chainId, market } = tradeTools(openHome, {}, request.market).deployment;
   const buyer = keys.account.address;
   const salt = await history.saltIn(
@@ -42,6 +44,7 @@ export async function restoreRequest(openHome: TradingHome, history: ChainHistor
   );
   if (salt === null) throw notRestorable(say`The random value (salt) needed to restore this request was not found on the chain.`);
 
+  if (hasTests(requirement)) await openHome.membership.noteTests();
   const { price, deadline, exclusiveUntil, everyReading } = request;
   await documents.save(name, {
     version: 2,

@@ -20,7 +20,7 @@ import { advance } from '../../../platform/rules/workflows/workflow.ts';
 import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
 import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
-import type { Requirement } from '../../../proofs/conditions/requirement.ts';
+import { hasTests, type Requirement } from '../../../proofs/conditions/requirement.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { marketOfRequest } from '../../market/requests/published-requests.ts';
 import { requirementProblem } from '../../market/requests/requirement-check.ts';
@@ -34,22 +34,26 @@ import {
   requirementOf,
   type StoredTerms,
 } from '../../rules/request-workflow.ts';
+import { requireTestSupport } from '../test-support.ts';
+import { judgesRefusal, withTestRecords } from './request-check.ts';
 
-/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
+/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE`, `TESTS_NEED_UPDATE` */
 export async function saveRequestDraft(
   openHome: OpenHome,
-  requirement: Requirement,
+  typed: Requirement,
   terms: StoredTerms,
   pseudonymIndex: number,
   { worksOffline = false } = {},
 ): Promise<RequestWork> {
+  const requirement = withTestRecords(openHome, typed, terms.everyReading);
   if (requirement.named && openHome.network.authorities === undefined) throw namesUnsupported();
   const work = draftRequest(tradeTools(openHome), openHome.keysOf(pseudonymIndex), requirement, terms);
-  const problem = await requirementProblem(openHome, requirement);
+  const problem = (await requirementProblem(openHome, requirement)) ?? (await judgesRefusal(openHome, requirement, worksOffline));
   if (problem !== null) throw problem;
   // This check can be skipped offline, because the market checks the membership again when the request is sent.
   const requireLive = () => openHome.membership.requireLive(pseudonymIndex, 'consumer');
   await (worksOffline ? whileOnline(requireLive, undefined) : requireLive());
+  if (hasTests(requirement)) await openHome.membership.noteTests();
   await openHome.documents.save(requestDocument(work.requestId), work);
   return work;
 }
@@ -74,16 +78,18 @@ export async function publishDraft(openHome: TradingHome, work: RequestWork, wat
   const { requestId } = work;
   // The request's id derives from a market's address, so publish on the market for which the request was drafted.
   const tools = tradeTools(openHome, watch, marketOfRequest(openHome, work));
+  const requirement = requirementOf(work);
   const prove = async () => {
     const hash = await loadPoseidon();
-    const requirement = requirementOf(work);
     const example = exampleFor(requirement, openHome.random, hash);
     if (example === null) throw impossibleRequirement();
     const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
     return proveStatement(openHome.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
   };
 
-  const machine = requestMachine(guarded(tools, 'publish', guard), prove);
+  const market = tools.deployment.market.address;
+  const requireSupported = () => requireTestSupport(openHome, requirement, market, say`Nothing was published.`, watch);
+  const machine = requestMachine(guarded(tools, 'publish', guard), prove, requireSupported);
   const save = async (next: RequestWork) => (guard === undefined || next.state === 'published' ? machine.save(next) : undefined);
   return advance({ ...machine, save }, work, { onState: ({ state }) => watch.onState?.(state) });
 }

@@ -9,13 +9,14 @@ import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../platform/proving/poseidon.ts';
 import { UnusableClaim } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
-import type { Requirement } from '../../../proofs/conditions/requirement.ts';
+import { hasTests, KEYWORDS_MAX, type Requirement } from '../../../proofs/conditions/requirement.ts';
+import { testProblem } from '../../../proofs/quality/contradictions.ts';
 import { impossibleRequirement } from '../../rules/request-workflow.ts';
 
-/** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
+/** Returns an error if no data can meet the requirement, or if one of its bounds or quality tests is invalid. Otherwise returns null. */
 export async function requirementProblem({ random }: Pick<OpenHome, 'random'>, requirement: Requirement): Promise<AppError | null> {
   try {
-    return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
+    return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : problemOfTests(requirement);
   } catch (error) {
     if (!(error instanceof UnusableClaim)) throw error;
     const { claim } = error;
@@ -25,4 +26,22 @@ export async function requirementProblem({ random }: Pick<OpenHome, 'random'>, r
       remedy: 'Write a number such as -3.5, or a time such as 2026-01-31T00:00:00Z.',
     });
   }
+}
+
+function problemOfTests(requirement: Requirement): AppError | null {
+  const consequence = 'Nothing was published.';
+  if (requirement.hasUnknownTests)
+    return new AppError('REQUIREMENT_INVALID', {
+      what: 'This request is a copy of one with quality tests that this version of Vouchsafe cannot read.',
+      consequence,
+      remedy: 'Update Vouchsafe, or write a new request.',
+    });
+  if (hasTests(requirement) && requirement.keywords.length >= KEYWORDS_MAX)
+    return new AppError('REQUIREMENT_INVALID', {
+      what: say`A request with quality tests can have at most ${KEYWORDS_MAX - 1} keywords, because one more tells owners with an older version to update.`,
+      consequence,
+      remedy: 'Remove a keyword.',
+    });
+  const what = testProblem(requirement);
+  return what && new AppError('REQUIREMENT_IMPOSSIBLE', { what, consequence, remedy: 'Correct it and try again.' });
 }

@@ -15,7 +15,7 @@ import { type BoughtWork, boughtDocument } from '../../../../../core/trade/rules
 vi.mock('../../../../../core/platform/proving/poseidon.ts', () => ({ loadPoseidon: async () => undefined }));
 vi.mock('../../../../../core/proofs/conditions/column-mapping.ts', () => ({ readPublishedMapping: () => ({ columns: [] }) }));
 vi.mock('../../../../../core/trade/market/requests/published-requests.ts', () => ({
-  requirePublishedRequest: async () => ({ request: { words: 'request', market: address }, requirement: {} }),
+  requirePublishedRequest: async () => ({ request: { words: 'request', market: address }, requirement: { slots: [] } }),
 }));
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-buyer-policy-'));

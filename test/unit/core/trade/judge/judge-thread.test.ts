@@ -54,7 +54,15 @@ async function judged(
   };
   await encryptToFile({ source: source(), outputPath: ciphertext, encapsulatedKey: key, label });
   const expected = { datasetId: seed, datasetRoot, asked: null };
-  const data: JudgedSale = { ciphertext, folder: `${ciphertext}-table`, key: { key, label }, expected, preview: null, claims };
+  const data: JudgedSale = {
+    ciphertext,
+    folder: `${ciphertext}-table`,
+    key: { key, label },
+    expected,
+    hasTests: false,
+    preview: null,
+    claims,
+  };
   const thread = new Worker(judgePolicy.thread, {
     workerData: data,
     resourceLimits: JUDGE_LIMITS,

@@ -30,7 +30,16 @@ const buyer = hex('cc', 20);
 const order = { listing, version: 1, mac: orderMac(secret, listing, buyer) };
 const subscribed = { order: { ...order, subscription: { id: listing, first: 1, last: 2 } } };
 const terms = { price: 50n, everyReading: true, requirementHash: 7n };
-const request: ListingRequest = { ...terms, requestId: hex('01'), buyer, order, atSeconds: 100, deadline: 200n, exclusiveUntil: 0n };
+const request: ListingRequest = {
+  ...terms,
+  requestId: hex('01'),
+  buyer,
+  order,
+  hasTests: false,
+  atSeconds: 100,
+  deadline: 200n,
+  exclusiveUntil: 0n,
+};
 const promised: Promised = { ...terms, isFeed: false, secret, replacedAtSeconds: null, firstAskedAtSeconds: 10 };
 
 test.each<[string | null, Partial<ListingRequest>, Partial<Promised>]>([
@@ -39,6 +48,7 @@ test.each<[string | null, Partial<ListingRequest>, Partial<Promised>]>([
   ['O1', { price: 51n }, {}],
   ['O1', { exclusiveUntil: 300n }, {}],
   ['O2', { requirementHash: 8n }, {}],
+  ['O2', { hasTests: true }, {}],
   ['O2', { everyReading: false }, {}],
   ['O2', {}, { isFeed: true }],
   ['O3', { buyer: hex('dd', 20) }, {}],
