@@ -1,5 +1,5 @@
 /**
- * Compares our prover with snarkjs and rapidsnark on 3,024 readings, with the same key and witness. Needs Linux's /proc.
+ * Compares our prover with snarkjs and rapidsnark on `readings` and `quality`, with the same key and witness. Needs Linux's /proc.
  * Also times the app's whole path from inputs to a verified proof. On that path, our prover runs in a separate process.
  * `--proofs N` (default 5) sets the number of measured proofs per prover. Each prover first makes one warm-up proof.
  */
@@ -9,14 +9,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { groth16 } from 'snarkjs';
+import { SEGMENT_CELLS } from '../../core/dataset/table/constants.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { createProver } from '../../core/platform/proving/prover.ts';
 import { createWasmProver } from '../../core/platform/proving/wasm-prover.ts';
+import type { Statement } from '../../core/proofs/proof.ts';
+import { QUALITY_CELLS } from '../../core/proofs/quality/statements.ts';
+import { chainOf, exampleColumn, inIntegers } from '../circuits/quality-example.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { calculateWitness } from '../circuits/witness.ts';
 import { figure } from './figures.ts';
 
-const CIRCUIT = 'readings';
+const OURS = 'our prover';
+const PRODUCT = 'the product, inputs to verified proof';
 /** /proc reports processor time in ticks. This is the number of ticks per second. */
 const TICKS_A_SECOND = 100;
 
@@ -35,60 +40,76 @@ const proofs = Number(values.proofs);
  */
 const rapidsnark = process.env.RAPIDSNARK;
 
-const statement = readingsExample(CIRCUIT, await loadPoseidon());
-const witness = await calculateWitness(CIRCUIT, statement.inputs);
-const files = await provingFiles(CIRCUIT);
-const key = readFileSync(files.provingKey.path);
+const hash = await loadPoseidon();
+const notFlat = inIntegers({ test: 'flat', readings: 60, tolerance: '1' });
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-proof-'));
-const witnessFile = join(folder, 'witness');
-writeFileSync(witnessFile, witness);
-
-const engine = createWasmProver();
-if (engine === undefined) throw new Error('our prover does not work on this machine');
-await engine.load(files.provingKey);
-const product = createProver(async () => files);
-await product.engine();
-const productProcess = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim();
-
-const candidates: Readonly<Record<string, () => Promise<Figures>>> = {
-  'our prover': () => measure(() => engine.prove(witness, new AbortController().signal)),
-  ...(rapidsnark !== undefined && {
-    rapidsnark: () =>
-      measure(async () => execFileSync(rapidsnark, [files.provingKey.path, witnessFile, join(folder, 'proof'), join(folder, 'signals')])),
-  }),
-  snarkjs: () => measure(() => groth16.prove({ type: 'mem', data: key }, { type: 'mem', data: witness })),
-  // Make two proofs at a time, as the product does for an offer.
-  'the product, inputs to verified proof': async () => {
-    const prove = () => product.prove(CIRCUIT, statement);
-    const { wall, processor } = await measure(() => Promise.all([prove(), prove()]), productProcess);
-    return { wall: wall / 2, processor: processor / 2 };
-  },
-};
 try {
-  for (const run of Object.values(candidates)) await run();
-  const results = Object.entries(candidates).map(([name, run]) => ({ name, run, figures: [] as Figures[] }));
-  for (let proof = 0; proof < proofs; proof++) {
-    for (const { run, figures } of results) figures.push(await run());
+  const readings = await compareProvers('readings', readingsExample('readings', hash), 'One proof of 3,024 readings');
+  const test = chainOf('quality', exampleColumn(QUALITY_CELLS), notFlat, hash).statement(0);
+  const quality = await compareProvers('quality', test, 'One proof of a quality test on 1,008 readings');
+  row('readings a second, quality/readings', 'by wall time', 'by processor');
+  for (const name of [OURS, PRODUCT]) {
+    const ratio = (of: keyof Figures) => (QUALITY_CELLS / SEGMENT_CELLS) * (readings[name]![of] / quality[name]![of]);
+    row(name, times(ratio('wall')), times(ratio('processor')));
   }
-  const medians = results.map(({ name, figures }) => ({ name, wall: median(figures, 'wall'), processor: median(figures, 'processor') }));
-  const [ours] = medians;
-  row(`${CIRCUIT}, medians of ${proofs}`, 'wall time', 'ours/this', 'processor time', 'ours/this');
-  for (const { name, wall, processor } of medians)
-    row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
-  const peers = medians.slice(1, -1).map(({ name, wall }) => `${name} ${seconds(wall)}`);
-  figure('One proof of 3,024 readings', seconds(ours?.wall ?? Number.NaN), peers.join('; '));
-  const peak = megabytes('VmHWM');
-  const shared = megabytes('RssFile');
-  process.stdout.write(
-    `peak memory of the prover process: ${peak} MB, ${shared} MB of which are program files shared with other processes\n`,
-  );
   console.log("Goals: a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB.");
   console.log('The product may take 1.1 times as long as our prover alone.');
+  console.log('A quality test must prove at least 0.35 times as many readings a second as `readings`.');
 } finally {
-  await product.close();
-  await engine.close();
   await (globalThis as { curve_bn128?: { terminate(): Promise<void> } }).curve_bn128?.terminate();
   rmSync(folder, { recursive: true });
+}
+
+/** Measures every prover on one statement, prints the medians, and returns them by the prover's name. */
+async function compareProvers(circuit: string, statement: Statement, figureName: string): Promise<Record<string, Figures>> {
+  const witness = await calculateWitness(circuit, statement.inputs);
+  const files = await provingFiles(circuit);
+  const key = readFileSync(files.provingKey.path);
+  const witnessFile = join(folder, 'witness');
+  writeFileSync(witnessFile, witness);
+
+  const engine = createWasmProver();
+  if (engine === undefined) throw new Error('our prover does not work on this machine');
+  await engine.load(files.provingKey);
+  const product = createProver(async () => files);
+  await product.engine();
+  const productProcess = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim();
+
+  const candidates: Readonly<Record<string, () => Promise<Figures>>> = {
+    [OURS]: () => measure(() => engine.prove(witness, new AbortController().signal)),
+    ...(rapidsnark !== undefined && {
+      rapidsnark: () =>
+        measure(async () => execFileSync(rapidsnark, [files.provingKey.path, witnessFile, join(folder, 'proof'), join(folder, 'signals')])),
+    }),
+    snarkjs: () => measure(() => groth16.prove({ type: 'mem', data: key }, { type: 'mem', data: witness })),
+    // Make two proofs at a time, as the product does for an offer.
+    [PRODUCT]: async () => {
+      const prove = () => product.prove(circuit, statement);
+      const { wall, processor } = await measure(() => Promise.all([prove(), prove()]), productProcess);
+      return { wall: wall / 2, processor: processor / 2 };
+    },
+  };
+  try {
+    for (const run of Object.values(candidates)) await run();
+    const results = Object.entries(candidates).map(([name, run]) => ({ name, run, figures: [] as Figures[] }));
+    for (let proof = 0; proof < proofs; proof++) {
+      for (const { run, figures } of results) figures.push(await run());
+    }
+    const medians = results.map(({ name, figures }) => ({ name, wall: median(figures, 'wall'), processor: median(figures, 'processor') }));
+    const [ours] = medians;
+    row(`${circuit}, medians of ${proofs}`, 'wall time', 'ours/this', 'processor time', 'ours/this');
+    for (const { name, wall, processor } of medians)
+      row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
+    const peers = medians.slice(1, -1).map(({ name, wall }) => `${name} ${seconds(wall)}`);
+    figure(figureName, seconds(ours?.wall ?? Number.NaN), peers.join('; '));
+    const peak = megabytes(productProcess, 'VmHWM');
+    const shared = megabytes(productProcess, 'RssFile');
+    console.log(`peak memory of the prover process: ${peak} MB, ${shared} MB of which are program files shared with other processes\n`);
+    return Object.fromEntries(medians.map(({ name, ...figures }) => [name, figures]));
+  } finally {
+    await product.close();
+    await engine.close();
+  }
 }
 
 /** Runs `work`. Returns the wall-clock time, and the processor time that the process `processId` used meanwhile. */
@@ -105,9 +126,9 @@ function processorSeconds(processId: string): number {
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / TICKS_A_SECOND;
 }
 
-/** Reads a memory figure of the product's prover process from /proc. */
-function megabytes(field: 'VmHWM' | 'RssFile'): number {
-  const status = readFileSync(`/proc/${productProcess}/status`, 'utf8');
+/** Reads a memory figure of a process from /proc. */
+function megabytes(processId: string, field: 'VmHWM' | 'RssFile'): number {
+  const status = readFileSync(`/proc/${processId}/status`, 'utf8');
   return Math.round((Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) * 1024) / 1e6);
 }
 
