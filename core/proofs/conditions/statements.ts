@@ -1,5 +1,5 @@
 /**
- * Builds the *statements* (public signals and private inputs) for the two zero-knowledge circuits of a trade.
+ * Builds the *statements* (public signals and private inputs) for the two zero-knowledge circuits of a market.
  * `requirement` proves that the statistics of the offered columns meet the buyer's conditions, and `readings` proves that a column's totals
  * match its readings (docs/spec/proofs.md, sections 8 and 9). Each field of the inputs has the name of the signal that it sets.
  */
