@@ -24,7 +24,10 @@ afterAll(async () => {
 
 // The sensor is stuck for 40 readings, half of them in each segment.
 const moving = exampleColumns(ROWS, 'quality')[2] as FilledColumn;
-const temperature = { ...moving, cells: moving.cells.map((cell, row) => (row >= SEGMENT_CELLS - 20 && row < SEGMENT_CELLS + 20 ? 700n : cell)) };
+const temperature = {
+  ...moving,
+  cells: moving.cells.map((cell, row) => (row >= SEGMENT_CELLS - 20 && row < SEGMENT_CELLS + 20 ? 700n : cell)),
+};
 const column = (await commit([temperature], hash)).columns[0] as ColumnCommitment;
 const cells = await numberCells(() => tableOf([temperature]).integers(0), ROWS);
 const flatAtMost = (readings: number) => encodeTest({ test: 'flat', readings, tolerance: '0.1' }, 'Cel', temperature);
