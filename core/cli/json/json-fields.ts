@@ -683,8 +683,8 @@ const declarations = {
   'dataset preset remove': object({ name, removed: flag }),
 
   'offer check': object(
-    { holds: flag, trial, ...optional({ provingSeconds: int, passingPart, preview, together }) },
-    '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number. Each entry of `tests` is a quality test with `holds`, `found` and up to 100 `faults` (`firstRow`, `lastRow`, `from`, `to`, `least`, `greatest`), in the requested unit. `provingSeconds` appears if the data meets the request. Otherwise `passingPart` has the period for `dataset cut` that passes the tests, or is null.',
+    { holds: flag, trial, provingSeconds: int.nullable(), passingPart, ...optional({ preview, together }) },
+    '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number. Each entry of `tests` is a quality test with `holds`, `found` and up to 100 `faults` (`firstRow`, `lastRow`, `from`, `to`, `least`, `greatest`), in the requested unit. `provingSeconds` is null unless the data meets the request. If a test fails, `passingPart` can have a period for `dataset cut` that meets it.',
   ),
   'offer make': object(
     { holds: flag, trial, ...optional({ deposit: coins, ...namedOffer }), block: block.optional() },

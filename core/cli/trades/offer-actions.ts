@@ -78,7 +78,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots);
     printTrial(slots);
-    addResult('offer check', { holds, trial: trialFields(slots) });
+    addResult('offer check', { holds, trial: trialFields(slots), provingSeconds: null, passingPart: null });
     if (!holds) setExitCode(1);
     if (holds) print('The data meets the request.');
     else if (slots.some(({ doubt }) => doubt !== null))

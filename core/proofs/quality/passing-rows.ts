@@ -8,7 +8,8 @@ export interface FailedTest {
   readonly column: Pick<Cells, 'cells' | 'least'>;
 }
 
-/** This limit bounds the time of a search in very noisy data. */
+/** These limits bound the time of a search in very noisy data. */
+const PASSES_MAX = 20;
 const CLEAN_RUNS_MAX = 20;
 
 const lengthOf = ({ firstRow, lastRow }: Stretch) => lastRow - firstRow + 1;
@@ -18,8 +19,7 @@ const lengthOf = ({ firstRow, lastRow }: Stretch) => lastRow - firstRow + 1;
  * is left out as a whole. They may include as many faults as a test allows, such as three jumps.
  */
 export function longestPassingRows(failed: readonly FailedTest[], rows: number): Stretch | null {
-  const faults = failed.flatMap(({ test, column }) => evaluateTest(test, column).stretches);
-  const runs = cleanRuns(faults, rows);
+  const runs = cleanRuns(failed.flatMap(faultsOf), rows);
   const passes = ({ firstRow, lastRow }: Stretch) =>
     failed.every(({ test, column }) => {
       const result = evaluateTest(test, { least: column.least, cells: column.cells.subarray(firstRow, lastRow + 1) });
@@ -36,6 +36,18 @@ export function longestPassingRows(failed: readonly FailedTest[], rows: number):
       best = candidate;
     }
   return best;
+}
+
+/** `evaluateTest` reports only the first faults, so each pass continues after the last one. */
+function faultsOf({ test, column: { cells, least } }: FailedTest): Stretch[] {
+  const faults: Stretch[] = [];
+  for (let pass = 0; pass < PASSES_MAX; pass++) {
+    const start = (faults.at(-1)?.lastRow ?? -1) + 1;
+    const { stretches } = evaluateTest(test, { least, cells: cells.subarray(start) });
+    if (stretches.length === 0) break;
+    for (const { firstRow, lastRow } of stretches) faults.push({ firstRow: start + firstRow, lastRow: start + lastRow });
+  }
+  return faults;
 }
 
 /** Returns the longest runs of rows without a fault, in row order. */

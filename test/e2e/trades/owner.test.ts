@@ -446,6 +446,43 @@ test('a column that the owner chooses by hand gets its missing unit', async () =
   expect(columns.slice(1).map(({ unit }) => unit)).toEqual(['', 'N.m']);
 });
 
+test('the chart marks where a sensor was stuck, and one click offers the part without that stretch', async () => {
+  const path = join(newFolder(), 'Mixer.csv');
+  const speed = (minute: number) => (minute >= 60 && minute < 150 ? 12 : 10 + (minute % 17) / 4);
+  const rows = Array.from({ length: 400 }, (_, minute) => `${new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString()},${speed(minute)}`);
+  writeFileSync(path, ['time,stirring (Hz)', ...rows].join('\n'));
+  await hands.become('Carl');
+  const tests = [{ test: 'flat', readings: 60 } as const];
+  const slots = [{ asks: 'stirring', kind: 'number' as const, unit: 'Hz', claims: [], tests }];
+  await publish('A live mixer', '', '', '', { words: { version: 2, title: 'A live mixer', slots, keywords: [] } });
+  await hands.become('Ada');
+  await hands.open('My data');
+  await hands.press('Import');
+  await willChoose(running.app, path);
+  await hands.press('Choose files');
+  await hands.press('Import 400 rows');
+  await hands.button('Make a part').waitFor();
+  await hands.open('Requests');
+  await hands.choose(/A live mixer.*Does not fit/);
+  await see('Yours: flat for 90 readings');
+  await see(/1:00:00.*2:29:00.*: 12 Hz/);
+  const chart = window.getByRole('img', { name: /^Chart of stirring.*, with 1 marked place$/ });
+  // The line and the grid are never red, so the red pixels of the canvas are the mark.
+  const marked = () =>
+    chart.locator('canvas').evaluate((canvas: HTMLCanvasElement) => {
+      const pixels = canvas.getContext('2d')?.getImageData(0, Math.floor(canvas.height / 8), canvas.width, 1).data ?? [];
+      const isRed = (x: number) => (pixels[4 * x] ?? 0) > 1.5 * (pixels[4 * x + 1] ?? 0);
+      return Array.from({ length: canvas.width }, (_, x) => x).filter(isRed).length / canvas.width;
+    });
+  await expect.poll(marked, { timeout: 60_000 }).toBeCloseTo(0.2, 1);
+  await check('stuck-sensor');
+  await hands.press('Use the part that passes');
+  await see('250 of 400 rows');
+  await see('Fits: the requested part meets every condition.');
+  await hands.button('Offer').waitFor();
+  await check('passing-part');
+});
+
 test('a dataset shows who has its readings, and deleting it ends its offers', async () => {
   await hands.become('Carl');
   const requestIds = [await requireFewRows(window), await requireFewRows(window)] as const;

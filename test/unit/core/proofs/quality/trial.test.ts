@@ -87,6 +87,12 @@ describe('the passing period', () => {
     expect(passing).toEqual({ fromMs: 6 * MINUTE, toMs: 36 * MINUTE, rows: 30 });
   });
 
+  test('is found after more faults than a dry run lists', async () => {
+    const noisy = Array.from({ length: 150 }, () => [...stuck(4), ...alive(2)]).flat();
+    const { first, passing } = await tried([flat], tableWith([...noisy, ...alive(8)]));
+    expect([first?.faults.length, passing]).toEqual([100, { fromMs: 898 * MINUTE, rows: 10 }]);
+  });
+
   test('begins after the last row of a fault that has the same time', async () => {
     expect((await tried([flat], tableWith([...stuck(4), ...alive(3)], [0, 1, 2, 3, 3, 4, 5]))).passing?.fromMs).toBe(3 * MINUTE + 1);
   });

@@ -1,0 +1,241 @@
+/** Tests the owner's side of quality tests with real services: matching, the refusal of a stuck sensor, the proofs, and the commands. */
+
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { AppError } from '../../../core/base/app-error.ts';
+import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
+import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
+import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
+import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
+import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
+import { advanceBuying } from '../../../core/program/policies/buyer.ts';
+import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
+import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
+import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
+import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
+import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
+import { requireSale } from '../../../core/trade/owner/offers.ts';
+import { requestDocument } from '../../../core/trade/rules/request-workflow.ts';
+import { type SaleWork, saleDocument } from '../../../core/trade/rules/sale-record.ts';
+import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
+
+const host = { notify: () => undefined, log: () => undefined, translate: english };
+const flat: QualityTest = { test: 'flat', readings: 10 };
+const jumps: QualityTest = { test: 'jumps', atMost: 0, above: '20' };
+const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString();
+const alive = (row: number) => 150 + (row % 7);
+/** The sensor is stuck from minute 20 to minute 39. */
+const stuck = (row: number) => (row >= 20 && row < 40 ? 158 : alive(row));
+
+let net: TradeNetwork;
+let owner: OpenHome;
+let program: MemberProgram;
+let provider: ChainProvider;
+let files = 0;
+const buyers = new Map<OpenHome, MemberProgram>();
+
+beforeAll(async () => {
+  net = await startTradeNetwork(undefined, undefined, { withQualityKey: true });
+  ({ owner } = net);
+  program = await openProgram(owner, host);
+  provider = new ChainProvider(net.network.chain.rpcUrls, net.network.chain.chainId);
+}, 600_000);
+afterEach(() => void vi.restoreAllMocks());
+afterAll(async () => {
+  provider.destroy();
+  for (const buying of buyers.values()) await buying.close();
+  await net.end();
+});
+
+/** Imports a file with one row a minute. `columns` maps each title to its readings. */
+async function imported(rows: number, columns: Record<string, (row: number) => number>): Promise<Hex> {
+  const path = join(net.folder, `${++files}.csv`);
+  const lines = Array.from({ length: rows }, (_, row) => [at(row), ...Object.values(columns).map((reading) => reading(row))]);
+  writeFileSync(path, [['time', ...Object.keys(columns)], ...lines].join('\n'));
+  return (await program.call('dataset.import', { path, columns: null, pseudonymIndex: 0 })).datasetId as Hex;
+}
+
+function asking(tests: QualityTest[], { rows = 1, fromMinute = -1 } = {}): Requirement {
+  const slots: Requirement['slots'] = [
+    { asks: 'oven', kind: 'number', unit: 'Cel', claims: [{ fact: 'values', atLeast: `${rows}` }], tests },
+  ];
+  if (fromMinute >= 0) slots.push({ asks: 'time', kind: 'time', claims: [{ fact: 'earliest', atLeast: at(fromMinute) }] });
+  return { version: 2, slots, keywords: [] };
+}
+
+/** Publishes a request that demands proofs, as the app does. */
+async function published(words: Requirement, buyer = net.buyer): Promise<Hex> {
+  const terms = { price: String(10n ** 18n), days: 7, exclusiveDays: 0, pseudonymIndex: 0 };
+  const buying = buyers.get(buyer) ?? (await openProgram(buyer, host));
+  buyers.set(buyer, buying);
+  return (await buying.call('requirement.publish', { ...terms, words })).requestId as Hex;
+}
+
+const matchOf = async (requestId: Hex, datasetId: Hex) => (await program.call('requirement.matches', { requestId, datasetId })).items[0];
+const transactions = () => provider.getTransactionCount(owner.keysOf(0).account.address);
+
+/** Returns a function that lists the circuits of the proofs that the owner makes from now on. */
+function watchProofs(): () => string[] {
+  const prove = vi.spyOn(owner.prover, 'prove');
+  return () => prove.mock.calls.map(([circuit]) => circuit).sort();
+}
+
+describe('a live sensor', () => {
+  test('is sold with proved tests, and a second buyer needs no new proof of them', async () => {
+    const datasetId = await imported(1100, { 'oven (°F)': alive });
+    const second = await net.person('second buyer', entityRoles.consumer);
+    const requests = [await published(asking([flat, jumps, flat])), await published(asking([jumps]), second)] as const;
+    const proofs = watchProofs();
+    const sell = async (requestId: Hex, buyer: OpenHome) => {
+      const offered = { requestId, datasetId, columns: null, part: {} };
+      const { provingSeconds, becomesPublic } = await program.call('offer.contents', offered);
+      expect(becomesPublic.map(english).join()).toContain('Each quality test that you prove');
+      const { offerId } = await program.call('offer.make', offered);
+      expect(await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true })).toMatchObject({ outcome: 'paid' });
+      return provingSeconds;
+    };
+
+    expect(await sell(requests[0], net.buyer)).toBeGreaterThan(0);
+    expect(proofs()).toEqual(['quality', 'quality', 'quality', 'quality', 'readings', 'requirement']);
+    expect(await sell(requests[1], second)).toBe(0);
+    expect(proofs().slice(5)).toEqual(['requirement', 'requirement']);
+  });
+
+  test('is proved offline, continues after an interruption without proving again, and loses its proofs when it is deleted', async () => {
+    // Seven proofs need two transactions.
+    const datasetId = await imported(6100, { 'oven (°F)': alive });
+    const requestId = await published(asking([flat]));
+    await advanceTable(owner, datasetId);
+    const { offerId } = await draftSale(owner, requestId, datasetId);
+    const before = await transactions();
+    const proofs = watchProofs();
+    const offline = new AppError('CHAIN_UNREACHABLE', { what: 'The test is offline.', consequence: '', remedy: '' });
+    const perform = owner.outbox.perform.bind(owner.outbox);
+    const sending = vi.spyOn(owner.outbox, 'perform').mockRejectedValueOnce(offline);
+    await expect(advanceSale(owner, offerId)).rejects.toBe(offline);
+    expect([proofs().filter((circuit) => circuit === 'quality').length, await transactions()]).toEqual([7, before]);
+
+    sending.mockImplementation((step, ...rest) =>
+      /^test-.*-6$/.test(step) ? Promise.reject(new Error('crashed')) : perform(step, ...rest),
+    );
+    await expect(advanceSale(owner, offerId)).rejects.toThrow('crashed');
+    sending.mockImplementation(perform);
+    const onProgress = vi.fn();
+    expect(await advanceSale(owner, offerId, { onProgress })).toMatchObject({ state: 'offered' });
+    expect(onProgress.mock.lastCall).toMatchObject([{ done: 1, total: 1 }]);
+    expect(proofs()).toHaveLength(7 + 3 + 1);
+
+    const stored = join(owner.folders.ownFolder(datasetId), 'readings');
+    expect(readdirSync(stored)).toHaveLength(7 + 3);
+    await program.call('dataset.delete', { datasetId });
+    expect(existsSync(stored)).toBe(false);
+  });
+
+  test('is described again if its stored offer does not promise the tests', async () => {
+    const datasetId = await imported(50, { 'oven (°F)': alive });
+    await advanceTable(owner, datasetId);
+    const { offerId } = await draftSale(owner, await published(asking([flat])), datasetId);
+    const stop = new AbortController();
+    const onState = (state: string) => state === 'granted' && stop.abort(new Error('stopped'));
+    await expect(advanceSale(owner, offerId, { signal: stop.signal, onState })).rejects.toThrow('stopped');
+    const granted = (await requireSale(owner, offerId)) as Extract<SaleWork, { state: 'granted' }>;
+    await owner.documents.save(saleDocument(offerId), {
+      ...granted,
+      words: JSON.stringify({ ...JSON.parse(granted.words), tests: undefined }),
+    });
+    await advanceSale(owner, offerId);
+    expect(await advanceBuying(net.buyer, BigInt(offerId), { buy: true, confirm: true })).toMatchObject({ outcome: 'paid' });
+  });
+});
+
+describe('a stuck sensor', () => {
+  test('is refused in every way to make an offer, and nothing is proved or sent', async () => {
+    const datasetId = await imported(100, { 'oven (°F)': stuck });
+    const recorded = await imported(101, { 'oven (°F)': stuck });
+    await advanceTable(owner, recorded);
+    const requestId = await published(asking([jumps, flat]));
+    const before = await transactions();
+    const proofs = watchProofs();
+    const storageNodes = vi.spyOn(owner, 'proxies');
+    const notMet = { code: 'OFFER_NOT_MET' };
+    const offered = { requestId, datasetId, columns: null };
+    await expect(program.call('offer.make', offered)).rejects.toMatchObject(notMet);
+    await expect(program.call('offer.make', { ...offered, part: {} })).rejects.toMatchObject(notMet);
+    // Version 0.5.0 ignores the tests, so it can leave such drafts behind.
+    for (const id of [datasetId, recorded]) {
+      const offerId = tradeOfferId(requestId, id).toString();
+      const draft: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId: id, pseudonymIndex: 0, positions: [1] };
+      await owner.documents.save(saleDocument(offerId), draft);
+      await expect(program.call('offer.continue', { offerId })).rejects.toMatchObject(notMet);
+    }
+    expect([proofs(), storageNodes.mock.calls, await transactions()]).toEqual([[], [], before]);
+  });
+
+  test('does not fit, unless another column, the requested period or a copy with the unit passes', async () => {
+    const requestId = await published(asking([flat]));
+    const verdictOf = async (columns: Parameters<typeof imported>[1]) => matchOf(requestId, await imported(100, columns));
+    expect(await verdictOf({ 'left (°F)': stuck, 'right (°F)': alive })).toMatchObject({ verdict: 'other-names', columns: [2] });
+    expect(await verdictOf({ oven: alive })).toMatchObject({ verdict: 'no-unit' });
+    expect(await verdictOf({ oven: stuck })).toMatchObject({ verdict: 'fails' });
+    const datasetId = await imported(102, { 'oven (°F)': stuck });
+    expect(await matchOf(requestId, datasetId)).toMatchObject({ verdict: 'fails', columns: [1] });
+    expect(await matchOf(await published(asking([flat], { fromMinute: 35 })), datasetId)).toMatchObject({
+      verdict: 'meets',
+      onlyAsPart: true,
+    });
+    expect(await matchOf(await published(asking([flat], { fromMinute: 25 })), datasetId)).toMatchObject({ verdict: 'fails' });
+
+    // Cells are read neither again, nor for a dataset that misses another condition.
+    const tooMany = await published(asking([flat], { rows: 10_000 }));
+    const cellsRead = vi.spyOn(await owner.tables, 'evaluateTests');
+    for (const id of [requestId, tooMany]) expect(await matchOf(id, datasetId)).toMatchObject({ verdict: 'fails' });
+    expect(cellsRead).not.toHaveBeenCalled();
+  });
+
+  test('gets a part without the fault only if that part meets the other conditions', async () => {
+    const datasetId = await imported(100, { 'oven (°F)': stuck });
+    const partFor = async (rows: number) =>
+      (await program.call('offer.dryRun', { requestId: await published(asking([flat], { rows })), datasetId, columns: null })).passingPart;
+    expect(await partFor(60)).toEqual({ cut: { columns: [1], fromMs: Date.parse(at(40)) }, rows: 60 });
+    expect(await partFor(61)).toBeNull();
+  });
+});
+
+test.for([
+  { what: 'an unknown test', from: '"flat"', to: '"climatology"', remedy: 'Update Vouchsafe' },
+  { what: 'an unknown record', from: '"keywords"', to: `"testRecords":"0x${'12'.repeat(20)}","keywords"`, remedy: 'operator' },
+])('a request with $what gets no offer', async ({ from, to, remedy }) => {
+  const deadline = Number(await net.buyer.trade.timeSeconds()) + 86_400;
+  const draft = await saveRequestDraft(net.buyer, asking([flat]), { price: '1000', deadline, exclusiveUntil: 0, everyReading: false }, 0);
+  const { requestId } = draft;
+  await net.buyer.documents.save(requestDocument(requestId), { ...draft, words: draft.words.replace(from, to) });
+  await publishRequest(net.buyer, requestId);
+  const datasetId = await imported(30, { 'oven (°F)': alive });
+  expect(await matchOf(requestId, datasetId)).toMatchObject({ verdict: 'unknown-tests' });
+  const refusal = { code: 'OFFER_TESTS_UNKNOWN', text: { remedy: expect.stringContaining(remedy) } };
+  await expect(program.call('offer.make', { requestId, datasetId, columns: null })).rejects.toMatchObject(refusal);
+});
+
+test('`offer check` says where a test fails, and prints the command that cuts a part which passes', async () => {
+  const datasetId = await imported(100, { other: alive, 'oven (°F)': stuck });
+  const requestId = await published(asking([flat], { fromMinute: 5 }));
+  await program.close();
+  const run = (...args: string[]) => vouchsafe([...args, '--home', owner.home], net.lock);
+  const { code, output } = await run('offer', 'check', requestId, datasetId);
+  expect(code).toBe(1);
+  expect(output).toContain('FAILS  oven: never flat for more than 10 readings; found: flat for 20 readings');
+  expect(output).toContain('1 January 2026, 00:20:00 UTC to 1 January 2026, 00:39:00 UTC: 70 °C');
+  expect(JSON.parse((await run('offer', 'check', requestId, datasetId, '--json')).output)).toMatchObject({
+    trial: [{ tests: [{ ...flat, holds: false, found: '20', faults: [{ firstRow: 21, from: at(20), to: at(39), least: '70' }] }] }, {}],
+    passingPart: { rows: 60, from: at(40), to: null },
+  });
+
+  const cut = /vouchsafe (dataset cut .*) --home/.exec(output)?.[1]?.split(' ') ?? [];
+  const part = JSON.parse((await run(...cut, '--json')).output);
+  expect(part).toMatchObject({ rows: 60, columns: [{ title: 'time' }, { title: 'oven (°F)' }] });
+  const checked = await run('offer', 'check', requestId, part.datasetId);
+  expect(checked).toMatchObject({ code: 0, output: expect.stringMatching(/proofs take about \d+ second.*recorded in public/s) });
+});
