@@ -18,6 +18,7 @@ import {
   ranges,
   type Slot,
   type Translate,
+  testFoundText,
   testText,
 } from './requirement-sentence.ts';
 
@@ -75,7 +76,7 @@ export function conditionRows(
   const ofNumbers = sides.filter((_, slotIndex) => requirement.slots[slotIndex]?.kind === 'number').flat();
   const common = [...commonClaims(numbers.length > 1 ? numbers : []).values()];
   // Without a dry run, do not move the shared conditions to an extra row if a column's own row would then be empty.
-  const leavesEmptyRow = numbers.some(({ claims }) => claims.length === common.length);
+  const leavesEmptyRow = numbers.some(({ claims, tests = [] }) => claims.length + tests.length === common.length);
   // If any column fails a shared condition, keep that condition in each column's row, so the owner can see which column fails.
   const shared = common
     .map((each) => ofNumbers.filter(({ claim }) => isSame(claim, each)))
@@ -83,7 +84,7 @@ export function conditionRows(
   const rows = requirement.slots.map((slot, slotIndex): ConditionRow => {
     const own = (sides[slotIndex] ?? []).filter((side) => !shared.flat().includes(side));
     const name = slot.kind === 'time' && slot.asks === 'time' ? wording.t('row.time') : slot.asks;
-    const conditions = [...conditionsOf(slot, own, wording), ...testConditions(slot, wording)];
+    const conditions = [...conditionsOf(slot, own, wording), ...testConditions(slot, trial?.slots[slotIndex], wording)];
     // The unit is a condition too. It normally appears with the bounds of a range, so a column without a range shows it in its name.
     const unit = slot.kind === 'number' && conditions.every(({ drawn }) => drawn === null) ? unitForPeople(slot.unit) : '';
     return { slotIndex, slot, name: unit === '' ? name : `${name} (${unit})`, conditions };
@@ -133,16 +134,19 @@ function conditionsOf(slot: Slot, sides: readonly CheckedClaim[], wording: Wordi
   return conditions;
 }
 
-function testConditions(slot: Slot, { t, language }: Wording): Condition[] {
-  return testsAsked({ slots: [slot] }).map(({ test, unit }) => ({
-    claims: [],
-    test,
-    label: t(`row.test.${test.test}`),
-    asked: testText(test, unit, language),
-    holds: null,
-    yours: null,
-    drawn: null,
-  }));
+function testConditions(slot: Slot, trial: DryRunView['slots'][number] | undefined, { t, language }: Wording): Condition[] {
+  return testsAsked({ slots: [slot] }).map(({ test, unit }, index) => {
+    const tried = trial?.tests[index];
+    return {
+      claims: [],
+      test,
+      label: t(`row.test.${test.test}`),
+      asked: testText(test, unit, language),
+      holds: tried?.holds ?? null,
+      yours: tried === undefined ? null : testFoundText(test, unit, language, tried.found),
+      drawn: null,
+    };
+  });
 }
 
 function isSameText(a: Claim, b: Claim): boolean {

@@ -7,6 +7,7 @@ import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import { boundInUnit } from '../../core/proofs/conditions/in-unit.ts';
 import { boundOf, testsAsked } from '../../core/proofs/conditions/requirement.ts';
 import type { TriedClaim } from '../../core/proofs/conditions/trial.ts';
+import { describeFound } from '../../core/proofs/quality/findings.ts';
 import { describeTest } from '../../core/proofs/quality/sentences.ts';
 import type { QualityTest } from '../../core/proofs/quality/tests.ts';
 import type { RequirementDescriptionView } from '../../core/trade/operations/requests.ts';
@@ -122,6 +123,11 @@ function slotClauses(
 /** Describes a quality test, whose numbers are in `unit`: "never flat for more than 60 readings". */
 export function testText(test: QualityTest, unit: string, language: string): string {
   return inLanguage(describeTest(test, unit), language === 'de' ? 'de' : 'en');
+}
+
+/** Describes what a dry run has found for a quality test: "flat for 240 readings". */
+export function testFoundText(test: QualityTest, unit: string, language: string, found: string): string {
+  return inLanguage(describeFound(test, unit, found), language === 'de' ? 'de' : 'en');
 }
 
 /** Formats `text` as a count, percentage, time or measurement. `claim.fact` selects the format. By default, `text` is the claim's bound. */

@@ -1,10 +1,11 @@
 /** While a buyer writes a request, this card shows whether the buyer's sample files would meet the conditions. */
 import { Plus, X } from 'lucide-react';
+import { testsAsked } from '../../../core/proofs/conditions/requirement.ts';
 import type { DryRunView, RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { boundText, foundText } from '../../model/requirement-sentence.ts';
+import { boundText, foundText, testFoundText } from '../../model/requirement-sentence.ts';
 import { Button, Card, ErrorPanel, IconButton, Row, Stack, Text } from '../../ui/index.ts';
 import styles from './request-builder.module.css';
 import { useConditionsText } from './request-text.ts';
@@ -73,15 +74,25 @@ function Reasons({ words, trial }: { readonly words: RequirementDescriptionView;
     if (tried === undefined || tried.column === null) return t('samples.noColumn', { column: slot.asks });
     if (!tried.fits) return t('samples.otherUnit', { column: slot.asks });
     const unit = trial.columns[tried.column]?.unit ?? '';
+    const { tests: _, ...untested } = slot;
     const missed = slot.claims.flatMap((claim, claimIndex) => {
       const result = tried.claims[claimIndex];
       if (result === undefined || result.holds) return [];
       const found = foundText(claim, unit, language, result);
       if (found === null) return t('samples.otherText', { column: slot.asks });
-      const condition = conditions({ ...words, slots: [{ ...slot, claims: [claim] }] });
+      const condition = conditions({ ...words, slots: [{ ...untested, claims: [claim] }] });
       if (result.own === null) return t('samples.found', { condition, found });
       return t('samples.converted', { condition, found, bound: boundText(slot, claim, unit, language, result.own.bound) });
     });
+    for (const [testIndex, asked] of testsAsked({ slots: [slot] }).entries()) {
+      const result = tried.tests[testIndex];
+      if (result === undefined || result.holds) continue;
+      const condition = conditions({
+        ...words,
+        slots: [{ asks: slot.asks, kind: 'number', unit: asked.unit, claims: [], tests: [asked.test] }],
+      });
+      missed.push(t('samples.found', { condition, found: testFoundText(asked.test, asked.unit, language, result.found) }));
+    }
     return tried.doubt === null ? missed : [localize(tried.doubt), ...missed];
   });
   return [...new Set(reasons)].map((reason) => (

@@ -136,6 +136,8 @@ describe('the rows of a requirement', () => {
     const conditions = (await read(words))[0]?.conditions ?? [];
     expect(conditions.at(-1)).toMatchObject({ label: 'Spikes', asked: 'at most 3 jumps of more than 0.5 bar' });
     expect(requirementSentence(words, await translator('de'), 'de')).toContain('Oil (bar): höchstens 3 Sprünge um mehr als 0,5 bar');
+    const trial = { slots: [{ column: 0, fits: true, claims: [], tests: [{ holds: false, found: '5' }] }], columns: [] };
+    expect((await read(words, trial as unknown as DryRunView))[0]?.conditions.at(-1)).toMatchObject({ holds: false, yours: '5 jumps' });
     const checks = (checkOnDelivery: boolean) =>
       conditions.map((each) => checkOf(slot, each, { checkOnDelivery, tests: checkOnDelivery ? 'on-delivery' : 'proved' }));
     expect(checks(false)).toEqual(['on-delivery', 'proved', 'proved']);
