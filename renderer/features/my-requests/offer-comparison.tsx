@@ -7,7 +7,7 @@ import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
 import type { RequirementDescriptionView, RequirementView } from '../../../core/trade/operations/requests.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { type Condition, type ConditionRow, checkOf, conditionRows } from '../../model/condition-rows.ts';
-import { EmptyState, Notice, Stack, Text } from '../../ui/index.ts';
+import { EmptyState, Notice, Stack, Text, VisuallyHidden } from '../../ui/index.ts';
 import { ConditionState, ConditionText } from '../open-requests/conditions.tsx';
 import { type ComparedOffer, isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
@@ -84,10 +84,10 @@ function useConditionRows({ words, terms }: RequirementView): ComparisonRow[] {
   if (words === null) return [];
   const checks = checksOf(words, terms);
   return conditionRows(words, (key, values) => t(key, values ?? {}), language).flatMap((row) =>
-    row.conditions.map((condition) => ({
+    row.conditions.map((condition, index) => ({
       name: (
         <>
-          <Text strong>{row.name}</Text>
+          {index === 0 ? <Text strong>{row.name}</Text> : <VisuallyHidden>{row.name}</VisuallyHidden>}
           <ConditionText condition={condition} />
         </>
       ),

@@ -1,7 +1,7 @@
 /** The rows below the conditions in the table of offers: the preview, what the owner states, and the owner's record. */
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Copyable, Count, Row, Text } from '../../ui/index.ts';
+import { Copyable, Count, Row, Stack, Text } from '../../ui/index.ts';
 import { Period } from '../catalogue/listing-facts.tsx';
 import { PastTrades } from '../catalogue/past-trades.tsx';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
@@ -60,12 +60,12 @@ function previewDescriptionHash({ stated, chainState }: ComparedOffer): string |
 function OfferedColumns({ offer }: { readonly offer: ComparedOffer }) {
   const notes = offer.stated?.notes;
   return (
-    <>
+    <Stack gap={2}>
       <ProvedColumns offer={offer} isBrief={notes?.isCoarse === false} />
       {notes?.isCoarse && <LocalizedLines lines={notes.rounding} />}
       <Doubts doubts={notes?.doubts ?? []} />
       <Outliers notes={notes?.outliers ?? []} />
-    </>
+    </Stack>
   );
 }
 

@@ -4,7 +4,7 @@
  */
 import { type ReactNode, useState } from 'react';
 import type { Checks } from '../../../core/proofs/conditions/coverage.ts';
-import { hasTests, TITLE_LENGTH_MAX, testsAsked } from '../../../core/proofs/conditions/requirement.ts';
+import { hasTests, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
 import type { FileView } from '../../../electron/views.ts';
@@ -103,8 +103,8 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       <div className={styles.columns}>
         <Stack gap={6}>
           {!isGuided && <StartFrom start={start} onStart={begin} />}
-          {/* The preview stays in view only for one column with few conditions. A longer preview would cover the fields. */}
-          <div className={draft.columns.length === 1 && testsAsked(reading.sketch).length < 2 ? styles.preview : undefined}>
+          {/* The preview stays in view only for one column without quality tests. A longer preview would cover the fields. */}
+          <div className={reading.sketch.slots.length === 1 && !hasTests(reading.sketch) ? styles.preview : undefined}>
             <Text size="small" tone="quiet">
               {t('sketch')}
             </Text>
@@ -265,11 +265,21 @@ function PublishDialog({
   const t = useTexts('my-requests');
   const priceText = usePriceText();
   return (
-    <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
-      <ConditionRows words={request.words} checks={checks} />
+    <ConfirmDialog
+      isOpen
+      size="medium"
+      onClose={onClose}
+      title={t('askTitle')}
+      confirmLabel={t('publish')}
+      onConfirm={() => onPublish(request)}
+    >
       {children}
       <p>{t('askText', { price: priceText(request.price) })}</p>
       <p>{t('askPublic')}</p>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users must be able to scroll through many conditions */}
+      <section aria-label={t('sketch')} tabIndex={0}>
+        <ConditionRows words={request.words} checks={checks} />
+      </section>
     </ConfirmDialog>
   );
 }

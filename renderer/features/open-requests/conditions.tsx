@@ -48,7 +48,7 @@ export function ConditionRows({ words, trial, checks, belowName }: ConditionsPro
     return slotIndex !== null && trial?.slots[slotIndex]?.doubt ? 'doubted' : 'holds';
   };
   return (
-    <ul className={styles.rows} aria-label={t('conditions')}>
+    <ul className={styles.rows} aria-label={t('conditions')} data-checks={checks !== undefined}>
       {rows.map((row) => (
         <li key={row.slotIndex ?? 'shared'} className={styles.row}>
           <div className={styles.column}>

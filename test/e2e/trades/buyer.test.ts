@@ -97,6 +97,7 @@ test('the buyer finds the dataset in the catalogue and asks for it', async () =>
   await check('conditions');
   await hands.press('Publish');
   await running.window.getByRole('dialog').getByText('never flat for more than 60 readings').waitFor();
+  await check('publish');
   await hands.agree('Publish');
   await sees('No offer yet', PATIENCE_MS);
   await hands.open('Coins & history');
@@ -117,7 +118,7 @@ test('the buyer compares two offers, and can buy only after agreeing to the term
   await hands.open('My requests');
   await check('requests');
   await hands.choose(/hydraulic press/);
-  const cells = (row: RegExp) => window.getByRole('region', { name: 'Offers' }).getByRole('row', { name: row }).getByRole('cell');
+  const cells = (row: RegExp) => window.getByRole('region', { name: 'Offers' }).getByRole('row', { name: row }).locator('> td');
   for (const condition of [/between 50 and 110/, /never flat for more than 60 readings/])
     await expect.poll(() => cells(condition).allInnerTexts(), { timeout: 60_000 }).toEqual(Array(2).fill('Proved before payment'));
   expect(await cells(/^Rows, as the owner states/).allInnerTexts()).toEqual(['600', '320']);
@@ -273,12 +274,7 @@ test(
     await hands.open('My requests');
     await hands.choose(/Hall/);
     await sees('column 3, which you did not request, is rounded to the nearest 0.0001');
-    expect(
-      await window
-        .getByRole('row', { name: /CO2.*at most 1,?000/ })
-        .getByRole('cell')
-        .innerText(),
-    ).toBe('Units in doubt');
+    expect(await window.getByRole('row', { name: /^CO2/ }).getByRole('cell').innerText()).toBe('Units in doubt');
     await check('rounded-offer');
     await hands.press('Buy');
     for (const text of [/at most 104/, 'Check the units', 'Some values are rounded'])
