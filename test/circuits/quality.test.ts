@@ -5,12 +5,13 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
-import { SPREAD_MAX } from '../../core/dataset/table/constants.ts';
+import { SEGMENT_CELLS, SPREAD_MAX } from '../../core/dataset/table/constants.ts';
 import { ceilDivide } from '../../core/dataset/table/integers.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import type { WitnessInputs } from '../../core/proofs/proof.ts';
 import { type EncodedTest, VARIANCE_SCALE } from '../../core/proofs/quality/encoding.ts';
 import { evaluateTest } from '../../core/proofs/quality/evaluate.ts';
+import { QUALITY_CIRCUIT } from '../../core/proofs/quality/statements.ts';
 import { type CellColumn, chainOf, inIntegers } from './quality-example.ts';
 import { isAccepted } from './witness.ts';
 
@@ -122,6 +123,20 @@ describe('the circuit refuses', () => {
   function totalsOf(cells: readonly number[]) {
     return { values: BigInt(cells.length), sum: BigInt(cells.reduce((sum, cell) => sum + cell - 2, 0)) };
   }
+
+  // `small-quality` has only one node in each third, so this case needs the real circuit.
+  test('a chain that ends before the last node of a segment', async () => {
+    await buildCircuits([QUALITY_CIRCUIT]);
+    const isAcceptedWith = (lastNode: readonly number[]) => {
+      const cells = new Uint32Array(SEGMENT_CELLS);
+      cells.set(live);
+      cells.set(lastNode, SEGMENT_CELLS - lastNode.length);
+      const { statement } = chainOf(QUALITY_CIRCUIT, { cells, least: 0n }, notFlat, hash, totalsOf(live));
+      return isAccepted(QUALITY_CIRCUIT, { ...statement(0).inputs, after: 0n });
+    };
+    expect(await isAcceptedWith([])).toBe(true);
+    expect(await isAcceptedWith(stuck)).toBe(false);
+  });
 
   test('a chain that ends before the last segment', async () => {
     const shown = [...live, ...live, ...live];
