@@ -19,6 +19,7 @@ import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { ArtifactStore } from '../../platform/proving/artifact-store.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { marketProxy, readNetworkFile } from '../../platform/rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../../platform/rules/network/quality-keys.ts';
 import { writeFileAtomically, writeJsonAtomically } from '../../platform/system/atomic-file.ts';
 import { listedProxyKeys } from './state.ts';
 
@@ -60,7 +61,8 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
     requireUpgraded({ network });
     // Download the proving keys, because members expect every proxy to serve them.
     const artifacts = new ArtifactStore(join(home, 'artifacts'), network, keySources(network));
-    for (const circuit of Object.keys(network.circuits)) await artifacts.filesOf(circuit, {});
+    const circuits = [...Object.keys(network.circuits), ...(network.quality ? [QUALITY_CIRCUIT] : [])];
+    for (const circuit of circuits) await artifacts.filesOf(circuit, {});
     const keys = await listedProxyKeys(homeDocuments(store));
     const url = addressFor(listen);
     const trusted = listen.tls === 'sealed' ? { authority: await certifyServices([store], new URL(url).hostname) } : {};

@@ -34,7 +34,7 @@ import { surveyAuthorities } from '../../../core/program/operator/inspection/aut
 import { openOwnAuthority } from '../../../core/program/operator/operator.ts';
 import { advanceTable } from '../../../core/program/policies/owner-steps.ts';
 import { importTable } from '../../../core/trade/datasets/tables.ts';
-import { startAnvil } from '../../kit/commands/command-line.ts';
+import { startAnvil, vouchsafe } from '../../kit/commands/command-line.ts';
 import {
   type AuthoritiesNetwork,
   approveAll,
@@ -184,6 +184,17 @@ test('lets an authority use its own node only if that node serves the chain of t
   await expect(setOwnNode(cedar.home, other.url).finally(() => other.stop())).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
   await setOwnNode(cedar.home, site.anvil.url);
   expect(await ownNodeOf(cedar.home)).toBe(site.anvil.url);
+});
+
+test('adds no key for quality tests if an authority is silent, or if no storage node would serve the key', async () => {
+  const add = () =>
+    vouchsafe(['network', 'quality-key', '--add', '--home', cedar.home], {
+      passphrase: (site.plan.lock as { passphrase: string }).passphrase,
+    });
+  await site.stop(birch.pkg);
+  expect((await add()).errors).toMatch(/QUALITY_KEY_REFUSED.*do not answer.*: Birch\./s);
+  await site.start(birch.pkg);
+  expect((await add()).errors).toMatch(/QUALITY_KEY_REFUSED.*No running storage node/s);
 });
 
 test('after a restore from a backup, a company helps to issue an identity key while the first founder is offline', async () => {

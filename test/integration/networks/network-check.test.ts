@@ -5,14 +5,20 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { JsonRpcProvider } from 'ethers';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { concat, dataLength, id, toBeHex, Wallet } from 'ethers';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { hasGenuineQualityKeys } from '../../../core/network/authority/quality-key-rule.ts';
+import { readOperatorKeys } from '../../../core/network/company/operator-keys.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
+import { hex } from '../../../core/platform/chain/contracts/contract-events.ts';
 import { checkNetworkOnChain } from '../../../core/platform/chain/contracts/network-check.ts';
+import { sendAndWait } from '../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
 import { requireServingNodes } from '../../../core/platform/network-file/chain-nodes.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
-import type { Network, TradeMarket } from '../../../core/platform/rules/network/network-file.ts';
+import { networkIn, requireKnownContracts } from '../../../core/platform/network-file/renewal.ts';
+import type { Network, NetworkCircuit, QualityKeys, TradeMarket } from '../../../core/platform/rules/network/network-file.ts';
+import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type Running, startService } from '../../../core/program/launch/service-home.ts';
 import { createNetwork } from '../../../core/program/operator/founding/creation.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
@@ -23,7 +29,7 @@ const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 
 let network: Network;
 let validators: Running[];
-let provider: JsonRpcProvider;
+let provider: ChainProvider;
 
 beforeAll(async () => {
   network = await createNetwork({
@@ -35,6 +41,7 @@ beforeAll(async () => {
     proxies: 1,
     threshold: 1,
     firstPort: 0,
+    withQualityKey: true,
   });
   const homes = networkFolders(folder, shape).validators.flat();
   validators = await Promise.all(homes.map((home) => startService(home, lock, () => undefined)));
@@ -63,6 +70,11 @@ function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
   return { ...rest, requirement: { ...requirement, verifyingKey: { ...requirement.verifyingKey, IC: [...IC].reverse() } } };
 }
 
+const withQuality = (network: Network, change: (keys: QualityKeys) => Partial<QualityKeys>): Network => ({
+  ...network,
+  quality: network.quality?.map((keys) => ({ ...keys, ...change(keys) })),
+});
+
 describe('checking a network file against its chain', () => {
   test('accepts the file that was created with the chain', async () => {
     await expect(checkNetworkOnChain(provider, network)).resolves.toBeUndefined();
@@ -87,6 +99,8 @@ describe('checking a network file against its chain', () => {
       (n) => withMarket(n, (m) => ({ proxies: m.proxies.map((p) => ({ ...p, account: other(p.account) })) })),
     ],
     ['requirement with another key', (n) => withMarket(n, ({ circuits }) => ({ circuits: otherKey(circuits) }))],
+    ['quality tests uses a different verifier', (n) => withQuality(n, () => ({ verifier: n.markets[0]?.verifier as Hex }))],
+    ['quality with another key', (n) => withQuality(n, () => ({ circuit: n.circuits.requirement as NetworkCircuit }))],
   ];
   test.each(changes)('%s: is refused', async (what, change) => {
     const refusal = await checkNetworkOnChain(provider, change(network)).then(
@@ -101,4 +115,23 @@ describe('checking a network file against its chain', () => {
     await expect(checkNetworkOnChain(nobody, network)).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
     nobody.destroy();
   });
+});
+
+test('nobody accepts a record of quality tests that has the right code, but another constructor', async () => {
+  const genuine = network.quality?.[0] as QualityKeys;
+  const code = await provider.getCode(genuine.address);
+  // This constructor emits `Deployed`, and returns the code that follows its own 46 bytes.
+  const data = concat(['0x7f', id('Deployed()'), '0x5f5fa161', toBeHex(dataLength(code), 2), '0x80602e5f395ff3', code]);
+  const wallet = new Wallet((await readOperatorKeys(folder, lock)).treasuryKey, provider);
+  const { contractAddress } = await sendAndWait(provider, wallet, { data }, 0);
+  const forged = { ...genuine, address: hex(contractAddress) };
+  const next = { ...network, quality: [forged] };
+  await checkNetworkOnChain(provider, next);
+
+  await expect(requireKnownContracts(next, network, {})).rejects.toMatchObject({ code: 'NETWORK_CODE_UNKNOWN' });
+  expect([await hasGenuineQualityKeys(provider, network), await hasGenuineQualityKeys(provider, next)]).toEqual([true, false]);
+  const { openHome } = await createMemberHome({ home: join(folder, 'member'), lock, networkFile: (await networkIn(folder)).text });
+  onTestFinished(() => openHome.close());
+  await openHome.checkKeys({}, undefined, genuine);
+  await expect(openHome.checkKeys({}, undefined, forged)).rejects.toMatchObject({ code: 'NETWORK_CODE_UNKNOWN' });
 });

@@ -81,7 +81,7 @@ async function expectData(person: OpenHome, offerId: bigint): Promise<void> {
 }
 
 beforeAll(async () => {
-  net = await startTradeNetwork((event) => events.push(event));
+  net = await startTradeNetwork((event) => events.push(event), undefined, { withQualityKey: true });
   ({ owner, buyer } = net);
   firstFile = (await networkIn(at('network'))).text;
   shared = await recorded('shared.csv', 50);
@@ -118,7 +118,7 @@ test('running services and members discover the new market automatically', async
   owner = await net.reopen('owner');
   buyer = await net.reopen('buyer');
   expect(owner.network.markets.map(({ proxies }) => proxies.length)).toEqual([4, 3]);
-  expect((await networkIn(at('globex'))).network.serial).toBe(2);
+  expect((await networkIn(at('globex'))).network).toMatchObject({ serial: 2, quality: [net.network.quality?.[0]] });
 });
 
 test('an open offer on the old market can be bought, and the proxies of that market deliver the data', async () => {

@@ -10,8 +10,11 @@ import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import { draft, jsonCli, sell } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { enableQualityKey } from '../../kit/networks/quality-key.ts';
 import { foundTestNode, nodePassphrase, type TestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
+
+enableQualityKey();
 
 const patiently = { timeout: 120_000, interval: 500 };
 const folder = mkdtempSync(join(tmpdir(), 'lone-node-'));
@@ -63,7 +66,7 @@ test('works although it cannot reach its own host name, and repeating the foundi
   expect((await networkIn(maker.home)).text).toBe(before);
 });
 
-test('moves to another name, pays starting coins by itself, and serves a trade', async () => {
+test('moves to another name, pays starting coins by itself, and serves a trade with a proved quality test', async () => {
   const invite = () => vouchsafe(['node', 'invite', '--for', 'Early', '--out', join(folder, 'early'), '--home', maker.home], run);
   expect(await invite()).toMatchObject({ code: 0, errors: '' });
   await cli('node', 'move', '--host', '127.0.0.1');
@@ -75,5 +78,8 @@ test('moves to another name, pays starting coins by itself, and serves a trade',
   const [owner, buyer] = [await admitAtNodes([company], 'Acme', run), await admitAtNodes([company], 'Bolt', run)];
   for (const member of [owner, buyer])
     await expect.poll(async () => Number((await member.cli('identity', 'show')).pseudonyms[0].coins), patiently).toBeCloseTo(20);
-  await sell(owner, buyer, await draft(owner));
+  await sell(owner, buyer, await draft(owner), { asking: ['--max-flat', '5'] });
+  const record = (await networkIn(maker.home)).network.quality?.[0]?.address as string;
+  const [{ requestId }] = await buyer.cli('request', 'list');
+  expect(JSON.stringify(await buyer.cli('request', 'show', requestId))).toContain(record);
 });

@@ -15,6 +15,7 @@ import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import type { Network, TradeMarket } from '../../../core/platform/rules/network/network-file.ts';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { paperQualityKeys } from '../../kit/networks/network-file.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
 
@@ -87,8 +88,24 @@ test('a founder signs no first file with other storage nodes, proving keys or pi
   expect(matches({})).toBe(true);
   for (const change of [{ threshold: 1 }, { proxies: market.proxies.slice(0, 3) }, { circuits: {} }])
     expect(matches({ markets: [{ ...market, ...change }] })).toBe(false);
-  for (const change of [{ nodes: undefined }, { nodes: network.nodes?.slice(1) }, { checkpoint: undefined }])
+  for (const change of [
+    { nodes: undefined },
+    { nodes: network.nodes?.slice(1) },
+    { checkpoint: undefined },
+    { quality: [paperQualityKeys('a1')] },
+  ])
     expect(matches(change)).toBe(false);
+});
+
+test("one company adds the key for quality tests once the other approves, and the other's storage nodes copy it", async () => {
+  expect(await cli(birch, 'network', 'quality-key')).toEqual({ state: 'missing' });
+  expect((await vouchsafe(['network', 'quality-key', '--add', '--home', birch.home], run)).errors).toContain('AUTHORITIES_WAITING');
+  const proposals: { id: string; words: string }[] = await cli(alder, 'authorities', 'approve');
+  await cli(alder, 'authorities', 'approve', proposals.find(({ words }) => words.includes('key for quality tests'))?.id as string);
+  await expect.poll(() => cli(alder, 'network', 'quality-key'), { timeout: 60_000, interval: 500 }).toEqual({ state: 'development' });
+  expect(await cli(birch, 'network', 'quality-key', '--add')).toEqual({ state: 'development', changed: false, behind: [] });
+  const key = (await networkIn(birch.home)).network.quality?.[0]?.circuit.provingKey.sha256 as string;
+  await expect.poll(() => existsSync(join(alder.home, 'artifacts', key.slice(2)))).toBe(true);
 });
 
 // This comes before the moves, after which the roles restart at times of their own.

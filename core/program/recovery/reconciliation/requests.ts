@@ -12,12 +12,13 @@ import { type OrderRecord, orderDocument, requestsOf } from '../../../features/l
 import { orderIn } from '../../../features/listings/rules/order.ts';
 import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
+import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
 import { unarchivedPurchases } from '../../../trade/buyer/purchases.ts';
 import { requests } from '../../../trade/buyer/requests/publish-request.ts';
 import { marketOfRequest } from '../../../trade/market/requests/published-requests.ts';
-import { type RequestWork, requestDocument } from '../../../trade/rules/request-workflow.ts';
+import { type RequestWork, requestDocument, requirementOf } from '../../../trade/rules/request-workflow.ts';
 import type { Comparison } from './report.ts';
 
 export async function compareRequests(comparison: Comparison): Promise<void> {
@@ -61,6 +62,13 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
   }
 
   if (orderIn(work.words) !== null || isClosed(work) || work.terms.deadline <= nowSeconds) return;
+  // The proofs that this request demands cannot be recorded. Without them, the buyer would get less than it has asked for.
+  const { testRecords } = requirementOf(work);
+  if (testRecords !== undefined && qualityKeysAt(home.network, testRecords as Hex) === undefined) {
+    if (work.state === 'published') saveRequest(comparison, { ...work, isClosed: true });
+    return;
+  }
+
   const draft = draftOf(home, work);
   saveRequest(comparison, draft);
   if (work.state === 'published') report.requests.push(draft.requestId);
