@@ -7,9 +7,10 @@ import { SEGMENT_CELLS } from '../../core/dataset/table/constants.ts';
 import { circuitArtifacts } from '../../core/platform/proving/circuit-artifacts.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { createProver } from '../../core/platform/proving/prover.ts';
+import { QUALITY_CIRCUIT } from '../../core/platform/rules/network/quality-keys.ts';
 import { encodeTest } from '../../core/proofs/quality/encoding.ts';
 import { evaluateTest } from '../../core/proofs/quality/evaluate.ts';
-import { QUALITY_CELLS, QUALITY_CIRCUIT, qualityProofs, testSubject } from '../../core/proofs/quality/statements.ts';
+import { QUALITY_CELLS, qualityProofs, testSubject } from '../../core/proofs/quality/statements.ts';
 import { type FilledColumn, tableOf } from '../kit/tables/small-table.ts';
 import { commit, exampleColumns } from './table-cases.ts';
 

@@ -10,7 +10,6 @@ import { greater, lesser } from '../../dataset/table/integers.ts';
 import type { Statement } from '../proof.ts';
 import type { EncodedTest, Interval } from './encoding.ts';
 
-export const QUALITY_CIRCUIT = 'quality';
 /** The number of cells that one proof checks. */
 export const QUALITY_CELLS = 1008;
 
