@@ -67,6 +67,7 @@ test('an owner records a lost test again with its next offer, and the buyer pays
   await addKey();
   const path = writeReadings(join(net.folder, 'readings.csv'), 20);
   const { datasetId } = await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 });
+  await owner.call('dataset.publish', { datasetId });
   const requestId = await publish();
   const offer = () => owner.call('offer.make', { requestId, datasetId, columns: null });
   await net.backUp();
