@@ -8,10 +8,10 @@ import { buildCircuits } from '../../circuits/build.ts';
 import { SEGMENT_CELLS, SPREAD_MAX } from '../../core/dataset/table/constants.ts';
 import { ceilDivide } from '../../core/dataset/table/integers.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
+import { QUALITY_CIRCUIT } from '../../core/platform/rules/network/quality-keys.ts';
 import type { WitnessInputs } from '../../core/proofs/proof.ts';
 import { type EncodedTest, VARIANCE_SCALE } from '../../core/proofs/quality/encoding.ts';
 import { evaluateTest } from '../../core/proofs/quality/evaluate.ts';
-import { QUALITY_CIRCUIT } from '../../core/proofs/quality/statements.ts';
 import { type CellColumn, chainOf, inIntegers } from './quality-example.ts';
 import { isAccepted } from './witness.ts';
 

@@ -80,5 +80,5 @@ test('an owner records a lost test again with its next offer, and the buyer pays
   expect(await recordedProofs()).toBe(1);
   await soon(() => buyer.call('offer.get', { offerId })).toMatchObject({ offerId });
   await buyer.call('purchase.accept', { offerId });
-  expect(await net.offers()).toMatchObject([{ state: 'sold' }]);
+  expect(await net.offers()).toMatchObject([{ state: 'paid' }]);
 });
