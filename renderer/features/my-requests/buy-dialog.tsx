@@ -70,7 +70,10 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
         </Notice>
       )}
       <Disclosure title={t('whatIsProved')} isOpen={needsReading}>
-        {words !== null && <ConditionRows words={{ ...words, keywords: [], named: false }} checks={checksOf(words, offer)} />}
+        {/* With a doubtful unit, the proof may cover other bounds than the request names. */}
+        {words !== null && notes?.doubts.length === 0 && (
+          <ConditionRows words={{ ...words, keywords: [], named: false }} checks={checksOf(words, offer)} />
+        )}
         <KeyValueList
           items={[
             { label: ofOffer('provedOn'), value: <ProvedColumns offer={offer} /> },
