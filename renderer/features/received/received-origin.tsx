@@ -4,7 +4,6 @@
  */
 
 import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
-import { failedTestWarning } from '../../../core/trade/rules/failed-tests.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -25,7 +24,7 @@ import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { rateDayOf } from '../my-offers/rate-day.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Doubts, LocalizedLines, Outliers } from '../my-requests/offer-notes.tsx';
-import { useRequestTitle } from '../my-requests/request-text.ts';
+import { useFailedTestText, useRequestTitle } from '../my-requests/request-text.ts';
 import { useConfirmation } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
 
@@ -39,17 +38,14 @@ export const LINES_MAX = 5;
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const ofPreview = useTexts('previews');
+  const failedTestText = useFailedTestText();
   const { data: origin } = useCall('market.origin', { offerId });
   if (!origin) return null;
   return (
     <>
       {origin.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
       {origin.hasFalsePreview && <Notice kind="warning">{ofPreview('differs')}</Notice>}
-      {origin.failedTest !== undefined && (
-        <Notice kind="warning">
-          <LocalizedLines lines={[failedTestWarning(origin.words, origin.failedTest)]} />
-        </Notice>
-      )}
+      {origin.failedTest !== undefined && <Notice kind="warning">{failedTestText(origin)}</Notice>}
       <Doubts doubts={origin.doubts} />
       <Outliers notes={origin.outliers} />
       {origin.concealed.length > 0 && (

@@ -1,5 +1,6 @@
 /** Tests that the program chooses the owner's rules from the stored record. */
 import { expect, test, vi } from 'vitest';
+import { listingIdOf } from '../../../../../core/features/listings/rules/listing.ts';
 // The policy loads this module on first use, which must not count towards a test's time limit.
 import '../../../../../core/features/listings/selling/sealed-offers.ts';
 import { ownerPolicy } from '../../../../../core/program/policies/owner.ts';
@@ -22,6 +23,19 @@ test.each([
   expect(policy).toMatchObject({ checksName, checksOverlaps: true });
   expect(() => policy.requireMayOffer(dataset, { requestId: id } as never)).toThrow(expect.objectContaining({ code }));
   await expect(policy.requireMaySend({} as never, sale as never)).rejects.toMatchObject({ code: 'SHARE_ENDED' });
+});
+
+test.each([
+  ['a known test', { test: 'flat', readings: 5 }],
+  ['an unknown test', { test: 'climate' }],
+])('a listing does not answer an order with %s', async (_, asked) => {
+  const words = JSON.stringify({ version: 2, keywords: [], slots: [{ asks: '', kind: 'number', unit: '', claims: [], tests: [asked] }] });
+  const request = { requestId: id, words, requirementHash: 1n, everyReading: false } as never;
+  const refusal = expect.objectContaining({ code: 'LISTING_WITH_TESTS' });
+  const open = await ownerPolicy.ofSale({ listed });
+  expect(() => open.requireMayOffer(plain, request)).toThrow(refusal);
+  const share = await ownerPolicy.ofSale({ listed: { ...listed, listingId: listingIdOf(plain.owner, id), seal } });
+  expect(() => share.requireMayOffer(sealed, request)).toThrow(refusal);
 });
 
 test('only a sealed dataset gets room for an inner encryption', async () => {

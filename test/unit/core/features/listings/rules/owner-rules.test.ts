@@ -108,6 +108,11 @@ const feed: Listing = {
   feed: { cadence: { periodSeconds: 3600, zone: null, every: null }, firstPeriod: 0, columns: columnsHash(columns) },
 };
 
+test('refuses a listing whose conditions have quality tests', () => {
+  const slots = [{ ...feed.conditions.slots[0], tests: [{ test: 'flat', readings: 5 }] }];
+  expect(listingIn(JSON.stringify({ ...feed, conditions: { ...feed.conditions, slots } }))).toBeNull();
+});
+
 test('refuses a feed listing whose columns do not match its column hash', () => {
   expect(listingIn(JSON.stringify(feed))).toEqual(feed);
   for (const shown of [
