@@ -12,6 +12,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
+import { identityDocument } from '../../../core/platform/member/home/person-home.ts';
 import type { MemberContext, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { decisionsFor, kindOf, type MemberKind } from '../../../core/platform/rules/documents/document-kinds.ts';
 import { claimIn } from '../../../core/platform/rules/market/preview-claim.ts';
@@ -35,6 +36,7 @@ import { claimOf, levelsSent } from '../../../core/trade/market/previews/preview
 import { requireNoExclusiveConflict } from '../../../core/trade/owner/exclusive-offers.ts';
 import { sales } from '../../../core/trade/owner/offers.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
+import { requirementOf } from '../../../core/trade/rules/request-workflow.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
 import { takeBack } from '../../kit/networks/owner-steps.ts';
@@ -46,7 +48,9 @@ const TERMS = 'Do not pass the data on.';
 const main = fileURLToPath(new URL('../../../build/cli/main.js', import.meta.url));
 const warm: Requirement = {
   version: 2,
-  slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: '50' }] }],
+  slots: [
+    { asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: '50' }], tests: [{ test: 'flat', readings: 5 }] },
+  ],
   keywords: [],
 };
 
@@ -206,7 +210,8 @@ describe('restoring a lost home', () => {
         expect(lines).toContain(line);
       expect(report.missing).toEqual([]);
       expectKindsAsDeclared('buyer', 'carl-again');
-      expect(await requests(openHome)).toHaveLength(4);
+      expect((await requests(openHome)).map(requirementOf)).toEqual([warm, warm, warm, warm]);
+      expect(await openHome.documents.load(identityDocument)).toMatchObject({ hasTests: true });
       expect((await publishRequest(openHome, requestId)).state).toBe('published');
       const shown = await previewHandlers({ openHome } as MemberContext)['offer.preview']({ offerId: left }, {} as never);
       expect(shown).toMatchObject({ preview: { rows: 60 }, isChecked: true });

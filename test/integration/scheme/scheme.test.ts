@@ -34,6 +34,11 @@ describe('a proof', () => {
     expect(await scheme.verify({ ...proof, groth16: {} }, conditions, record)).toBe(false);
   });
 
+  test('refuses quality tests instead of ignoring them', async () => {
+    const conditions = atMost('212').map((condition) => ({ ...condition, tests: [{ test: 'flat', readings: 1 }] }));
+    await expect(scheme.prove(dataset, await scheme.commit(dataset), conditions)).rejects.toThrow('have quality tests');
+  });
+
   test('cannot be made for a false claim, another dataset or a value that would be rounded', async () => {
     const record = await scheme.commit(dataset);
     await expect(scheme.prove(dataset, record, atMost('99.9'))).rejects.toThrow('does not meet the conditions');

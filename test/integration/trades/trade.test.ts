@@ -22,16 +22,20 @@ import { headerHash } from '../../../core/crypto/scheme-hashes.ts';
 import { leafHash, rootOver } from '../../../core/dataset/table/commitment.ts';
 import { previewHash } from '../../../core/dataset/table/preview.ts';
 import { FALSE_PREVIEW } from '../../../core/dataset/table/preview-shape.ts';
+import { checkedConditions } from '../../../core/features/listings/selling/dataset-draft.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import { isKnownCode } from '../../../core/platform/chain/contracts/code-check.ts';
 import { ChainIndex } from '../../../core/platform/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../../core/platform/chain/index/indexed-trade.ts';
 import { sendAndWait } from '../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
+import { PkgClient } from '../../../core/platform/clients/pkg.ts';
 import { ProxyClient } from '../../../core/platform/clients/proxy.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
+import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
 import { feeHandlers } from '../../../core/platform/member/membership/fees/handlers.ts';
 import type { MemberContext } from '../../../core/platform/member/work/member-context.ts';
 import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
+import { describedHash } from '../../../core/platform/rules/market/messages.ts';
 import { previewLabel } from '../../../core/platform/rules/market/preview-claim.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { advance } from '../../../core/platform/rules/workflows/workflow.ts';
@@ -42,15 +46,19 @@ import { previewHandlers } from '../../../core/program/handlers/previews.ts';
 import { checkTrade } from '../../../core/program/history/protection/check.ts';
 import { collectFacts } from '../../../core/program/history/protection/facts.ts';
 import { describeProtection } from '../../../core/program/history/protection/view.ts';
-import { requireOfferView } from '../../../core/program/history/trades/offer-views.ts';
+import { findTrade, requireOfferView } from '../../../core/program/history/trades/offer-views.ts';
 import { exportPurchases } from '../../../core/program/history/trades/request-export.ts';
 import { protectionView } from '../../../core/program/operations/protection.ts';
 import { advanceBuying } from '../../../core/program/policies/buyer.ts';
+import { ownerPolicy } from '../../../core/program/policies/owner.ts';
 import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { originOf } from '../../../core/program/received/origin.ts';
+import { tradeOfferId } from '../../../core/proofs/conditions/identifiers.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
+import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
+import { checkRequest } from '../../../core/trade/buyer/requests/request-check.ts';
 import { requireDataset } from '../../../core/trade/datasets/datasets.ts';
 import { makePart, planPart } from '../../../core/trade/datasets/parts.ts';
 import { importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
@@ -58,10 +66,12 @@ import { agreeToTerms, attachTerms } from '../../../core/trade/datasets/terms-of
 import { readCatalogue, unlistDataset } from '../../../core/trade/market/catalogue/entries.ts';
 import { ownPreview } from '../../../core/trade/market/previews/previews.ts';
 import { ownPreviewView } from '../../../core/trade/market/previews/views.ts';
-import { requireSale } from '../../../core/trade/owner/offers.ts';
+import { advanceSale as advanceSaleUnder, requireSale } from '../../../core/trade/owner/offers.ts';
+import { plainSale, type SalePolicy } from '../../../core/trade/owner/policy.ts';
 import { planPreview } from '../../../core/trade/owner/preview-plan.ts';
 import { datasetDocument } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import type { DatasetFiles } from '../../../core/trade/rules/datasets/dataset-workflow.ts';
+import { TESTS_WITHOUT_COLUMNS } from '../../../core/trade/rules/failed-tests.ts';
 import { statedIn } from '../../../core/trade/rules/offer-description.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -107,7 +117,7 @@ let provider: ChainProvider;
 const events: string[] = [];
 
 beforeAll(async () => {
-  net = await startTradeNetwork((event) => events.push(event));
+  net = await startTradeNetwork((event) => events.push(event), undefined, { withQualityKey: true });
   ({ owner, buyer } = net);
   provider = new ChainProvider(net.network.chain.rpcUrls, net.network.chain.chainId);
   const file = writeReadings(join(net.folder, 'readings.csv'), 300);
@@ -802,6 +812,130 @@ describe('a preview', () => {
     expect(await codeOf(seen(offerId))).toBe('PREVIEW_UNKNOWN');
     expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
     expect(await judged(offerId)).toEqual({ ok: true });
+  });
+});
+
+describe('quality tests', () => {
+  const STUCK = 2;
+  const neverFlat: QualityTest = { test: 'flat', readings: 5 };
+  const noJump: QualityTest = { test: 'jumps', atMost: 0, above: '5' };
+  const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
+  const member = () => ({ openHome: buyer, agenda: { view: () => undefined } }) as unknown as MemberContext;
+  const shown = (offerId: bigint) => findTrade(member(), String(offerId), {}, {});
+  const withTests = (...tests: QualityTest[]): Requirement => ({
+    version: 2,
+    slots: [{ asks: 'live', kind: 'number', unit: '', claims: [], tests }],
+    keywords: [],
+  });
+  const askedOnDelivery = (...tests: QualityTest[]) => asked({ everyReading: false, requirement: withTests(...tests) });
+  /** The column `live` never repeats a reading, but has two jumps. The column `stuck` is flat. */
+  let sensors: Hex;
+
+  beforeAll(async () => {
+    const file = join(net.folder, 'sensors.csv');
+    const rows = Array.from({ length: 30 }, (_, row) => `2026-01-01T00:${10 + row}:00Z,${row % 10},70\n`);
+    writeFileSync(file, `time,live,stuck\n${rows.join('')}`);
+    sensors = (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
+    await advanceTable(owner, sensors);
+  });
+  afterEach(() => vi.restoreAllMocks());
+
+  /** Offers a column without evaluating the request's tests. `change` replaces fields of the offer's description. */
+  async function offeredUnchecked(requestId: Hex, position = 1, change: object = {}): Promise<bigint> {
+    const offerId = String(tradeOfferId(requestId, sensors));
+    const work = { version: 2, state: 'drafted', offerId, requestId, datasetId: sensors, pseudonymIndex: 0 } as const;
+    await owner.documents.save(saleDocument(offerId), { ...work, positions: [position] });
+    vi.spyOn(await owner.tables, 'evaluateTests').mockResolvedValue([]);
+    const honest = plainSale({});
+    const describe: SalePolicy['describe'] = async (...args) =>
+      JSON.stringify({ ...JSON.parse((await honest.describe(...args)) as string), ...change });
+    await advanceSaleUnder(owner, { ...ownerPolicy, ofSale: async () => ({ ...honest, describe }) }, offerId);
+    return BigInt(offerId);
+  }
+
+  /** Pays for an offer without the checks of the buyer's program. */
+  async function buyUnchecked(offerId: bigint): Promise<void> {
+    const { answer, words } = await buyer.trade.publishedOffer(offerId);
+    const call = { contract: 'tradeMarket', method: 'buy', arguments: [String(offerId), describedHash(answer, words)] } as const;
+    await tradeTools(buyer).outbox.perform(`buy-${offerId}`, buyer.keysOf(0).account, { ...call, value: PRICE });
+  }
+
+  test('cost an honest owner nothing if the buyer turns to the judge', async () => {
+    const offerId = await offered(await askedOnDelivery(neverFlat), sensors);
+    expect((await shown(offerId))?.seen?.tests).toEqual({ state: 'promised' });
+    expect((await advanceBuying(buyer, offerId, { buy: true, confirm: false })).state).toBe('received');
+    expect(await gains(async () => expect(await judged(offerId)).toEqual({ ok: true }))).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+  });
+
+  test.each([
+    ['another test of the same column', [neverFlat, noJump], 1, 'no jump of more than 5'],
+    ['the same test of another column', [neverFlat], STUCK, 'never flat for more than 5 readings'],
+  ])('are refunded after that honest sale if %s fails, and the buyer keeps the table', async (_, tests, position, name) => {
+    const offerId = await offeredUnchecked(await askedOnDelivery(...tests), position);
+    const reason = `the table fails the quality test "${name}" for column live`;
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason });
+    const gained = await gains(async () => expect(await judged(offerId)).toEqual({ ok: false, step: 4, reason }));
+    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
+    expect((await shown(offerId))?.view.failedTest).toBe(tests.length - 1);
+  });
+
+  test('must be promised, or the offer is not bought; a buyer who pays anyway is warned, and gets no refund', async () => {
+    const offerId = await offeredUnchecked(await askedOnDelivery(neverFlat), STUCK, { tests: undefined });
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('OFFER_TESTS_NOT_PROMISED');
+    expect(await shown(offerId)).toMatchObject({ view: { chainState: 'open' }, seen: { tests: { state: 'not-promised' } } });
+    await buyUnchecked(offerId);
+    expect((await advanceBuying(buyer, offerId, { buy: false, confirm: false })).state).toBe('received');
+    expect((await shown(offerId))?.view.failedTest).toBe(0);
+    expect(await judged(offerId)).toEqual({ ok: true });
+  });
+
+  test('cannot be escaped with an unreadable list of columns', async () => {
+    const offerId = await offeredUnchecked(await askedOnDelivery(neverFlat), STUCK, { columns: [] });
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('OFFER_WORDS_WRONG');
+    await buyUnchecked(offerId);
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: TESTS_WITHOUT_COLUMNS });
+    expect(await judged(offerId)).toEqual({ ok: false, step: 4, reason: TESTS_WITHOUT_COLUMNS });
+  });
+
+  test("that demand proofs are bought only if the network's record has each of them for the offered column", async () => {
+    const requirement = { ...withTests(neverFlat), testRecords: `0x${'11'.repeat(20)}` };
+    const proved = await offered(await asked({ requirement }), sensors);
+    const seen = { view: { words: { testRecords: net.network.quality?.[0]?.address } }, seen: { tests: { state: 'proved' } } };
+    expect(await shown(proved)).toMatchObject(seen);
+    expect(await advanceBuying(buyer, proved, all)).toMatchObject({ outcome: 'paid' });
+
+    // This owner sends no proofs of tests.
+    vi.spyOn(owner.trade, 'isTestProved').mockResolvedValue(true);
+    const otherTest = await offeredUnchecked(await asked({ requirement: withTests(neverFlat, noJump) }));
+    const otherColumn = await offeredUnchecked(await asked({ requirement }), STUCK);
+    await expect(advanceBuying(buyer, otherTest, all)).rejects.toThrow('has not proved the quality test "no jump of more than 5"');
+    expect(await codeOf(advanceBuying(buyer, otherColumn, all))).toBe('OFFER_TESTS_NOT_PROVED');
+  });
+
+  test('are refused in the conditions of a listing', async () => {
+    const listing = { datasetId: sensors, keywords: [], price: '0', admits: 'all' as const, checkOnDelivery: true };
+    expect(await codeOf(checkedConditions(owner, { ...listing, conditions: withTests(neverFlat) }, {}))).toBe('LISTING_WITH_TESTS');
+  });
+
+  test('are neither published nor paid for while the judge is outdated or silent', async () => {
+    const words = withTests(neverFlat);
+    const offerId = await offered(await askedOnDelivery(neverFlat), sensors);
+    const terms = { price: String(PRICE), deadline: Number(await buyer.trade.timeSeconds()) + DAY, exclusiveUntil: 0, everyReading: false };
+    const draft = (worksOffline: boolean) => saveRequestDraft(buyer, words, terms, 0, { worksOffline });
+
+    await net.stop(net.services.pkg);
+    expect(await codeOf(draft(false))).toBe('SERVICE_UNREACHABLE');
+    const { requestId } = await draft(true);
+    expect(await codeOf(publishRequest(buyer, requestId))).toBe('SERVICE_UNREACHABLE');
+    await net.start(net.services.pkg);
+
+    vi.spyOn(PkgClient.prototype, 'rules').mockResolvedValue(['preview:1']);
+    expect(english((await checkRequest(buyer, { words })).problem ?? '')).toContain('needs an update for quality tests');
+    for (const step of [() => draft(true), () => publishRequest(buyer, requestId), () => advanceBuying(buyer, offerId, all)])
+      expect(await codeOf(step())).toBe('TESTS_NEED_UPDATE');
+    vi.restoreAllMocks();
+    expect((await publishRequest(buyer, requestId)).state).toBe('published');
   });
 });
 
