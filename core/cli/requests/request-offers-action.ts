@@ -72,12 +72,11 @@ function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustVie
   print(`  Sales under this pseudonym: ${sales.paid} paid, ${sales.atFault} in which the data differed from its record`);
   print(`  ${describeTerms(terms, home)}`);
 
-  const lacksTests = sale.state === 'open' && (stated.tests === 'not-promised' || stated.tests === 'not-proved');
   // Only the two sides of an offer have a next step.
   const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
   if (side !== null && preview !== null) print(`  ${previewLine(offerId, preview, home)}`);
   if (side === 'buyer' && terms !== null && sale.state === 'open') print(`  To agree to them, buy with: --terms ${terms}`);
   if (words.named && sale.state === 'open' && names.of(owner) === null)
     print('  This offer cannot be bought, because the request is only for owners with a confirmed name.');
-  else if (side !== null && !lacksTests) print(`  ${describeNextStep(offer, side, trust, home)}`);
+  else if (side !== null && offer.lacksTests === undefined) print(`  ${describeNextStep(offer, side, trust, home)}`);
 }

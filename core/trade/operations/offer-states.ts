@@ -20,7 +20,8 @@ const hasLapsed = ({ sale }: OfferView) => sale?.state === 'open' && sale.hasTim
 
 /** Returns true if the user must act before the trade can end, or can collect money that is due. */
 export function isMyTurn(offer: OfferView): boolean {
-  if (isOver(offer) || offer.isInProgress || offer.isQueued || (offer.side === 'consumer' && hasLapsed(offer))) return false;
+  if (isOver(offer) || offer.isInProgress || offer.isQueued) return false;
+  if (offer.side === 'consumer' && (hasLapsed(offer) || offer.lacksTests !== undefined)) return false;
   return offer.waitsFor === 'me' || offer.possibleSteps.some((step) => step === 'claim' || step === 'expire');
 }
 

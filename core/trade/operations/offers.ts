@@ -89,6 +89,8 @@ export const offerView = z.strictObject({
   received: z.boolean(),
   /** Set if the received data fails a quality test. It is the index of that test in `testsAsked(words)`. */
   failedTest: z.int().exactOptional(),
+  /** Set for the buyer if an open offer cannot be bought, because it lacks the promise or the proofs of the quality tests. */
+  lacksTests: z.enum(['not-promised', 'not-proved']).exactOptional(),
   /** The offer on its market. Missing if the offer is not recorded, if the chain was not read, and in version 1. */
   sale: z
     .strictObject({

@@ -59,7 +59,7 @@ export function isProved({ chainState }: Pick<OfferView, 'chainState'>): boolean
 }
 
 /** Returns the offer's status and the buyer's actions at the given Unix time. */
-export function buyerTurn(offer: ComparedOffer, nowSeconds: number): BuyerTurn {
+export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   const { chainState, workState, dueAt, possibleSteps } = offer;
   const can = (step: 'refund' | 'notDelivered' | 'acknowledge'): BuyerAction[] => (possibleSteps.includes(step) ? [step] : []);
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
@@ -105,11 +105,11 @@ export function buyerTurn(offer: ComparedOffer, nowSeconds: number): BuyerTurn {
  * Returns the buyer's status for an open or sold offer.
  * `nextTurn` says which actions the market allows. `workState` says how far the purchase has progressed on this computer.
  */
-function saleTurn({ workState, dueAt, received, sealed, stated }: ComparedOffer, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
+function saleTurn({ workState, dueAt, received, sealed, lacksTests }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
   const now = Math.floor(nowSeconds);
   const { actions } = nextTurn('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
   if (actions.includes('settle')) return waiting(state === 'open' ? 'openLate' : 'soldLate');
-  if (state === 'open' && (stated?.tests === 'not-promised' || stated?.tests === 'not-proved')) return waiting(stated.tests);
+  if (lacksTests !== undefined) return waiting(lacksTests);
   // Once the buyer has decided to buy, the purchase continues automatically.
   if (actions.includes('buy')) return workState === null || workState === 'fetched' ? myTurn('open', 'buy', []) : waiting('sold');
   if (workState === 'refused') return waiting(sealed ? 'refusedSealed' : 'refused');

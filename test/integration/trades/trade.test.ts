@@ -883,7 +883,7 @@ describe('quality tests', () => {
   test('must be promised, or the offer is not bought; a buyer who pays anyway is warned, and gets no refund', async () => {
     const offerId = await offeredUnchecked(await askedOnDelivery(neverFlat), STUCK, { tests: undefined });
     expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('OFFER_TESTS_NOT_PROMISED');
-    expect(await shown(offerId)).toMatchObject({ view: { chainState: 'open' }, seen: { tests: { state: 'not-promised' } } });
+    expect(await shown(offerId)).toMatchObject({ view: { lacksTests: 'not-promised' }, seen: { tests: { state: 'not-promised' } } });
     await buyUnchecked(offerId);
     expect((await advanceBuying(buyer, offerId, { buy: false, confirm: false })).state).toBe('received');
     expect((await shown(offerId))?.view.failedTest).toBe(0);

@@ -19,6 +19,8 @@ import { isEarlierMarket } from '../../../platform/rules/authorities/split.ts';
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { depositOf, marketOutcomes } from '../../../platform/rules/market/market.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
+import { hasTests, type Requirement } from '../../../proofs/conditions/requirement.ts';
+import { readOfferedTests } from '../../../trade/buyer/offered-tests.ts';
 import { loadOrigin } from '../../../trade/buyer/origin.ts';
 import { loadPurchase } from '../../../trade/buyer/purchases.ts';
 import { sourceOfCopy } from '../../../trade/datasets/copy-records.ts';
@@ -147,10 +149,12 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
   // The market does not record why an offer ended unsold.
   // Up to the request's deadline, only the owner can end it, so it must have been taken back.
   const isTakenBack = sale?.state === 'unsold' && known !== undefined && BigInt(sale.atSeconds) <= known.request.deadline;
+  const lacksTests = known && (await whileOnline(() => lackOfTests(member, view, known.requirement), undefined));
   return {
     ...(await withSeal(member, view)),
     ...(isTakenBack && { sale: { ...sale, isTakenBack } }),
     ...(origin?.failedTest !== undefined && { failedTest: origin.failedTest }),
+    ...(lacksTests && { lacksTests }),
     datasetName: (await datasetNameOf(member.openHome, ownId)) ?? null,
     owner: owned?.owner ?? zeroAddress,
     consumer: known?.request.buyer ?? view.consumer,
@@ -161,6 +165,13 @@ export async function listedView(member: MemberContext, view: OfferView): Promis
     ...(known && { checkOnDelivery: !known.request.everyReading }),
     obstacle: blockingErrorOf(member, { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId }),
   };
+}
+
+async function lackOfTests({ openHome }: MemberContext, view: OfferView, requirement: Requirement): Promise<OfferView['lacksTests']> {
+  if (view.side !== 'consumer' || view.chainState !== 'open' || !hasTests(requirement)) return undefined;
+  const offerId = BigInt(view.offerId);
+  const tests = await readOfferedTests(openHome, requirement, offerId, await openHome.trade.publishedOffer(offerId));
+  return tests?.state === 'not-promised' || tests?.state === 'not-proved' ? tests.state : undefined;
 }
 
 /** A customer with version 0.4.0 answers a request for a key with periods, so the offer decides too. */

@@ -33,14 +33,12 @@ const offer = (change: Partial<OfferView>): OfferView =>
 
 describe('whose turn it is', () => {
   test('an offer that lacks the promise or the proofs of the quality tests cannot be bought, and never leads', () => {
-    const offers = (['not-promised', 'not-proved', 'promised', 'proved'] as const).map((tests) => ({
-      ...offer({ chainState: 'open' }),
-      stated: { columns: null, terms: null, extent: null, notes: null, tests },
-    }));
+    const offers = ([{ lacksTests: 'not-promised' }, { lacksTests: 'not-proved' }, {}] as const).map((lack) =>
+      offer({ chainState: 'open', ...lack }),
+    );
     expect(offers.map((each) => buyerTurn(each, NOW))).toMatchObject([
       { turn: 'not-promised', next: null },
       { turn: 'not-proved', next: null },
-      { next: 'buy' },
       { next: 'buy' },
     ]);
     expect(leadingOffer(offers, null, NOW)).toBe(offers[2]);
