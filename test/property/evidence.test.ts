@@ -1,13 +1,12 @@
 /**
  * No false statement may verify. These tests change, drop and swap the parts of two genuine evidence files of one network.
  * The files come from the trades of test/integration/trades/evidence.test.ts, and also pin version 1 of the format with its report.
- * Their validators have test keys, so a test can sign blocks as replaced validators would.
+ * evidence-tests.test.ts covers version 2. The validators have test keys, so a test can sign blocks as replaced validators would.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { keccak_256 } from '@noble/hashes/sha3.js';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { isAppError } from '../../core/base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
@@ -23,57 +22,26 @@ import { marketCodec } from '../../core/platform/chain/contracts/trade-calls.ts'
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { describedHash } from '../../core/platform/rules/market/messages.ts';
 import type { OfferCall } from '../../core/platform/rules/market/offer-call.ts';
-import { readNetworkFile, signNetworkFile } from '../../core/platform/rules/network/network-file.ts';
 import { readRecordedTrade } from '../../core/program/evidence/recorded-trade.ts';
 import {
   DOCUMENT_BYTES_MAX,
   mapSteps,
   type OwnChainEvidence,
-  parseEvidence,
   stepNames,
 } from '../../core/program/evidence/rules/document.ts';
-import { evidenceFiles } from '../../core/program/evidence/rules/files.ts';
 import { describeConditions } from '../../core/program/evidence/rules/report.ts';
 import { type CheckTools, checkTrade } from '../../core/program/evidence/rules/trade.ts';
 import type { CheckedChain } from '../../core/program/evidence/rules/transactions.ts';
 import { verifyEvidence } from '../../core/program/evidence/verify.ts';
 import { certificateFor } from '../kit/ledger/certified-proposer.ts';
-import { operatorKey } from '../kit/networks/network-file.ts';
+import { documentIn, evidenceVectors, type Files } from '../kit/tables/evidence-files.ts';
 import { largeEvidence } from '../kit/tables/large-evidence.ts';
 import { unzip, zipOf } from '../kit/tables/zip.ts';
 import { Seeded } from '../simulator/seeded.ts';
 
-type Files = Record<string, string | Buffer>;
-
-const folder = mkdtempSync(join(tmpdir(), 'evidence-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-const vector = (name: string) => join(import.meta.dirname, '../vectors/evidence', name);
-const networkFile = readFileSync(vector('network.json'), 'utf8');
-const { network } = readNetworkFile(networkFile);
+const { folder, vector, networkFile, network, networkWith, verify, repack } = evidenceVectors('.');
 const paid = await unzip(vector('paid.zip'));
 const refunded = await unzip(vector('refunded.zip'));
-const documentIn = (files: Files) => JSON.parse(String(files['evidence.json']));
-const networkWith = (fields: object) => signNetworkFile({ ...JSON.parse(networkFile).network, ...fields }, operatorKey);
-
-function verify(files: Files | Buffer, trusted = networkFile) {
-  const path = join(folder, 'evidence.zip');
-  writeFileSync(path, Buffer.isBuffer(files) ? files : zipOf(files));
-  return verifyEvidence({ path, networkFile: trusted });
-}
-
-/** Packs a changed document as a careful forger would: with a report and proof files that match it, if it can produce them. */
-async function repack(document: { table?: unknown }, original: Files): Promise<Files> {
-  const text = JSON.stringify(document);
-  try {
-    const evidence = parseEvidence(text);
-    const files = Object.fromEntries(evidenceFiles(evidence, await readRecordedTrade(evidence, network)));
-    return evidence.table === null ? files : { ...files, 'table.bin': original['table.bin'] ?? '' };
-  } catch (error) {
-    if (!isAppError(error) && !(error instanceof VerificationError)) throw error;
-    return { ...original, 'evidence.json': text };
-  }
-}
 
 /** Returns null for a refusal in words. Any other error fails the test. */
 const verifyOrNull = (files: Files | Buffer) =>

@@ -1,15 +1,18 @@
 /**
- * Saves the evidence of two trades with the command line, across a change of the validators, and verifies it with the network stopped.
- * test/property/evidence.test.ts tries to forge such files.
+ * Saves the evidence of several trades with the command line, across a change of the validators, and verifies it with the network stopped.
+ * Two of the trades have quality tests, so their protection is checked too. test/property/evidence*.test.ts try to forge such files.
  */
 import { execFile } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { toHex, utf8 } from '../../../core/base/bytes.ts';
+import { licences } from '../../../core/base/licences.ts';
+import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
+import { HomeTables } from '../../../core/platform/tables/home-tables.ts';
 import { type CliMember, jsonCli, memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
@@ -36,15 +39,19 @@ async function errorOf(...args: string[]): Promise<{ code: string; what: string 
   return JSON.parse(output).error;
 }
 
-async function makeOffer(rows: number, ...flags: string[]): Promise<string> {
-  const { requestId } = await carl.cli('request', 'publish', '--column', 'temperature', '--between', '0', '50', ...flags);
+async function publishDataset(rows: number): Promise<string> {
   const { datasetId } = await ada.cli('dataset', 'import', writeReadings(at(`plant-${rows}.csv`), rows));
   await ada.cli('dataset', 'publish', datasetId, '--no-proofs');
+  return datasetId;
+}
+
+async function makeOffer(datasetId: string, ...flags: string[]): Promise<string> {
+  const { requestId } = await carl.cli('request', 'publish', '--column', 'temperature', '--between', '0', '50', ...flags);
   return (await ada.cli('offer', 'make', requestId, datasetId)).offerId;
 }
 
 beforeAll(async () => {
-  net = await startLyingNetwork();
+  net = await startLyingNetwork({ withQualityKey: true });
   await net.startServices();
   ada = memberAt((await net.join('Ada Owner', entityRoles.owner)).home, run);
   carl = memberAt((await net.join('Carl Buyer', entityRoles.consumer)).home, run);
@@ -52,9 +59,9 @@ beforeAll(async () => {
   await net.stopPrograms();
   await net.startServices();
   // 3,100 rows need two proofs of readings.
-  paid = await makeOffer(3100, '--price', '5');
+  paid = await makeOffer(await publishDataset(3100), '--price', '5');
   await replaceValidator(net.validator.rpcUrl, net.treasury);
-  refunded = await makeOffer(40, '--price', '2', '--check-on-delivery');
+  refunded = await makeOffer(await publishDataset(40), '--price', '2', '--check-on-delivery');
 });
 afterAll(() => net.end());
 
@@ -91,6 +98,62 @@ test('by default, the file has no table, seed or name', async () => {
     for (const spelling of [secret, toHex(utf8(secret)).slice(2)]) expect(Object.values(files).join()).not.toContain(spelling);
 });
 
+/** Returns what the owner and the buyer see of a trade's protection, after checking it again. */
+function protectionsOf(offerId: string) {
+  const show = async (noun: string, { home }: CliMember) => {
+    const { code, output } = await vouchsafe([noun, 'protection', offerId, '--check', '--json', '--home', home], run);
+    return { code, ...JSON.parse(output) };
+  };
+  return Promise.all([show('offer', ada), show('purchase', carl)]);
+}
+
+test('covers quality tests that were proved for an earlier request', async () => {
+  // 1,100 rows need two proofs for each test.
+  const datasetId = await publishDataset(1100);
+  await ada.cli('terms', 'set', datasetId, '--licence', 'CC-BY-4.0');
+  const flags = ['--price', '3', '--max-flat', '60', '--min-deviation', '2'];
+  await makeOffer(datasetId, ...flags);
+  const offerId = await makeOffer(datasetId, ...flags);
+  await carl.cli('purchase', 'accept', offerId, '--terms', termsHash(licences['CC-BY-4.0']));
+  await carl.cli('purchase', 'confirm', offerId);
+
+  await carl.cli('evidence', 'save', offerId, at('proved.zip'), '--with-data');
+  const result = await verify('proved.zip');
+  expect(result).toMatchObject({ outcome: 'paid', licence: 'CC-BY-4.0', testAssurance: 'proved', tests: [{ holds: true }, { holds: true }] });
+  expect(result.checks.join()).toMatch(/quality tests are complete.*Valid proofs: 4\./);
+  for (const view of await protectionsOf(offerId)) {
+    expect(view).toMatchObject({ code: 0, testAssurance: 'proved', results: [{}, {}, { subject: 'tests', outcome: 'passed' }] });
+    expect(view.steps[5]).toMatchObject({ id: 'tests', state: 'done', certificate: expect.any(Object) });
+    expect(view.steps[5].block.number).toBeLessThan(view.steps[0].block.number);
+    expect(view.limits.join()).toContain('quality tests is a development key');
+  }
+});
+
+test('shows the failed test of a refunded trade', async () => {
+  // This owner's program claims that every test holds.
+  const { evaluateTests } = HomeTables.prototype;
+  const lying = vi.spyOn(HomeTables.prototype, 'evaluateTests').mockImplementation(async function (this: HomeTables, ...args) {
+    return (await evaluateTests.apply(this, args)).map((result) => result && { ...result, holds: true });
+  });
+  const flags = ['--price', '2', '--check-on-delivery', '--max-flat', '60', '--min-deviation', '5'];
+  const offerId = await makeOffer(await publishDataset(50), ...flags).finally(() => lying.mockRestore());
+  await vouchsafe(['purchase', 'accept', offerId, '--home', carl.home], run);
+  await net.withOperator((operator) => operator.judge(BigInt(offerId), true));
+
+  await carl.cli('evidence', 'save', offerId, at('failed.zip'), '--with-data');
+  await ada.cli('evidence', 'save', offerId, at('failed-owner.zip'), '--with-data');
+  expect(await unzip(at('failed-owner.zip'))).toEqual(await unzip(at('failed.zip')));
+  const { code, output } = await vouchsafe(['evidence', 'verify', at('failed.zip'), ...withNetwork()], {});
+  expect(code).toBe(0);
+  expect(output).toContain('a standard deviation of at least 5. The included table FAILS this test.');
+  expect(output).toMatch(/The evidence is valid\. The trade was refunded.*fails a quality test that the owner promised/);
+  for (const view of await protectionsOf(offerId)) {
+    const failure = { subject: 'tests', outcome: 'failed', text: expect.stringMatching(/: temperature: a standard deviation of at least 5\.$/) };
+    expect(view).toMatchObject({ code: 1, testAssurance: 'on-delivery', results: [{}, { outcome: 'passed' }, failure] });
+    expect(view.steps.slice(5).map(({ state }: { state: string }) => state)).toEqual(['skipped', expect.any(String), 'failed', 'skipped']);
+  }
+});
+
 test('shows a refund, and that the readings were left to the check on delivery', async () => {
   await carl.cli('purchase', 'accept', refunded);
   await net.stopPrograms();
@@ -122,16 +185,26 @@ test('a stranger verifies the trade without asking the network, and saves the ta
   expect(withoutData.code).toBe('EVIDENCE_WITHOUT_DATA');
 });
 
+/** The files of this run have proofs for keys without constraints. The proofs of this file are for the real keys. */
+const withRealProofs = join(import.meta.dirname, '../../vectors/evidence/version-2/proved.zip');
+
 test.each([
-  ['offer', 'requirement'],
-  ['readings-2', 'readings'],
-])('the command of snarkjs accepts the proof "%s"', async (proof, circuit) => {
-  const files = await unzip(at('plain.zip'));
-  const paths = [`keys/${circuit}.json`, `proofs/${proof}/public.json`, `proofs/${proof}/proof.json`].map((name, index) => {
-    writeFileSync(at(`${index}.json`), files[name] ?? '');
-    return at(`${index}.json`);
-  });
+  ['offer', 'requirement', () => at('plain.zip')],
+  ['readings-2', 'readings', () => at('plain.zip')],
+  ['quality-1', 'quality', () => withRealProofs],
+  ['quality-4', 'quality', () => withRealProofs],
+])('the command of snarkjs in the report accepts the proof "%s"', async (proof, circuit, path) => {
+  const files = await unzip(path());
+  const cwd = mkdtempSync(at('unpacked-'));
+  for (const [name, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), content);
+  }
+  // The report has one example for the tests, and one for the other proofs.
+  const commands = String(files['report.txt']).match(/(?<=^ {2}snarkjs ).*/gm) ?? [];
+  const example = commands.find((command) => command.includes('quality') === (circuit === 'quality')) ?? '';
+  const command = example.replace(/keys\/\w+/, `keys/${circuit}`).replaceAll(/proofs\/[\w-]+/g, `proofs/${proof}`);
   const snarkjs = fileURLToPath(new URL('build/cli.cjs', import.meta.resolve('snarkjs')));
-  const { stdout } = await promisify(execFile)(process.execPath, [snarkjs, 'groth16', 'verify', ...paths]);
+  const { stdout } = await promisify(execFile)(process.execPath, [snarkjs, ...command.split(' ')], { cwd });
   expect(stdout).toContain('OK!');
 });

@@ -17,7 +17,7 @@ import { startLyingNode } from './lying-node.ts';
 const chainId = 7331;
 const TREASURY_WEI = 10n ** 24n;
 
-type Plan = Pick<NetworkPlan, 'home' | 'lock' | 'name' | 'proxies' | 'threshold'>;
+type Plan = Pick<NetworkPlan, 'home' | 'lock' | 'name' | 'proxies' | 'threshold' | 'withQualityKey'>;
 
 /** The network file lists only the two `nodes`, which relay the `validator`. The caller stops all three, and starts the services. */
 export async function createCertifiedNetwork(plan: Plan, onFailure: (error: unknown) => void) {

@@ -32,7 +32,7 @@ const expensive = [
   'test/contracts/forge.test.ts',
   'test/integration/feeds/feed-to-table.test.ts',
   'test/paper-scheme/span.test.ts',
-  'test/property/{codec,consensus-*,crypto-*,evidence,import*,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
+  'test/property/{codec,consensus-*,crypto-*,evidence*,import*,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
   'test/simulator/{canaries,recovery,restore,scenarios,simulator,subscriptions}.test.ts',
   'test/unit/circuits/groth16-arithmetic.test.ts',
   'test/unit/core/features/alarms/{alarms,rules/alarm-log}.test.ts',

@@ -20,13 +20,13 @@ const STARTING_WEI = 100n * 10n ** 18n;
 
 export type LyingNetwork = Awaited<ReturnType<typeof startLyingNetwork>>;
 
-export async function startLyingNetwork() {
+export async function startLyingNetwork({ withQualityKey = false } = {}) {
   let shiftMs = 0;
   shiftDate(() => shiftMs);
   const folder = mkdtempSync(join(tmpdir(), 'lying-'));
   const failures: unknown[] = [];
   const onFailure = (error: unknown) => void failures.push(error);
-  const plan = { home: join(folder, 'network'), lock, name: 'Lying network', proxies: 1, threshold: 1 };
+  const plan = { home: join(folder, 'network'), lock, name: 'Lying network', proxies: 1, threshold: 1, withQualityKey };
   const { network, folders, validator, config, nodes, treasury, fileWith } = await createCertifiedNetwork(plan, onFailure);
   const services = { authority: folders.pkg, storageNode: folders.proxies[0] as string };
   const homes = [...Object.values(services), join(folder, 'buyer')];
