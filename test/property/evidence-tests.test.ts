@@ -172,7 +172,7 @@ test('the largest archive has the 10,010 entries up to which version 0.5.0 advis
 });
 
 test.for<[QualityTest, string]>([
-  [{ test: 'flat', readings: 60, tolerance: '0.01' }, 'the longest run of readings with steps of at most 0.01 "Cel" is at most 60 long'],
+  [{ test: 'flat', readings: 60, tolerance: '0.01' }, 'at most 60 readings in a row are flat, with steps of at most 0.01 "Cel"'],
   [{ test: 'jumps', atMost: 3, above: '20' }, 'the number of steps of more than 20 "Cel" is at most 3'],
   [{ test: 'deviation', atLeast: '2', atMost: '9' }, 'the population standard deviation is at least 2 "Cel" and at most 9 "Cel"'],
   [

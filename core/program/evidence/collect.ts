@@ -29,7 +29,7 @@ import {
   stepNames,
 } from './rules/document.ts';
 import { missingHistory, required } from './rules/refusals.ts';
-import type { OfferedTests } from './rules/tests.ts';
+import type { TestGuarantee } from './rules/tests.ts';
 import { checkCertificates } from './rules/transactions.ts';
 
 const eventNames: Steps<string> = { request: 'Published', record: 'DataRecorded', offer: 'Offered', purchase: 'Bought', ending: 'Ended' };
@@ -39,7 +39,7 @@ interface EndedTrade {
   readonly timeline: readonly TimelineEntry[];
   /** The summaries of the columns whose readings were proved. */
   readonly summaries: readonly bigint[];
-  readonly tests: OfferedTests | null;
+  readonly tests: TestGuarantee | null;
 }
 
 type SentTransaction = Pick<TimelineEntry, 'blockNumber' | 'transactionHash'>;

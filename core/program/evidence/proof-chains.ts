@@ -11,7 +11,7 @@ import { marketCodec } from '../../platform/chain/contracts/trade-calls.ts';
 import { snarkjsProof } from '../../proofs/proof.ts';
 import { type ChainedProof, PROOFS_MAX } from './rules/document.ts';
 import { required } from './rules/refusals.ts';
-import type { OfferedTests } from './rules/tests.ts';
+import type { TestGuarantee } from './rules/tests.ts';
 
 const circuits = {
   readings: { contract: 'tradeMarket', event: 'ReadingsProved', method: 'proveReadings' },
@@ -44,7 +44,7 @@ export async function findProofEvents(provider: ChainProvider, circuit: keyof ty
 /** Finds the proofs of an offer's quality tests between the dataset's record and the purchase. */
 export function findTestEvents(
   provider: ChainProvider,
-  tests: OfferedTests | null,
+  tests: TestGuarantee | null,
   recordBlock: number,
   purchaseBlock: number,
 ): Promise<ProofEvents> {

@@ -109,7 +109,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await press('Check now');
     await window.getByText('The proof is valid').waitFor({ timeout: PATIENCE_MS });
     await window.getByText('The data matches its record').waitFor();
-    for (const name of [/^Proof(?! of)/, /^Re-encryption/, /^Verification/]) await window.getByRole('button', { name }).click();
+    for (const name of [/^Proof/, /^Re-encryption/, /^Verification/]) await window.getByRole('button', { name }).click();
     await window.getByText('Fragments verified').waitFor();
     await window.getByText(/^It is final: \d of \d groups signed it/).scrollIntoViewIfNeeded();
     expect(await checkWindow(running, 'newcomer-protection-details')).toEqual([]);

@@ -8,11 +8,11 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { toHex, utf8 } from '../../../core/base/bytes.ts';
+import { type Hex, toHex, utf8 } from '../../../core/base/bytes.ts';
 import { licences } from '../../../core/base/licences.ts';
 import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
-import { HomeTables } from '../../../core/platform/tables/home-tables.ts';
+import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { type CliMember, jsonCli, memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { replaceValidator } from '../../kit/ledger/certified-proposer.ts';
@@ -39,15 +39,33 @@ async function errorOf(...args: string[]): Promise<{ code: string; what: string 
   return JSON.parse(output).error;
 }
 
-async function publishDataset(rows: number): Promise<string> {
+async function publishDataset(rows: number): Promise<Hex> {
   const { datasetId } = await ada.cli('dataset', 'import', writeReadings(at(`plant-${rows}.csv`), rows));
   await ada.cli('dataset', 'publish', datasetId, '--no-proofs');
   return datasetId;
 }
 
-async function makeOffer(datasetId: string, ...flags: string[]): Promise<string> {
-  const { requestId } = await carl.cli('request', 'publish', '--column', 'temperature', '--between', '0', '50', ...flags);
-  return (await ada.cli('offer', 'make', requestId, datasetId)).offerId;
+async function publishRequest(...flags: string[]): Promise<Hex> {
+  return (await carl.cli('request', 'publish', '--column', 'temperature', '--between', '0', '50', ...flags)).requestId;
+}
+
+async function makeOffer(datasetId: Hex, ...flags: string[]): Promise<string> {
+  return (await ada.cli('offer', 'make', await publishRequest(...flags), datasetId)).offerId;
+}
+
+/** Makes an offer with a program that promises the request's tests without evaluating them. */
+async function offerUntested(requestId: Hex, datasetId: Hex): Promise<string> {
+  const owner = await net.open('Ada Owner');
+  try {
+    const tables = await owner.tables;
+    vi.spyOn(tables, 'tryTests').mockResolvedValue({ slots: [], passing: null });
+    vi.spyOn(tables, 'evaluateTests').mockResolvedValue([]);
+    const { offerId } = await draftSale(owner, requestId, datasetId);
+    await advanceSale(owner, offerId);
+    return offerId;
+  } finally {
+    await owner.close();
+  }
 }
 
 beforeAll(async () => {
@@ -130,13 +148,8 @@ test('covers quality tests that were proved for an earlier request', async () =>
 });
 
 test('shows the failed test of a refunded trade', async () => {
-  // This owner's program claims that every test holds.
-  const { evaluateTests } = HomeTables.prototype;
-  const lying = vi.spyOn(HomeTables.prototype, 'evaluateTests').mockImplementation(async function (this: HomeTables, ...args) {
-    return (await evaluateTests.apply(this, args)).map((result) => result && { ...result, holds: true });
-  });
-  const flags = ['--price', '2', '--check-on-delivery', '--max-flat', '60', '--min-deviation', '5'];
-  const offerId = await makeOffer(await publishDataset(50), ...flags).finally(() => lying.mockRestore());
+  const tests = ['--max-flat', '60', '--min-deviation', '5'];
+  const offerId = await offerUntested(await publishRequest('--price', '2', '--check-on-delivery', ...tests), await publishDataset(50));
   await vouchsafe(['purchase', 'accept', offerId, '--home', carl.home], run);
   await net.withOperator((operator) => operator.judge(BigInt(offerId), true));
 

@@ -59,7 +59,7 @@ function describeTest({ test, unit }: AskedTest): string {
   const measure = (value: string) => (unit === '' ? value : `${value} ${quoted(unit)}`);
   switch (test.test) {
     case 'flat':
-      return `the longest run of readings with steps of at most ${measure(test.tolerance ?? '0')} is at most ${test.readings} long`;
+      return `at most ${test.readings} readings in a row are flat, with steps of at most ${measure(test.tolerance ?? '0')}`;
     case 'jumps':
       return `the number of steps of more than ${measure(test.above)} is at most ${test.atMost}`;
     case 'deviation':

@@ -10,12 +10,12 @@ import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
 import type { ColumnMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { type Requirement, testsAsked } from '../../../proofs/conditions/requirement.ts';
 import type { TestResult } from '../../../proofs/quality/evaluate.ts';
-import { promisedTests, testsHash } from '../../../proofs/quality/promise.ts';
+import { promisesTests } from '../../../proofs/quality/promise.ts';
 import { describeTest } from '../../../proofs/quality/sentences.ts';
 import { testSubjects } from '../../../proofs/quality/subjects.ts';
 import type { TestAssurance } from '../../operations/protection.ts';
 
-export interface OfferedTests {
+export interface TestGuarantee {
   /** What the request and the offer show by themselves. A record of the proofs can raise `unproved` to `proved`. */
   readonly assurance: TestAssurance;
   /** Set if the tests are promised, and the request demands proofs with a key that the network file lists. */
@@ -31,10 +31,9 @@ interface OfferedColumns {
 }
 
 /** Compares the tests of a request with an offer. Returns null if the request has no tests. */
-export function readOfferedTests(requirement: Requirement, offer: OfferedColumns, network: Network, hash: FieldHash): OfferedTests | null {
-  const demanded = testsHash(requirement);
-  if (demanded === null) return null;
-  if (promisedTests(offer.words) !== demanded) return { assurance: 'not-promised', keys: undefined, subjects: [] };
+export function readTestGuarantee(requirement: Requirement, offer: OfferedColumns, network: Network, hash: FieldHash): TestGuarantee | null {
+  if (testsAsked(requirement).length === 0) return null;
+  if (!promisesTests(requirement, offer.words)) return { assurance: 'not-promised', keys: undefined, subjects: [] };
   if (requirement.testRecords === undefined) return { assurance: 'on-delivery', keys: undefined, subjects: [] };
   const keys = qualityKeysAt(network, requirement.testRecords as Hex);
   const subjects = keys === undefined ? [] : testSubjects(requirement, offer.mapping, offer.summaries, hash);
@@ -42,7 +41,7 @@ export function readOfferedTests(requirement: Requirement, offer: OfferedColumns
 }
 
 /** `failed` lists the tests that the traded table fails. */
-export function breaksPromise(tests: OfferedTests | null, failed: readonly number[]): boolean {
+export function breaksPromise(tests: TestGuarantee | null, failed: readonly number[]): boolean {
   return failed.length > 0 && tests?.assurance !== 'not-promised';
 }
 
@@ -55,7 +54,7 @@ export const assuranceSentences: Readonly<Record<TestAssurance, Sentence>> = {
   proved: say`The owner promised the quality tests, and a contract verified their zero-knowledge proofs before any payment.`,
   unknown: say`The owner promised the quality tests. Only the blockchain shows whether they were proved before the payment.`,
   unproved: say`The request demands proofs of the quality tests, but no record here shows them before the payment. The tests count only as promised.`,
-  'on-delivery': say`The owner only promised the quality tests. They were not proved before payment, and are checked on delivery.`,
+  'on-delivery': say`The owner only promised the quality tests. The request demands no proof of them, so they are checked on delivery.`,
   'not-promised': say`The offer does not promise the quality tests of the request, so nothing guarantees them.`,
 };
 

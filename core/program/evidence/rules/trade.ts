@@ -25,7 +25,7 @@ import { type Groth16Proof, snarkjsProof } from '../../../proofs/proof.ts';
 import { matchesStatedPrice } from '../../../trade/rules/stated-price.ts';
 import type { ChainedProof, Evidence, Steps } from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
-import { type OfferedTests, readOfferedTests } from './tests.ts';
+import { type TestGuarantee, readTestGuarantee } from './tests.ts';
 import type { CheckedChain, CheckedTransaction } from './transactions.ts';
 
 /** The states that a bought offer ends in. They never change, whereas an unsold offer can be made again. */
@@ -63,7 +63,7 @@ export interface RecordedTrade {
   readonly outcome: FinalOutcome | null;
   readonly isConfirmedByBuyer: boolean;
   /** Null if the request has no quality tests. `keys` is set only if the evidence has records or proofs of them. */
-  readonly tests: OfferedTests | null;
+  readonly tests: TestGuarantee | null;
   readonly proofs: readonly TradeProof[];
 }
 
@@ -128,8 +128,8 @@ export function checkTrade(
   const { summaries } = offer.statement;
   const readingsProofs = readings.map(({ summary, ...proof }) => ({ subject: summary, ...proof }));
   const testProofs = quality?.proofs ?? [];
-  const offeredTests = readOfferedTests(requirement, { words: offer.words, mapping, summaries }, network, hash);
-  const tests = checkTests(offeredTests, chain, testProofs.length > 0, tools);
+  const guarantee = readTestGuarantee(requirement, { words: offer.words, mapping, summaries }, network, hash);
+  const tests = checkTests(guarantee, chain, testProofs.length > 0, tools);
 
   const example = request.statement;
   const requestSignals = [
@@ -220,7 +220,7 @@ function requirementProof(name: string, signals: readonly bigint[], proof: Groth
  * Checks that the tests were recorded as proved before the purchase, if the evidence has such records.
  * Valid proofs alone do not show that, because the market does not demand them, and the owner can still make them after the sale.
  */
-function checkTests(tests: OfferedTests | null, chain: CheckedChain, hasProofs: boolean, tools: CheckTools): OfferedTests | null {
+function checkTests(tests: TestGuarantee | null, chain: CheckedChain, hasProofs: boolean, tools: CheckTools): TestGuarantee | null {
   const { steps, testRecords } = chain;
   // Drop the keys, so that the report is the same for a network file that does not list them yet.
   if (testRecords.length === 0 && !hasProofs) return tests && { ...tests, keys: undefined, subjects: [] };

@@ -12,10 +12,10 @@ import { holdsTable } from '../../../platform/tables/table-folder.ts';
 import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { parsePublished, type Requirement, testsAsked } from '../../../proofs/conditions/requirement.ts';
 import { findTestEvents, lastProofs } from '../../evidence/proof-chains.ts';
-import { failedAmong, type OfferedTests, readOfferedTests } from '../../evidence/rules/tests.ts';
+import { failedAmong, type TestGuarantee, readTestGuarantee } from '../../evidence/rules/tests.ts';
 import type { TradeEvents } from './events.ts';
 
-export interface TradeTests extends OfferedTests {
+export interface TradeTests extends TestGuarantee {
   readonly requirement: Requirement;
   /** The offered column of each slot. */
   readonly positions: readonly number[];
@@ -32,7 +32,7 @@ export async function readTradeTests({ published, verified }: TradeEvents, netwo
   const { words, answer, summaries } = verified.args;
   const mapping = readPublishedMapping(words, requirement, answer, hash);
   if (mapping === null) return null;
-  const tests = readOfferedTests(requirement, { words, mapping, summaries }, network, hash);
+  const tests = readTestGuarantee(requirement, { words, mapping, summaries }, network, hash);
   return tests && { ...tests, requirement, positions: mapping.columns.map(({ position }) => position) };
 }
 

@@ -86,6 +86,8 @@ export async function startLyingNetwork({ withQualityKey = false } = {}) {
       await openHome.membership.enrol(1);
       return openHome;
     },
+    /** Opens the closed home of a member who has joined. The caller closes it. */
+    open: (name: string) => unlockMemberHome(configOf(name)),
     async openBuyer(): Promise<OpenHome> {
       const openHome = await unlockMemberHome(configOf('buyer'));
       stops.push(() => openHome.close());
