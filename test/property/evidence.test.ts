@@ -23,12 +23,7 @@ import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { describedHash } from '../../core/platform/rules/market/messages.ts';
 import type { OfferCall } from '../../core/platform/rules/market/offer-call.ts';
 import { readRecordedTrade } from '../../core/program/evidence/recorded-trade.ts';
-import {
-  DOCUMENT_BYTES_MAX,
-  mapSteps,
-  type OwnChainEvidence,
-  stepNames,
-} from '../../core/program/evidence/rules/document.ts';
+import { DOCUMENT_BYTES_MAX, mapSteps, type OwnChainEvidence, stepNames } from '../../core/program/evidence/rules/document.ts';
 import { describeConditions } from '../../core/program/evidence/rules/report.ts';
 import { type CheckTools, checkTrade } from '../../core/program/evidence/rules/trade.ts';
 import type { CheckedChain } from '../../core/program/evidence/rules/transactions.ts';

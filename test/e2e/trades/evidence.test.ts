@@ -63,6 +63,18 @@ test('opens from the menu, and shows nothing of a file whose report was changed'
   expect(await checkWindow(running, 'evidence-false')).toEqual([]);
 });
 
+test('names the quality test that the table of a refunded trade fails', async () => {
+  const { window } = running;
+  await window.keyboard.press('Escape');
+  await window.getByRole('dialog').waitFor({ state: 'detached' });
+  await press('Verify evidence');
+  await choose('Choose the evidence', vector('version-2/failed.zip'), 'failed.zip');
+  await choose('Choose the network file', vector('version-2/network.json'), 'network.json');
+  await press('Verify');
+  for (const text of ['The evidence is valid', 'temperature: a standard deviation of at least 5', 'only promised']) await see(text);
+  expect(await checkWindow(running, 'evidence-failed-test')).toEqual([]);
+});
+
 test('asks before it checks a very large table, and cancels that check', async () => {
   const { window } = running;
   writeFileSync(join(folder, 'large.zip'), await largeEvidence({ rows: 2 ** 21, textColumns: 1000, text: '' }));

@@ -10,8 +10,8 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { type Hex, toHex, utf8 } from '../../../core/base/bytes.ts';
 import { licences } from '../../../core/base/licences.ts';
-import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
+import { termsHash } from '../../../core/platform/rules/market/terms-of-use.ts';
 import { advanceSale, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { type CliMember, jsonCli, memberAt } from '../../kit/commands/cli-member.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
@@ -137,7 +137,12 @@ test('covers quality tests that were proved for an earlier request', async () =>
 
   await carl.cli('evidence', 'save', offerId, at('proved.zip'), '--with-data');
   const result = await verify('proved.zip');
-  expect(result).toMatchObject({ outcome: 'paid', licence: 'CC-BY-4.0', testAssurance: 'proved', tests: [{ holds: true }, { holds: true }] });
+  expect(result).toMatchObject({
+    outcome: 'paid',
+    licence: 'CC-BY-4.0',
+    testAssurance: 'proved',
+    tests: [{ holds: true }, { holds: true }],
+  });
   expect(result.checks.join()).toMatch(/quality tests are complete.*Valid proofs: 4\./);
   for (const view of await protectionsOf(offerId)) {
     expect(view).toMatchObject({ code: 0, testAssurance: 'proved', results: [{}, {}, { subject: 'tests', outcome: 'passed' }] });
@@ -161,7 +166,11 @@ test('shows the failed test of a refunded trade', async () => {
   expect(output).toContain('a standard deviation of at least 5. The included table FAILS this test.');
   expect(output).toMatch(/The evidence is valid\. The trade was refunded.*fails a quality test that the owner promised/);
   for (const view of await protectionsOf(offerId)) {
-    const failure = { subject: 'tests', outcome: 'failed', text: expect.stringMatching(/: temperature: a standard deviation of at least 5\.$/) };
+    const failure = {
+      subject: 'tests',
+      outcome: 'failed',
+      text: expect.stringMatching(/: temperature: a standard deviation of at least 5\.$/),
+    };
     expect(view).toMatchObject({ code: 1, testAssurance: 'on-delivery', results: [{}, { outcome: 'passed' }, failure] });
     expect(view.steps.slice(5).map(({ state }: { state: string }) => state)).toEqual(['skipped', expect.any(String), 'failed', 'skipped']);
   }

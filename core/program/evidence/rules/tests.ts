@@ -31,7 +31,12 @@ interface OfferedColumns {
 }
 
 /** Compares the tests of a request with an offer. Returns null if the request has no tests. */
-export function readTestGuarantee(requirement: Requirement, offer: OfferedColumns, network: Network, hash: FieldHash): TestGuarantee | null {
+export function readTestGuarantee(
+  requirement: Requirement,
+  offer: OfferedColumns,
+  network: Network,
+  hash: FieldHash,
+): TestGuarantee | null {
   if (testsAsked(requirement).length === 0) return null;
   if (!promisesTests(requirement, offer.words)) return { assurance: 'not-promised', keys: undefined, subjects: [] };
   if (requirement.testRecords === undefined) return { assurance: 'on-delivery', keys: undefined, subjects: [] };

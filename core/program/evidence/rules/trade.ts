@@ -25,7 +25,7 @@ import { type Groth16Proof, snarkjsProof } from '../../../proofs/proof.ts';
 import { matchesStatedPrice } from '../../../trade/rules/stated-price.ts';
 import type { ChainedProof, Evidence, Steps } from './document.ts';
 import { evidenceOfOtherNetwork } from './refusals.ts';
-import { type TestGuarantee, readTestGuarantee } from './tests.ts';
+import { readTestGuarantee, type TestGuarantee } from './tests.ts';
 import type { CheckedChain, CheckedTransaction } from './transactions.ts';
 
 /** The states that a bought offer ends in. They never change, whereas an unsold offer can be made again. */

@@ -12,7 +12,7 @@ import { holdsTable } from '../../../platform/tables/table-folder.ts';
 import { readPublishedMapping } from '../../../proofs/conditions/column-mapping.ts';
 import { parsePublished, type Requirement, testsAsked } from '../../../proofs/conditions/requirement.ts';
 import { findTestEvents, lastProofs } from '../../evidence/proof-chains.ts';
-import { failedAmong, type TestGuarantee, readTestGuarantee } from '../../evidence/rules/tests.ts';
+import { failedAmong, readTestGuarantee, type TestGuarantee } from '../../evidence/rules/tests.ts';
 import type { TradeEvents } from './events.ts';
 
 export interface TradeTests extends TestGuarantee {
