@@ -4,7 +4,6 @@
  * Second, the contract refuses a valid proof that was made for a weaker requirement.
  */
 import { join } from 'node:path';
-import { isAppError } from '../base/app-error.ts';
 import { loadPoseidon } from '../platform/proving/poseidon.ts';
 import { proveStatement } from '../platform/proving/prove-statement.ts';
 import { unlockMemberHome } from '../program/home/home-opening.ts';
@@ -15,7 +14,7 @@ import { requirementStatement } from '../proofs/conditions/statements.ts';
 import { requireDataset } from '../trade/datasets/datasets.ts';
 import { requirePublishedRequest } from '../trade/market/requests/published-requests.ts';
 import { sendSale } from '../trade/owner/offers.ts';
-import type { DataNotFitting } from './sale.ts';
+import { codeOf, type DataNotFitting, refusalOf } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 
 /** Checks that the circuit refuses the false statement, and that the contract refuses a proof of a weaker statement. */
@@ -33,17 +32,11 @@ export async function forceRefusals(
       const binding = tradeBinding(tradeOfferId(requestId, datasetId));
       return proveStatement(owner.prover, 'requirement', requirementStatement(commitment, encodeSlots(asked), positions, binding, hash));
     };
-    const code = await prove(requirement).then(
-      () => 'none' as const,
-      (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),
-    );
+    const code = await codeOf(prove(requirement));
     listener.check(`the circuit refuses: it cannot prove a false statement (${code})`, code === 'PROOF_WITNESS_REFUSED');
 
     const weaker = { ...requirement, slots: requirement.slots.map((slot) => ({ ...slot, claims: [] })) };
-    const refusal = await sendSale(owner, requestId, datasetId, positions, await prove(weaker)).then(
-      () => 'accepted',
-      (error: unknown) => (isAppError(error, 'CHAIN_TRANSACTION_REJECTED') ? String(error.data.reason) : Promise.reject(error)),
-    );
+    const refusal = await refusalOf(sendSale(owner, requestId, datasetId, positions, await prove(weaker)));
     listener.check(`the contract refuses a true proof of a weaker requirement: ${refusal}`, refusal.startsWith('ProofInvalid'));
   } finally {
     await owner.close();

@@ -11,6 +11,7 @@ import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { DAY_SECONDS } from '../base/durations.ts';
 import type { ErrorCode } from '../base/error-codes/index.ts';
+import { english } from '../base/sentence.ts';
 import { csvOf } from '../dataset/table/csv.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
 import type { OpenHome } from '../platform/member/home/open-home.ts';
@@ -21,7 +22,8 @@ import { inspectTable } from '../platform/tables/import/inspect.ts';
 import { withTable } from '../platform/tables/table-folder.ts';
 import { advanceBuying } from '../program/policies/buyer.ts';
 import { advanceSale, advanceTable, draftSale } from '../program/policies/owner-steps.ts';
-import type { Requirement } from '../proofs/conditions/requirement.ts';
+import { type Requirement, testsAsked } from '../proofs/conditions/requirement.ts';
+import { describeTest } from '../proofs/quality/sentences.ts';
 import { saveBought } from '../trade/buyer/purchases.ts';
 import { publishRequest, requests, saveRequestDraft } from '../trade/buyer/requests/publish-request.ts';
 import { datasets } from '../trade/datasets/datasets.ts';
@@ -58,11 +60,18 @@ export const PRICE = 5n * 10n ** 18n;
 /** The buyer's exclusive period ends this many days after the request's deadline. */
 const EXCLUSIVE_DAYS = 30;
 
+/** The request of the demo's first sale, and the part that was sold. */
+export interface Sale {
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+}
+
 /** Runs and narrates a trade between two members. @throws {@link DataNotFitting}, and the AppErrors of the steps */
-export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome, listener: StoryListener): Promise<void> {
+export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome, listener: StoryListener): Promise<Sale> {
   listener.stage(3, 'Ask');
   showWhoMayBeOffline(listener, 'everybody but the buyer');
   const requirement = await requirementFor(plan);
+  for (const { test, unit } of testsAsked(requirement)) listener.done(`quality test: ${english(describeTest(test, unit))}`);
   const requestId = await ensureRequestPublished(buyer, requirement, 'exclusive', listener);
   const request = await whenVisible(() => owner.trade.request(requestId));
   listener.check(
@@ -82,7 +91,8 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
   listener.check('dry run: every condition holds on the local data', true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
   const { offerId } = known ?? (await draftSale(owner, requestId, datasetId, { preview: 'rows' }));
-  await advanceSale(owner, offerId, { onState: (state) => listener.done(`the offer is ${state}`) });
+  const onProgress = plan.tests && showProofs(listener);
+  await advanceSale(owner, offerId, { onState: (state) => listener.done(`the offer is ${state}`), ...(onProgress && { onProgress }) });
   const offered = await whenVisible(() => buyer.trade.offer(BigInt(offerId)));
   listener.check(
     "the contract verified the proof: R = R', h = h'; every reading is proved, and three proxies signed storage receipts",
@@ -121,6 +131,7 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
     listener.check(`${timeline.length} events of this trade are final on chain, in order`, isInBlockOrder(timeline));
   }
   await playSecondSale(requirement, datasetId, owner, buyer, listener);
+  return { requestId, datasetId };
 }
 
 /** Imports the file, and makes the part that holds only what the request asks for. */
@@ -176,7 +187,7 @@ async function recordPart(datasetId: Hex, owner: OpenHome, buyer: OpenHome, list
   );
   listener.stage(6, 'Prove every reading, once for all buyers');
   showWhoMayBeOffline(listener, 'the buyer, the PKG, the proxies');
-  await proveReadings(owner, datasetId, { onProgress: ({ done, total }) => total > 0 && listener.progress(`proof ${done} of ${total}`) });
+  await proveReadings(owner, datasetId, { onProgress: showProofs(listener) });
 }
 
 /** Stage 10: shows that the market refuses a second offer of the dataset while the first buyer has exclusive use of it. */
@@ -197,10 +208,7 @@ async function playSecondSale(
     listener.check(`the owner's program warns: the dataset was sold exclusively to one buyer (${warned})`, warned === 'OFFER_EXCLUSIVE');
   }
   const { offerId } = await draftSale(owner, requestId, datasetId, { breaksExclusive: true });
-  const refusal = await advanceSale(owner, offerId).then(
-    () => 'accepted',
-    (error: unknown) => (isAppError(error, 'CHAIN_TRANSACTION_REJECTED') ? String(error.data.reason) : Promise.reject(error)),
-  );
+  const refusal = await refusalOf(advanceSale(owner, offerId));
   listener.check(`the contract refuses the offer: ${refusal.slice(0, refusal.indexOf('('))}`, refusal.startsWith('ExclusivelyTaken'));
 }
 
@@ -210,6 +218,18 @@ export function codeOf(work: Promise<unknown>): Promise<ErrorCode | 'none'> {
     () => 'none',
     (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),
   );
+}
+
+/** Awaits `sending`, and returns the reason for which a contract refuses it, or 'accepted'. Rethrows other errors. */
+export function refusalOf(sending: Promise<unknown>): Promise<string> {
+  return sending.then(
+    () => 'accepted',
+    (error: unknown) => (isAppError(error, 'CHAIN_TRANSACTION_REJECTED') ? String(error.data.reason) : Promise.reject(error)),
+  );
+}
+
+function showProofs(listener: StoryListener): NonNullable<Watch['onProgress']> {
+  return ({ done, total }) => total > 0 && listener.progress(`proof ${done} of ${total}`);
 }
 
 function showWhoMayBeOffline(listener: StoryListener, who: string): void {
@@ -236,7 +256,7 @@ async function ensureRequestPublished(
 }
 
 /** Builds the buyer's conditions from the demo's options and the columns of the data file. */
-export async function requirementFor({ data, column, between, keywords, latest }: StoryPlan): Promise<Requirement> {
+export async function requirementFor({ data, column, between, keywords, latest, tests }: StoryPlan): Promise<Requirement> {
   const { columns, time } = await inspectTable(data);
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const found = column === undefined ? numbers[0] : numbers.find(({ name }) => name === column);
@@ -260,6 +280,7 @@ export async function requirementFor({ data, column, between, keywords, latest }
           { fact: 'least', atLeast: low },
           { fact: 'greatest', atMost: high },
         ],
+        ...(tests && { tests: [...tests] }),
       },
       ...(time === null ? [] : [{ asks: 'time', kind: 'time' as const, claims: [period] }]),
     ],

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { AppError } from '../base/app-error.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
+import type { QualityTest } from '../proofs/quality/tests.ts';
 
 /** The inputs of a demo run. */
 export interface StoryPlan {
@@ -21,6 +22,8 @@ export interface StoryPlan {
   readonly keywords: readonly string[];
   /** The latest time that the requirement allows, in ISO 8601. The owner sells only the rows up to it. */
   readonly latest?: string;
+  /** The quality tests that the buyer demands of the column. */
+  readonly tests?: readonly QualityTest[];
   /** The real names of the owner and the buyer. Only the key service (PKG), which admits members, sees them. */
   readonly names?: { readonly owner: string; readonly consumer: string };
 }

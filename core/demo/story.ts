@@ -12,6 +12,7 @@ import type { OpenHome } from '../platform/member/home/open-home.ts';
 import { entityRoles } from '../platform/rules/chain/chain-reader.ts';
 import { createMemberHome, unlockMemberHome } from '../program/home/home-opening.ts';
 import { asOperator } from '../program/operator/as-operator.ts';
+import { playQuality } from './quality.ts';
 import { playSale } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
@@ -47,7 +48,8 @@ async function playTrade(plan: StoryPlan, owner: OpenHome, consumer: OpenHome, l
     (await owner.chain.parametersHash()) === parametersHash,
   );
 
-  return playSale(plan, owner, consumer, listener);
+  const sale = await playSale(plan, owner, consumer, listener);
+  if (plan.tests !== undefined) await playQuality(plan, sale, owner, listener);
 }
 
 /** Opens or creates a person's home, then completes any missing steps: application, approval, funding, enrolment. */

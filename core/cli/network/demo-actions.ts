@@ -20,6 +20,7 @@ import { playFleet } from '../../demo/fleet.ts';
 import { forceRefusals } from '../../demo/force.ts';
 import { NodeOperators } from '../../demo/node-operators.ts';
 import { playNodes } from '../../demo/nodes.ts';
+import { demoTests, QUALITY_ROWS } from '../../demo/quality.ts';
 import { DataNotFitting } from '../../demo/sale.ts';
 import { ready, spawnService, stopService } from '../../demo/service-processes.ts';
 import { playStory } from '../../demo/story.ts';
@@ -62,6 +63,7 @@ interface DemoOptions {
   readonly companies?: string;
   readonly feed?: boolean;
   readonly fleet?: boolean;
+  readonly quality?: boolean;
 }
 
 export async function runDemo(options: DemoOptions): Promise<void> {
@@ -77,6 +79,8 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   // Trigger any warning about new homes here, because some demos create all their homes in child processes, whose warnings the user does
   // not see.
   notifyNewHome();
+  // Those child processes found networks that need no key for quality tests, and making that key takes time.
+  process.env.VOUCHSAFE_QUALITY_KEY = 'off';
 
   const services: ChildProcess[] = [];
   const cleanUp = async () => {
@@ -95,7 +99,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   for (const signal of stopSignals) process.on(signal, interrupted);
 
   try {
-    const data = await prepareDataFile(options, folder);
+    const data = await prepareDataFile(options.quality ? { rows: String(QUALITY_ROWS) } : options, folder);
     const plan: StoryPlan = {
       folder,
       lock,
@@ -104,6 +108,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       keywords: ['temperature', 'machine'],
       ...(options.data === undefined && companies === 1 ? { latest: SAMPLE_LATEST } : {}),
       ...(options.column === undefined ? {} : { column: options.column }),
+      ...(options.quality && { tests: demoTests }),
     };
     const network = await planNetwork(options, plan, report);
     if (companies === 1 && options.companies === undefined && !options.fleet) {
@@ -146,7 +151,7 @@ function parseCompanyCount({ authorities = '1', chain, force }: DemoOptions): nu
   return count;
 }
 
-async function planNetwork({ chain }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
+async function planNetwork({ chain, quality = false }: DemoOptions, { folder, lock }: StoryPlan, report: Report): Promise<NetworkPlan> {
   return {
     home: join(folder, 'network'),
     lock,
@@ -156,6 +161,7 @@ async function planNetwork({ chain }: DemoOptions, { folder, lock }: StoryPlan, 
     proxies: 4,
     threshold: 2,
     firstPort: 0,
+    withQualityKey: quality,
     ...(chain === undefined ? {} : { externalChain: { rpcUrl: chain, confirmations: 0 } }),
     onStep: (step) => report.progress(english(step)),
     onProvingKeys: (text) => report.progress(text),
@@ -163,7 +169,7 @@ async function planNetwork({ chain }: DemoOptions, { folder, lock }: StoryPlan, 
 }
 
 /** Returns the path of the file to sell. With --rows, this function copies the first rows to a new file, and returns that file's path. */
-async function prepareDataFile(options: DemoOptions, folder: string): Promise<string> {
+async function prepareDataFile(options: Pick<DemoOptions, 'data' | 'rows'>, folder: string): Promise<string> {
   const source = options.data ?? fileURLToPath(SAMPLE);
   await access(source, constants.R_OK).catch(() => {
     throw argumentInvalid(`the file ${source} cannot be read`);

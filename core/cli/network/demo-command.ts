@@ -20,6 +20,12 @@ export function demoCommand(): Command {
     )
     .addOption(
       new Option(
+        '--quality',
+        'demonstrate quality tests: sell 2,000 readings with proved tests, and show that a stuck sensor gets no proof',
+      ).conflicts(['data', 'column', 'between', 'rows', 'authorities', 'force', 'feed', 'fleet', 'companies']),
+    )
+    .addOption(
+      new Option(
         '--feed',
         'demonstrate a subscription: a machine produces four hours of readings, and the buyer pays only for the three good hours',
       ).conflicts(['data', 'column', 'between', 'rows', 'authorities', 'force']),

@@ -1,6 +1,6 @@
 /**
  * Tests `vouchsafe demo` with quick proofs.
- * The cases are: an existing chain, data that does not meet the requirement, termination by a signal, and invalid arguments.
+ * The cases are: an existing chain, quality tests, data that does not meet the requirement, termination by a signal, and invalid arguments.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,6 +37,18 @@ describe('the demo', () => {
     expect(output).toContain('All 14 checks passed.');
     expect(code).toBe(0);
     expect(readdirSync(temporary)).toEqual([]);
+  });
+
+  test('sells 2,000 readings with proved quality tests, and gets no proof of a stuck sensor', async () => {
+    const { code, output, errors } = await demo('--chain', anvil.url, '--quality');
+    expect(errors).toBe('');
+    expect(output).toContain('without the original file, in 2000 rows');
+    expect(output).toContain('checked: the contract verified the proofs of all 3 tests');
+    expect(output).toContain("checked: the owner's program finds 300 flat readings in a row");
+    expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);
+    expect(output).toContain('checked: the contract refuses a true proof of the live sensor for the stuck one: ProofInvalid');
+    expect(output).toContain('All 18 checks passed.');
+    expect(code).toBe(0);
   });
 
   test('stops before making an offer if the data does not meet the requirement, and says which condition fails', async () => {
