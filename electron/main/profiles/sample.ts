@@ -1,5 +1,5 @@
 /**
- * Sets up "Try with sample data": a local network, an owner with real readings, and a buyer. The owner and the buyer both get coins.
+ * Sets up "Try with sample data": a local network, an owner with real readings and a made-up stuck sensor, and a buyer. Both get coins.
  * The app shows their recovery phrases only when the user asks to see them (`phraseUnseen`).
  */
 import { createReadStream } from 'node:fs';
@@ -7,6 +7,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { networkDefaults } from '../../../core/base/defaults.ts';
+import { withStuckSensor } from '../../../core/demo/stuck-sensor.ts';
 import { writing } from '../../../core/platform/system/atomic-file.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
 import { sampleData, sampleNetworkName } from '../../views.ts';
@@ -21,6 +22,7 @@ import type { Profiles } from './profiles.ts';
 /** The number of sample rows that the owner gets. This many rows are enough to explore the app, and they can be proved in a minute. */
 const sampleRows = 2000;
 export const sampleDatasetName = 'Machine temperature';
+const stuckDatasetName = 'Stuck sensor (made up)';
 const sampleCompany = 'Ada Machines Ltd';
 
 export interface SamplePorts {
@@ -77,18 +79,15 @@ async function createSampleProfiles(ports: SamplePorts, network: string, context
   const owner = await profiles.make({ ...person, name: 'Ada', realName: 'Ada', roles: ['owner'] }, scaled(context, 0.7, 0.9));
   context.onProgress({ step: 'import', fraction: 0.9 });
   await nameOwner(ports, network, owner);
-  const path = await writeSampleCsv(appFolders.sample);
-  await services.call(
-    await profiles.startVault(owner),
-    'dataset.import',
-    {
-      path,
-      name: sampleDatasetName,
-      columns: null,
-      pseudonymIndex: 0,
-    },
-    context,
-  );
+  const vault = await profiles.startVault(owner);
+  const importLines = async (name: string, fileName: string, lines: readonly string[], from: number) => {
+    const path = await writeCsv(appFolders.sample, fileName, lines);
+    await services.call(vault, 'dataset.import', { path, name, columns: null, pseudonymIndex: 0 }, scaled(context, from, from + 0.05));
+  };
+  const lines = await sampleLines();
+  // The real readings come last, because the lists show the newest dataset first.
+  await importLines(stuckDatasetName, 'made-up-stuck-sensor.csv', withStuckSensor(lines), 0.9);
+  await importLines(sampleDatasetName, 'machine-temperature.csv', lines, 0.95);
   context.onProgress({ step: 'import', fraction: 1 });
   installation.updateProfile(owner, { sampleMachine: 'wanted' });
   installation.update({ activeProfile: owner });
@@ -118,11 +117,8 @@ export async function showNamesOf(
       await services.call(await profiles.startVault(id), 'person.confirmed', { refresh: true });
 }
 
-/**
- * Writes the sample's first rows to a new CSV file with descriptive column titles, and returns its path.
- * @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`
- */
-async function writeSampleCsv(folder: string): Promise<string> {
+/** Returns the sample's first rows, with descriptive column titles. */
+async function sampleLines(): Promise<string[]> {
   const lines: string[] = [];
   const input = createReadStream(sampleFile);
   for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
@@ -131,7 +127,12 @@ async function writeSampleCsv(folder: string): Promise<string> {
   }
   input.destroy();
   lines[0] = `Time,${sampleData.column}`;
-  const path = join(folder, 'machine-temperature.csv');
+  return lines;
+}
+
+/** Returns the path of the new file. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+async function writeCsv(folder: string, name: string, lines: readonly string[]): Promise<string> {
+  const path = join(folder, name);
   await writing(path, async () => {
     await mkdir(folder, { recursive: true });
     await writeFile(path, `${lines.join('\n')}\n`);

@@ -120,9 +120,11 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
   return { draft, source: 'file', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX };
 }
 
-/** Builds the draft for a new user's first practice trade. The app's sample dataset meets its conditions. */
+/** Builds the draft for a new user's first practice trade. The sample's real dataset meets its conditions, and the stuck sensor does not. */
 export function startFromSample(title: string): Start {
-  const draft = { ...withNumbers([{ name: sampleData.column, low: '0', high: '110' }]), title, price: String(sampleData.coins) };
+  // Each quality test costs two more proofs, so the first trade has only one.
+  const added = [{ key: 0, kind: 'flat', values: { count: '60' } }] as const;
+  const draft = { ...withNumbers([{ name: sampleData.column, low: '0', high: '110', added }]), title, price: String(sampleData.coins) };
   return { draft, source: 'sample', isWhole: true };
 }
 

@@ -78,6 +78,14 @@ test("a newcomer sells Ada's data to Carl", async () => {
     const offer = await reach(guide, 'Ada');
     await button(offer).first().waitFor();
     await read('offer');
+    // The checklist does not lead to the stuck sensor, so its words do not count.
+    const datasets = window.getByRole('radiogroup');
+    await datasets.getByText('Does not fit: it misses a condition.').waitFor();
+    await datasets.getByText('Stuck sensor (made up)').click();
+    await window.getByText('Not met: never flat for more than 60 readings').waitFor();
+    await window.getByText('flat for 300 readings').first().waitFor();
+    await bilingualPicture(running, 'newcomer-stuck-sensor');
+    await datasets.getByText('Machine temperature').click();
     await press(offer);
     await open('Home');
     // A fast machine may have finished the proof already.
@@ -109,7 +117,9 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await press('Check now');
     await window.getByText('The proof is valid').waitFor({ timeout: PATIENCE_MS });
     await window.getByText('The data matches its record').waitFor();
-    for (const name of [/^Proof/, /^Re-encryption/, /^Verification/]) await window.getByRole('button', { name }).click();
+    await window.getByText('The data passes the quality tests').waitFor();
+    for (const name of [/^Proof(?! of)/, /^Proof of the quality tests/, /^Re-encryption/, /^Verification/])
+      await window.getByRole('button', { name }).click();
     await window.getByText('Fragments verified').waitFor();
     await window.getByText(/^It is final: \d of \d groups signed it/).scrollIntoViewIfNeeded();
     expect(await checkWindow(running, 'newcomer-protection-details')).toEqual([]);

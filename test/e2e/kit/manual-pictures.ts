@@ -29,8 +29,8 @@ try {
   await ask(window, 'app.settings', { theme: 'light', language: 'en' });
   // renderer/features/help/help.module.css reserves space of this shape.
   await (await app.browserWindow(window)).evaluate((frame) => frame.setContentSize(1200, 760));
-  const sample = await trySample(window);
-  const requestId = await publishRequirement(window, sample);
+  const sample = await trySample(window, { keepsStuckSensor: true });
+  const requestId = await publishRequirement(window, sample, 1000, [{ test: 'flat', readings: 60 }]);
   await hands.become('Carl');
   await open('/requirements/new/sample');
   await window.getByText('Change the conditions', { exact: true }).click();

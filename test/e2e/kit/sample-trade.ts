@@ -1,5 +1,6 @@
 /** A fixture for other tests. Uses the IPC bridge to set up the sample network, its two profiles and a complete trade. */
 import type { Page } from '@playwright/test';
+import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { ask, until } from './bridge.ts';
 
 const COIN = 10n ** 18n;
@@ -10,27 +11,34 @@ export interface Sample {
   readonly consumer: string;
 }
 
-/** Runs "Try with sample data", with the keychain and no passphrase. */
-export async function trySample(window: Page): Promise<Sample> {
+/**
+ * Runs "Try with sample data", with the keychain and no passphrase.
+ * By default, it then deletes the dataset with the stuck sensor, which would meet every request without quality tests too.
+ */
+export async function trySample(window: Page, { keepsStuckSensor = false } = {}): Promise<Sample> {
   await ask(window, 'lock.begin', { withPassphrase: false });
-  return ask(window, 'profile.trySample', {});
+  const sample = await ask(window, 'profile.trySample', {});
+  if (keepsStuckSensor) return sample;
+  const [stuck] = (await ask(window, 'dataset.list', { search: 'Stuck sensor' })).items;
+  await ask(window, 'dataset.delete', { datasetId: stuck?.datasetId ?? '' });
+  return sample;
 }
 
 /** Switches to the buyer and publishes a request that the sample data meets. */
-export async function publishRequirement(window: Page, { consumer }: Sample, minRows = 1000): Promise<string> {
+export async function publishRequirement(window: Page, { consumer }: Sample, minRows = 1000, tests?: QualityTest[]): Promise<string> {
   await ask(window, 'profile.switch', { profileId: consumer });
-  return requireValues(window, minRows, 'Temperature');
+  return requireValues(window, minRows, 'Temperature', tests);
 }
 
 /** Uses the active profile to publish a request for at least `minRows` rows of the sample's values. */
-export async function requireValues(window: Page, minRows: number, asks = 'value'): Promise<string> {
+export async function requireValues(window: Page, minRows: number, asks = 'value', tests?: QualityTest[]): Promise<string> {
   const claims = [
     { fact: 'least', atLeast: '0' },
     { fact: 'greatest', atMost: '110' },
     { fact: 'values', atLeast: String(minRows) },
   ];
   const { requestId } = await ask(window, 'requirement.publish', {
-    words: { version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: ['temperature'] },
+    words: { version: 2, slots: [{ asks, kind: 'number', unit: '', claims, ...(tests && { tests }) }], keywords: ['temperature'] },
     price: (5n * COIN).toString(),
     days: 7,
     exclusiveDays: 0,
