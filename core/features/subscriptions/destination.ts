@@ -84,7 +84,12 @@ export function targetOf(listing: Listing, { into, compact = false, bucket = nul
  * A choice without a path changes the settings of the `current` table.
  * @throws AppError if the choice is invalid or the table cannot be used
  */
-export async function chooseDestination({ openHome }: MemberContext, content: TableContent, choice: Choice, current?: Destination) {
+export async function chooseDestination(
+  { openHome, closing }: MemberContext,
+  content: TableContent,
+  choice: Choice,
+  current?: Destination,
+) {
   const into = choice.path === undefined ? (current?.into ?? null) : checkedPath(choice.path);
   const unchanged = into === current?.into ? current : undefined;
   const bucket = checkedAccess(into, choice.bucket, unchanged?.bucket ?? null);
@@ -100,7 +105,9 @@ export async function chooseDestination({ openHome }: MemberContext, content: Ta
 
   if (into === null) return { into, compact: false, bucket };
   const target = { ...content, path: into, bucket, compact: unchanged?.compact ?? false };
-  const compact = await withTableLock(openHome, target, (tables) => tables.chooseTable(target, choice.compact ?? null, {}));
+  const compact = await withTableLock(openHome, target, (tables) =>
+    tables.chooseTable(target, choice.compact ?? null, { signal: closing }),
+  );
   return { into, compact, bucket, keepDays };
 }
 

@@ -31,7 +31,7 @@ const judgesCache = memoizedByKey<Awaited<ReturnType<typeof judgesKnowing>>>(1);
 export function previewHandlers(member: MemberContext): Handlers<keyof typeof previewOperations> {
   const { openHome } = member;
   return {
-    'offer.preview': (query) => offerPreview(member, query),
+    'offer.preview': (query, { signal }) => offerPreview(member, query, signal),
     'offer.planPreview': (query, { signal }) => planPreview(openHome, query, { signal }),
     'offer.updatesNeeded': async () => {
       const market = openHome.network.contracts.tradeMarket;
@@ -49,7 +49,11 @@ export function previewHandlers(member: MemberContext): Handlers<keyof typeof pr
  * Returns an offer's preview, and whether a majority of the judges can check it. `described` is a hash of the offer's JSON description
  * (`words`) and of its columns' hash (`answer`). It shows whether the owner has changed the offer since the user read it.
  */
-async function offerPreview(member: MemberContext, query: RequestOf<'offer.preview'>): Promise<ResponseOf<'offer.preview'>> {
+async function offerPreview(
+  member: MemberContext,
+  query: RequestOf<'offer.preview'>,
+  signal: AbortSignal,
+): Promise<ResponseOf<'offer.preview'>> {
   const { openHome } = member;
   const offer = await openHome.trade.offer(BigInt(query.offerId));
   if (offer === null) throw unknownOffer(query.offerId);
@@ -57,7 +61,7 @@ async function offerPreview(member: MemberContext, query: RequestOf<'offer.previ
   const described = describedHash(answer, words);
   if (query.described === undefined) await requireOfferAsRead(openHome, query.offerId, described);
   else if (query.described !== described) throw offerChanged();
-  const preview = await previewFor(openHome, offer, requireClaim(words));
+  const preview = await previewFor(openHome, offer, requireClaim(words), signal);
 
   const key = `${offer.market} ${Math.floor(openHome.clock.nowMs() / JUDGES_CACHE_MS)}`;
   const askJudges = async () => judgesKnowing(await openHome.pkg.current(), [PREVIEW_RULE], offer.market);
@@ -83,11 +87,11 @@ function requireClaim(description: string): PreviewClaim {
 }
 
 /** Returns an offer's preview. The buyer fetches it from the storage nodes, and the owner computes it from the dataset. */
-async function previewFor(openHome: TradingHome, offer: TradeOffer, claim: PreviewClaim): Promise<PreviewView> {
+async function previewFor(openHome: TradingHome, offer: TradeOffer, claim: PreviewClaim, signal: AbortSignal): Promise<PreviewView> {
   const own = (account: Hex) => openHome.pseudonyms.find(({ address }) => address === account);
   const buyer = own(offer.buyer);
   if (buyer !== undefined) return describePreview(await fetchPreview(openHome, offer, buyer.index, claim));
-  if (own(offer.owner) !== undefined) return ownPreviewView(await ownPreview(openHome, offer.datasetId, claim.level));
+  if (own(offer.owner) !== undefined) return ownPreviewView(await ownPreview(openHome, offer.datasetId, claim.level, signal));
   throw new AppError('OFFER_NOT_YOURS', {
     what: "The offer was made for another buyer's request.",
     consequence: 'Only that buyer can see its preview.',

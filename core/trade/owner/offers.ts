@@ -252,7 +252,7 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
       return proveMapping(openHome, policy, work, published, await tables.commitment(dataset, transferOf(openHome, watch)), watch);
     },
     leaveTerms: (description) => uploadTerms(openHome, work.pseudonymIndex, statedIn(description).terms),
-    leavePreview: (description) => uploadPreview(openHome, work, request, description),
+    leavePreview: (description) => uploadPreview(openHome, work, request, description, watch.signal),
     requireStillWanted: async () => {
       await policy.requireMaySend(openHome, work);
       watch.signal?.throwIfAborted();

@@ -130,7 +130,7 @@ export class Fleets implements Feature<'fleet.'> {
 
   #inspectTable(fleet: FleetShape & Pick<FleetRecord, 'into' | 'bucket' | 'compact'>) {
     const target = { ...fleetTable(fleet, null), path: fleet.into, bucket: fleet.bucket ?? null, compact: fleet.compact ?? false };
-    return withTableLock(this.#member.openHome, target, (tables) => tables.deliveriesHeld(target, [], {}));
+    return withTableLock(this.#member.openHome, target, (tables) => tables.deliveriesHeld(target, [], { signal: this.#member.closing }));
   }
 
   #require(name: string): FleetRecord {

@@ -58,10 +58,10 @@ export async function readFeed({ openHome }: MemberContext, { all }: Subscriptio
  * Throws if the fleet's table already holds this feed under another machine name.
  * This can happen because a fleet that is created again continues its old table. If the table is unreadable, only a warning is returned.
  */
-async function compareWithTable({ openHome }: MemberContext, target: GrowingTarget) {
+async function compareWithTable({ openHome, closing }: MemberContext, target: GrowingTarget) {
   let holdings: Holdings;
   try {
-    holdings = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, [], {}));
+    holdings = await withTableLock(openHome, target, (tables) => tables.deliveriesHeld(target, [], { signal: closing }));
   } catch (error) {
     if (!isAppError(error)) throw error;
     return {

@@ -293,7 +293,9 @@ export class Responder {
 
     // The owner has promised these conditions, so their units are not in doubt.
     const choices = { listed, columns, records: true, acceptUnits: true, preview: delivery === null ? listing.preview?.level : undefined };
-    const { offerId } = await draftSale(openHome, this.#member.ownerPolicy, requestId, datasetId, choices);
+    const { offerId } = await draftSale(openHome, this.#member.ownerPolicy, requestId, datasetId, choices, {
+      signal: this.#member.closing,
+    });
     const period = delivery?.period ?? null;
     const made = { offerId, listingId, buyer, requestId, datasetId, period, shareId: claimed?.share.shareId };
     round.running.set(offerId, { ...made, deposit: depositOf(request), isSold: false, atSeconds: Number(round.now) });

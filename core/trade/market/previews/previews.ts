@@ -129,13 +129,19 @@ function nodesOutdated(numbers: readonly number[]): AppError {
  * Encrypts an offer's preview for the buyer, and uploads it to the storage nodes.
  * One node is enough, because the buyer can verify the preview by its hash.
  */
-export async function uploadPreview(openHome: TradingHome, work: SaleWork, request: TradeRequest, description: string): Promise<void> {
+export async function uploadPreview(
+  openHome: TradingHome,
+  work: SaleWork,
+  request: TradeRequest,
+  description: string,
+  signal?: AbortSignal,
+): Promise<void> {
   const claim = bindingClaimIn(description);
   if (claim === null) return;
   const offerId = BigInt(work.offerId);
   const buyer = await openHome.chain.entity(request.buyer);
   assert(buyer !== null, 'the buyer of a request must be enrolled');
-  const text = await ownPreview(openHome, work.datasetId, claim.level);
+  const text = await ownPreview(openHome, work.datasetId, claim.level, signal);
   const box = await sealBox(openHome.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
   await savePreviewSent(openHome, work.datasetId, description);
 
