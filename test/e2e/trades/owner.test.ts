@@ -448,7 +448,7 @@ test('a column that the owner chooses by hand gets its missing unit', async () =
 
 test('the chart marks where a sensor was stuck, and one click offers the part without that stretch', async () => {
   const path = join(newFolder(), 'Mixer.csv');
-  const speed = (minute: number) => (minute >= 60 && minute < 150 ? 12 : 10 + (minute % 17) / 4);
+  const speed = (minute: number) => (minute >= 60 && minute < 150 ? 12.1 : 10 + (minute % 17) / 4);
   const rows = Array.from({ length: 400 }, (_, minute) => `${new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString()},${speed(minute)}`);
   writeFileSync(path, ['time,stirring (Hz)', ...rows].join('\n'));
   await hands.become('Carl');
@@ -465,7 +465,7 @@ test('the chart marks where a sensor was stuck, and one click offers the part wi
   await hands.open('Requests');
   await hands.choose(/A live mixer.*Does not fit/);
   await see('Yours: flat for 90 readings');
-  await see(/1:00:00.*2:29:00.*: 12 Hz/);
+  await see(/1:00:00.*2:29:00.*: 12\.1 Hz/);
   const chart = window.getByRole('img', { name: /^Chart of stirring.*, with 1 marked place$/ });
   // The line and the grid are never red, so the red pixels of the canvas are the mark.
   const marked = () =>

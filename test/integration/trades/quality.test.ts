@@ -17,7 +17,6 @@ import type { Requirement } from '../../../core/proofs/conditions/requirement.ts
 import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
 import { requireSale } from '../../../core/trade/owner/offers.ts';
-import { requestDocument } from '../../../core/trade/rules/request-workflow.ts';
 import { type SaleWork, saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
@@ -211,7 +210,14 @@ test.for([
   const deadline = Number(await net.buyer.trade.timeSeconds()) + 86_400;
   const draft = await saveRequestDraft(net.buyer, asking([flat]), { price: '1000', deadline, exclusiveUntil: 0, everyReading: false }, 0);
   const { requestId } = draft;
-  await net.buyer.documents.save(requestDocument(requestId), { ...draft, words: draft.words.replace(from, to) });
+  // The buyer's own program refuses such a request, so the description is changed on its way to the chain.
+  const { outbox } = net.buyer;
+  const perform = outbox.perform.bind(outbox);
+  vi.spyOn(outbox, 'perform').mockImplementationOnce((step, account, call, ...rest) => {
+    const sent = (call as { readonly arguments: readonly unknown[] }).arguments;
+    const changed = sent.map((argument) => (argument === draft.words ? draft.words.replace(from, to) : argument));
+    return perform(step, account, { ...call, arguments: changed } as unknown as typeof call, ...rest);
+  });
   await publishRequest(net.buyer, requestId);
   const datasetId = await imported(30, { 'oven (°F)': alive });
   expect(await matchOf(requestId, datasetId)).toMatchObject({ verdict: 'unknown-tests' });
