@@ -2,7 +2,7 @@
  * Defines `vouchsafe ceremony ...`. In a *ceremony*, members jointly create the keys for the network's zero-knowledge proofs, so that no
  * single party can forge a proof. An operator begins the ceremony and finishes each of its two phases, and members contribute in between.
  */
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 
 const actions = () => import('./ceremony-actions.ts');
@@ -24,6 +24,12 @@ export function ceremonyCommand(): Command {
       "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the members make phase 1 themselves",
     )
     .option('--rehearsal', "rehearse the ceremony with a small example; the network's keys stay the same")
+    .addOption(
+      new Option(
+        '--quality',
+        "make only the key for quality tests, in a network that has had its ceremony; without a file, this uses that ceremony's first phase",
+      ).conflicts('rehearsal'),
+    )
     .action(async (file, options) => (await actions()).begin(file, options));
   homeCommand(ceremony, 'contribute', "check the ceremony's latest files, and add your random contribution to the new keys", memberHome)
     .requiredOption('--name <name>', 'a public name for your contribution')

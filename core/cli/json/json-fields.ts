@@ -136,7 +136,13 @@ const proposal = {
   untilMs: field(int, { conversion: 'timeInWholeSeconds' }),
 };
 const { contributors } = ceremonyView.shape;
-const ceremony = { phase: int, isRehearsal: named('rehearsal', flag), contributors };
+const ceremony = {
+  phase: int,
+  isRehearsal: named('rehearsal', flag),
+  contributors,
+  isQuality: named('qualityOnly', flag.optional()),
+  quality: object({ contributors }).optional(),
+};
 const decision = object(pick(operator.applicationView, 'applicationId', 'state'));
 const approved = { ...decision.shape, ...optional({ coins, needsRepeat: flag }) };
 const admissionUse = object({ applicationId: text, name: text, atMs: named('time', int) });
@@ -487,15 +493,16 @@ const declarations = {
 
   'node ceremony': plan,
   'ceremony begin': object(ceremony),
-  'ceremony contribute': object({ contributor: contributors.element, isRehearsal: ceremony.isRehearsal }),
+  'ceremony contribute': object({ contributor: contributors.element, isRehearsal: ceremony.isRehearsal, qualityCode: text.optional() }),
   'ceremony check': object(
     {
       keys: object({ kind: text, contributors: contributors.optional() }),
+      qualityContributors: contributors.optional(),
       open: object({ host: text, ...ceremony }).nullable(),
       mine: texts,
       dropped: flag,
     },
-    "`mine` lists the codes of your contributions. `dropped` is true if one of them is missing from the open ceremony or the network's keys.",
+    "`mine` lists the codes of your contributions. `dropped` is true if one of them is missing from the open ceremony or the network's keys. `qualityContributors` made the key for quality tests; it is empty for a development key, and absent if tests are checked on delivery.",
   ),
   'ceremony finish': operatorOperations['ownNetwork.finishCeremony'].response,
   'ceremony cancel': object({ cancelled: flag }),

@@ -33,7 +33,7 @@ export const unjudged =
  */
 export function trustLines(trust: TradeTrustView): string[] {
   const { names, needed } = trust.judges;
-  const { contributors } = trust;
+  const { contributors, qualityContributors } = trust;
   if (names.length === 1 && contributors.length === 0) return [];
   const judges = [
     `If a buyer does not confirm, ${checkClause(trust)}.`,
@@ -49,9 +49,14 @@ export function trustLines(trust: TradeTrustView): string[] {
   return [
     ...judges,
     'The network file lists these contributors to the proving keys. The contributors chose their own names.',
-    ...contributors.map(({ phase, code, name }) => `  phase ${phase}  ${code}  "${name}"`),
+    ...contributors.map(contributorLine),
+    ...(qualityContributors ? ['The key for quality tests has its own contributions:', ...qualityContributors.map(contributorLine)] : []),
     'Vouchsafe checks the contributions before you offer or buy. To check them now, run `vouchsafe ceremony check`.',
   ];
+}
+
+function contributorLine({ phase, code, name }: TradeTrustView['contributors'][number]): string {
+  return `  phase ${phase}  ${code}  "${name}"`;
 }
 
 /** Prints {@link trustLines} unless the home already has an offer or a purchase. */

@@ -205,12 +205,12 @@ export const operatorOperations = {
   'ownNetwork.ceremony': operator.query(nothing, ceremonyView.nullable()),
   /**
    * Begins a ceremony, in which members make new proving keys. The optional file holds a finished phase 1 (Powers of Tau).
-   * Without it, the members contribute to both phases.
+   * Without it, the members contribute to both phases. With `isQuality`, they make only the key for quality tests.
    */
   'ownNetwork.beginCeremony': operator.task(
-    z.strictObject({ path: path.optional(), isRehearsal: z.boolean().optional() }),
+    z.strictObject({ path: path.optional(), isRehearsal: z.boolean().optional(), isQuality: ceremonyView.shape.isQuality }),
     ceremonyView.omit({ host: true, busyUntilMs: true }),
-    { windowRequest: () => z.strictObject({ file: fileToken.exactOptional() }) },
+    { windowRequest: (request) => request.pick({ isQuality: true }).extend({ file: fileToken.exactOptional() }) },
   ),
   'ownNetwork.finishCeremony': operator.task(nothing, z.strictObject({ outcome: z.enum(['phase-2', 'rehearsed', 'finished']) })),
   'ownNetwork.cancelCeremony': operator.action(nothing, done),

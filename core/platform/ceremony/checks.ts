@@ -8,6 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import { releasedPrograms } from '../../proofs/released-programs.ts';
+import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import { type Contribution, checkKey, checkPowers } from '../proving/ceremony/ceremony.ts';
 import { documentFamily } from '../rules/documents/documents.ts';
@@ -44,8 +46,10 @@ export async function checkFiles(
   }
   const first = await firstKeysOf(space, ceremony, watch);
   const keys = [];
-  for (const [at, files] of (await fetchKeys(space, first, ceremony, watch)).entries())
-    keys.push(await checkKey(files, during(watch, say`Checking key ${at + 1} of ${first.keys.length}`)));
+  for (const [at, files] of (await fetchKeys(space, first, ceremony, watch)).entries()) {
+    const step = ceremony.isQuality ? say`Checking the key for quality tests` : say`Checking key ${at + 1} of ${first.keys.length}`;
+    keys.push(await checkKey(files, during(watch, step)));
+  }
   return {
     contributors: allContributors(first, keys),
     outcome: keys.map(({ verifyingKey, transcript }) => ({ verifyingKey, transcript })),
@@ -124,27 +128,34 @@ async function checkTranscripts(space: Workspace, listed: ListedKeys, watch: Cer
 }
 
 /**
- * Runs the full check on the proving keys of a proposed market. `previous` is the market that the proposed one would follow.
+ * Runs the full check on the proving keys of a proposed market, or on a proposed key for quality tests.
+ * `previous` is the market that the proposed one would follow.
  * @throws AppError `CEREMONY_*`
  */
 export async function checkNewKeys(
   space: Workspace,
   previous: Pick<TradeMarket, 'circuits'>,
-  market: TradeMarket,
+  proposed: ListedKeys,
   watch: CeremonyWatch,
 ): Promise<void> {
-  const { ceremony } = market;
+  const { ceremony } = proposed;
   if (ceremony === undefined) throw ceremonyInvalid(say`they do not come from a ceremony`);
-  const calculators = ({ circuits }: typeof previous) =>
-    new Map(Object.entries(circuits).map(([name, entry]) => [name, entry.witnessCalculator]));
-  if (!isDeepStrictEqual(calculators(market), calculators(previous)))
-    throw ceremonyInvalid(say`they are not for the same circuits as the current keys`);
-  const listed = keysWithTranscripts(market);
+  if (!hasExpectedPrograms(proposed, previous)) throw ceremonyInvalid(say`they are not for the same circuits as the current keys`);
+  // Storage nodes of 0.5.0 do not copy this witness program, so each authority keeps it and serves it.
+  if ('circuit' in proposed) await space.fetch(proposed.circuit.witnessCalculator, watch);
+  const listed = keysWithTranscripts(proposed);
   const keys = listed.map(({ provingKey }) => provingKey);
-  const { contributors, outcome } = await checkFiles(space, { ...ceremony, keys, phase: 2, isRehearsal: false }, watch);
+  const { contributors, outcome } = await checkFiles(space, { ...ceremony, ...kindOf(proposed), keys, phase: 2 }, watch);
   requireSameContributors(contributors, ceremony.contributors);
   const found = outcome.map((key, at) => ({ ...key, verifyingKey: parseVerifyingKey(key.verifyingKey), provingKey: keys[at] }));
   if (!isDeepStrictEqual(found, listed)) throw ceremonyInvalid(say`a verifying key does not result from its contributions`);
+}
+
+function hasExpectedPrograms(proposed: ListedKeys, previous: Pick<TradeMarket, 'circuits'>): boolean {
+  if ('circuit' in proposed) return proposed.circuit.witnessCalculator.sha256 === releasedPrograms.get(QUALITY_CIRCUIT);
+  const calculators = ({ circuits }: typeof previous) =>
+    new Map(Object.entries(circuits).map(([name, entry]) => [name, entry.witnessCalculator]));
+  return isDeepStrictEqual(calculators(proposed), calculators(previous));
 }
 
 function kindOf(keys: ListedKeys): Pick<Hosted, 'isRehearsal' | 'isQuality'> {

@@ -9,36 +9,45 @@ import { say } from '../../base/sentence.ts';
 import type { CeremonyClient } from '../clients/ceremony.ts';
 import type { ArtifactFile } from '../proving/artifact-files.ts';
 import { contribute as contributeToKey, contributeToPowers } from '../proving/ceremony/ceremony.ts';
-import { type CeremonyWatch, type Contributor, type Hosted, progressSchema, turnSchema } from '../rules/network/ceremony.ts';
+import { type CeremonyWatch, type Contributor, type Hosted, partsOf, progressSchema, turnSchema } from '../rules/network/ceremony.ts';
 import { allContributors, fetchKeys, requireSameContributors } from './checks.ts';
 import { ceremonyNotOpen } from './errors.ts';
-import { firstKeysOf, powersContributors } from './first-keys.ts';
+import { circuitNamesOf, firstKeysOf, powersContributors } from './first-keys.ts';
 import { during, type Workspace } from './workspace.ts';
+
+/** A contributor's entry in each part of the ceremony, in the order of {@link partsOf}. */
+export type OwnContribution = readonly [Contributor, ...Contributor[]];
 
 interface ContributionOptions {
   readonly open: Hosted;
   readonly client: CeremonyClient;
   readonly space: Workspace;
   readonly name: string;
-  /** Saves the contribution's name and code. Runs before the upload, so that the contributor recognises its contribution after a crash. */
-  store(own: Contributor): Promise<void>;
+  /** Saves the contribution's name and codes. Runs before the upload, so that the contributor recognises its contribution after a crash. */
+  store(own: OwnContribution): Promise<void>;
 }
 
 /** Returns once the host has accepted the contribution. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
 export async function addContribution(
   { open, client, space, name, store }: ContributionOptions,
   watch: CeremonyWatch,
-): Promise<Contributor> {
+): Promise<OwnContribution> {
   if (open.isClosed) throw ceremonyNotOpen();
   // Compute the initial keys of phase 2 before taking the turn, because that can take minutes, during which nobody else could contribute.
-  if (open.phase === 2) await firstKeysOf(space, open, watch);
+  if (open.phase === 2) for (const part of partsOf(open)) await firstKeysOf(space, part, watch);
   const { token, ceremony } = await client.post('turn', turnSchema);
   try {
     // A dishonest host could announce phase 2 but hand out the files of phase 1. Phase 2 would then lack this secret.
     if (ceremony.phase !== open.phase) throw ceremonyNotOpen();
-    const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal: open.isRehearsal }, name, watch);
-    requireSameContributors(contributors.slice(0, -1), ceremony.contributors);
-    const own = contributors.at(-1) as Contributor;
+    const files: ArtifactFile[] = [];
+    const entries: Contributor[] = [];
+    for (const part of partsOf({ ...ceremony, isRehearsal: open.isRehearsal, isQuality: open.isQuality })) {
+      const added = await addSecret(space, part, name, watch);
+      requireSameContributors(added.contributors.slice(0, -1), part.contributors);
+      files.push(...added.files);
+      entries.push(added.contributors.at(-1) as Contributor);
+    }
+    const own = entries as [Contributor, ...Contributor[]];
     await store(own);
     await client.upload(token, files, watch);
     await client.complete('contribute', { files: files.map(({ sha256, bytes }) => ({ sha256, bytes })) }, watch);
@@ -68,8 +77,9 @@ async function addSecret(
   const first = await firstKeysOf(space, ceremony, watch);
   const files = [];
   for (const [at, keys] of (await fetchKeys(space, first, ceremony, watch)).entries()) {
-    const out = await space.draft(`next-${at}`);
-    const facts = await contributeToKey({ ...keys, name, out }, during(watch, say`Contributing to key ${at + 1} of ${first.keys.length}`));
+    const out = await space.draft(`next-${circuitNamesOf(ceremony)[at]}`);
+    const step = ceremony.isQuality ? say`Contributing to the key for quality tests` : say`Contributing to key ${at + 1} of ${first.keys.length}`;
+    const facts = await contributeToKey({ ...keys, name, out }, during(watch, step));
     files.push({ ...facts, path: out });
   }
   return { files, contributors: allContributors(first, files) };

@@ -9,7 +9,7 @@ import { CeremonyClient } from '../clients/ceremony.ts';
 import type { RequestSigner } from '../http/request-signature.ts';
 import { proxyClients } from '../network-file/proxy-clients.ts';
 import type { ArtifactSource } from '../proving/artifact-store.ts';
-import { type Hosted, keysId } from '../rules/network/ceremony.ts';
+import { type Hosted, isCurrent } from '../rules/network/ceremony.ts';
 import type { Network } from '../rules/network/network-file.ts';
 
 export interface OpenCeremony extends Hosted {
@@ -35,7 +35,7 @@ export async function findCeremony(
   const found = hostsOf(network, signer).map(async ({ host, client }) => {
     try {
       const { ceremony, busyUntilMs, isWorking } = await client.info();
-      return ceremony?.replaces === keysId(network) ? { open: { ...ceremony, host, busyUntilMs }, isWorking, client } : null;
+      return isCurrent(ceremony, network) ? { open: { ...ceremony, host, busyUntilMs }, isWorking, client } : null;
     } catch (error) {
       if (isAppError(error)) return null;
       throw error;

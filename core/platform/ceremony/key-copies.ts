@@ -8,17 +8,20 @@ import { join } from 'node:path';
 import { proxyClients } from '../network-file/proxy-clients.ts';
 import { ArtifactStore } from '../proving/artifact-store.ts';
 import type { CeremonyFile } from '../rules/network/ceremony.ts';
-import type { Network } from '../rules/network/network-file.ts';
+import type { Network, QualityKeys, TradeMarket } from '../rules/network/network-file.ts';
 import { retiredProxies } from '../rules/network/network-proxies.ts';
 import { keySources } from './hosts.ts';
 
-/** Lists the proving keys and phase 1 files of the network's ceremonies, newest first. */
-export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile[] {
-  return markets
-    .toReversed()
-    .flatMap(({ ceremony, circuits }) =>
-      ceremony ? [...Object.values(circuits).map(({ provingKey }) => provingKey), ceremony.powers] : [],
-    );
+/** Lists the files of the network's ceremonies: those of the markets, newest first, and then those of the keys for quality tests. */
+export function servedFiles({ markets, quality = [] }: Pick<Network, 'markets' | 'quality'>): CeremonyFile[] {
+  return [...markets.toReversed(), ...quality.toReversed()].flatMap(ceremonyFilesOf);
+}
+
+/** Lists the proving keys and the phase 1 file. A key for quality tests also brings its witness program, which may be new to the network. */
+export function ceremonyFilesOf(keys: TradeMarket | QualityKeys): CeremonyFile[] {
+  if (keys.ceremony === undefined) return [];
+  if ('circuit' in keys) return [keys.circuit.witnessCalculator, keys.circuit.provingKey, keys.ceremony.powers];
+  return [...Object.values(keys.circuits).map(({ provingKey }) => provingKey), keys.ceremony.powers];
 }
 
 /** Lists the files that members need and `folder` lacks. */

@@ -1,17 +1,24 @@
 /**
  * After a ceremony has created new proving keys, the network needs a new market, the smart contract that checks proofs and holds payments.
- * This module builds that market's entry for the network file, and deploys its contracts.
+ * This module builds that market's entry for the network file, and deploys its contracts. It does the same for a key for quality tests.
  */
 
+import type { z } from 'zod';
 import { assert } from '../../base/assert.ts';
 import { marketCircuits } from '../../proofs/conditions/statements.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import type { ChainProvider } from '../chain/connection/ethers-provider.ts';
-import { deployNextMarket } from '../chain/contracts/contract-deployment.ts';
-import type { Ceremony, Hosted, Outcome } from '../rules/network/ceremony.ts';
-import type { Network, TradeMarket } from '../rules/network/network-file.ts';
+import { deployNextMarket, deployQualityKeys } from '../chain/contracts/contract-deployment.ts';
+import type { Ceremony, CeremonyFile, Hosted, Outcome } from '../rules/network/ceremony.ts';
+import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
+import { type Network, type NetworkContent, type QualityKeys, qualityKeysSchema, type TradeMarket } from '../rules/network/network-file.ts';
 
+type Content = Extract<NetworkContent, { version: 2 }>;
 export type MarketContracts = Pick<TradeMarket, 'address' | 'verifier'>;
+
+/** A ceremony's key for quality tests, before its contracts are deployed. Null if the ceremony has made none. */
+export const qualityOutcomeSchema = qualityKeysSchema.pick({ circuit: true, ceremony: true }).nullable();
+export type QualityOutcome = z.infer<typeof qualityOutcomeSchema>;
 
 /**
  * Returns a copy of the newest market's entry with the ceremony's keys.
@@ -30,6 +37,30 @@ export function marketWithKeys(network: Network, { powers, contributors, keys }:
     ceremony.transcripts[name] = made.transcript;
   }
   return { ...newest, circuits, ceremony };
+}
+
+/** Builds the entry for the key for quality tests from its part of a ceremony. Returns null if nobody has contributed to that part. */
+export function qualityOutcomeOf({ powers, contributors, keys }: Hosted, [made]: Outcome, witnessCalculator: CeremonyFile): QualityOutcome {
+  if (made === undefined) return null;
+  return {
+    circuit: { witnessCalculator, provingKey: keys[0] as CeremonyFile, verifyingKey: parseVerifyingKey(made.verifyingKey) },
+    ceremony: { powers, contributors, transcripts: { [QUALITY_CIRCUIT]: made.transcript } },
+  };
+}
+
+/** Deploys the contracts for a ceremony's key for quality tests, if there is one. @throws AppError `CHAIN_*` */
+export async function deployQualityOutcome(
+  provider: ChainProvider,
+  deployerKey: Uint8Array,
+  { chain }: Network,
+  outcome: QualityOutcome,
+): Promise<QualityKeys | undefined> {
+  return outcome === null ? undefined : deployQualityKeys({ provider, deployerKey, confirmations: chain.confirmations }, outcome);
+}
+
+/** Appends a key for quality tests, if there is one, to the content of a network file. */
+export function withQualityKeys(content: Content, keys: QualityKeys | undefined): Content {
+  return keys === undefined ? content : { ...content, quality: [...(content.quality ?? []), keys] };
 }
 
 /** Deploys a market and its verifier. @throws AppError `CHAIN_*` */

@@ -27,6 +27,8 @@ export const trustView = z.strictObject({
   days: z.number(),
   /** The contributors to the proving keys. The list is empty if the network has development keys. */
   contributors: z.array(contributorView),
+  /** The same for the key for quality tests. Absent if the network checks the tests on delivery. */
+  qualityContributors: z.array(contributorView).optional(),
 });
 export type TrustView = z.infer<typeof trustView>;
 /** Whether the local index of the chain, from which lists are answered, is up to date, and if not, why. */
@@ -103,11 +105,15 @@ export const ceremonyView = z.object({
   host: line(80),
   phase: contributorView.shape.phase,
   isRehearsal: z.boolean(),
+  /** Set if the ceremony makes only the key for quality tests. */
+  isQuality: z.literal(true).optional(),
   /** Whether the ceremony has stopped taking contributions. */
   isClosed: z.boolean(),
   /** The end of the current contributor's turn, or null if nobody is contributing. */
   busyUntilMs: z.int().min(0).max(secondsMax).nullable(),
   contributors: z.array(contributorView),
+  /** Set if phase 2 makes the key for quality tests beside the market's keys. */
+  quality: z.object({ contributors: z.array(contributorView) }).optional(),
 });
 export type CeremonyView = z.infer<typeof ceremonyView>;
 /**
@@ -115,6 +121,8 @@ export type CeremonyView = z.infer<typeof ceremonyView>;
  * `dropped` is true if one of these contributions is missing from the open ceremony or from the network's proving keys.
  */
 const ceremonyStateView = z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() });
+/** `qualityCode` is the code of the contribution to the key for quality tests, if the ceremony makes it beside the market's keys. */
+const contributionView = contributorView.extend({ isRehearsal: z.boolean(), qualityCode: line(80).optional() });
 const keysView = z.union([
   z.strictObject({ kind: z.literal('development') }),
   z.strictObject({ kind: z.literal('ceremony'), contributors: z.array(contributorView) }),
@@ -163,8 +171,6 @@ export const networkOperations = {
   'network.keysProgress': vault.query(nothing, progressView.nullable()),
   'ceremony.get': vault.query(nothing, ceremonyStateView),
   /** Verifies the proving keys, like `network.checkKeys`, and also the files of an open ceremony. */
-  'ceremony.check': noWindow.task(nothing, ceremonyStateView.extend({ keys: keysView }), { renewsMembership: true }),
-  'ceremony.contribute': vault.task(z.strictObject({ name: z.string() }), contributorView.extend({ isRehearsal: z.boolean() }), {
-    renewsMembership: true,
-  }),
+  'ceremony.check': noWindow.task(nothing, ceremonyStateView.extend({ keys: keysView, qualityContributors: trustView.shape.qualityContributors }), { renewsMembership: true }),
+  'ceremony.contribute': vault.task(z.strictObject({ name: z.string() }), contributionView, { renewsMembership: true }),
 } as const;

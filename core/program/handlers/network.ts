@@ -15,6 +15,9 @@ import { freshnessOf, hasChainAnswered, networkStatusHandler } from '../../platf
 import type { Handlers, MemberContext, MemberHost } from '../../platform/member/work/member-context.ts';
 import { verificationOf } from '../../platform/network-file/verification-view.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
+import type { CeremonyWatch } from '../../platform/rules/network/ceremony.ts';
+import { qualityKeysForRequests } from '../../platform/rules/network/quality-keys.ts';
+import { contributorsIn } from '../../platform/network-file/trust-view.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { loadBacklog } from '../../trade/datasets/restore-backlog.ts';
 
@@ -29,6 +32,8 @@ export function warnOfAuthority(warnings: MemberContext['warnings'], host: Membe
 export function networkHandlers(member: MemberContext): Handlers<'network.' | 'ceremony.'> {
   const { openHome, warnings, host, changed, closing } = member;
   let keysProgress: ProgressView | null = null;
+  const checkNewestKeys = (watch: CeremonyWatch) =>
+    openHome.checkKeys(watch, openHome.network.markets.at(-1), qualityKeysForRequests(openHome.network));
   return {
     'network.status': networkStatusHandler(member),
     'network.freshness': async (_, caller) => {
@@ -73,7 +78,7 @@ export function networkHandlers(member: MemberContext): Handlers<'network.' | 'c
       const onProgress = (detail: Sentence, fraction: number) => {
         keysProgress = { step: 'ceremony', fraction, detail };
       };
-      await openHome.checkKeys({ signal: closing, onProgress }).finally(() => {
+      await checkNewestKeys({ signal: closing, onProgress }).finally(() => {
         keysProgress = null;
       });
       return {};
@@ -83,10 +88,10 @@ export function networkHandlers(member: MemberContext): Handlers<'network.' | 'c
     'ceremony.check': async (_, context) => {
       const watch = ceremonyWatch(context, closing);
       await openHome.checkNetwork();
-      const keys = await openHome.checkKeys(watch);
+      const keys = await checkNewestKeys(watch);
       const state = await ceremonyState(openHome);
       if (state.open !== null) await checkOpenCeremony(openHome, state.open, watch);
-      return { ...state, keys };
+      return { ...state, keys, qualityContributors: contributorsIn(openHome.network).qualityContributors };
     },
     'ceremony.contribute': ({ name }, context) =>
       contribute(openHome, name, ceremonyWatch(context, closing)).finally(() => changed('ceremony')),

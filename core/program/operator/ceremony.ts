@@ -8,12 +8,13 @@ import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from '../../platform/ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../../platform/ceremony/hosts.ts';
-import { deployKeys, marketWithKeys } from '../../platform/ceremony/market.ts';
+import { deployKeys, deployQualityOutcome, marketWithKeys, qualityOutcomeSchema, withQualityKeys } from '../../platform/ceremony/market.ts';
 import type { ChainProvider } from '../../platform/chain/connection/ethers-provider.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import { CeremonyClient } from '../../platform/clients/ceremony.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
 import { withProvider } from '../../platform/network-file/home-provider.ts';
+import { qualityKeyRefused, requireAuthoritiesWithTests } from '../../platform/network-file/quality-support.ts';
 import { type HeldNetwork, renewedNetwork } from '../../platform/network-file/renewal.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { sha256OfFile } from '../../platform/proving/artifact-store.ts';
@@ -23,11 +24,11 @@ import {
   type CeremonyWatch,
   digestOf,
   type Hosted,
-  keysId,
+  isCurrent,
   outcomeSchema,
   tokenSchema,
 } from '../../platform/rules/network/ceremony.ts';
-import type { Network, TradeMarket } from '../../platform/rules/network/network-file.ts';
+import type { Network, QualityKeys, TradeMarket } from '../../platform/rules/network/network-file.ts';
 import { openForReading } from '../../platform/system/encrypted-file.ts';
 import { type Content, publishNetworkFile, withMarket } from './changes/publishing.ts';
 
@@ -35,6 +36,8 @@ interface CeremonyPlan {
   /** The path of a finished phase 1 file. Without a file, the members make phase 1 themselves. */
   readonly file?: string | undefined;
   readonly isRehearsal?: boolean;
+  /** Makes only the key for quality tests. Without a file, it uses the phase 1 file of the network's last ceremony. */
+  readonly isQuality?: true | undefined;
 }
 
 /** Controls the ceremony that this company hosts. Every method is safe to interrupt and to repeat. */
@@ -58,20 +61,21 @@ export class CeremonyOperator {
 
   /**
    * Opens a ceremony, after uploading the phase 1 file if there is one.
-   * @throws AppError `CEREMONY_*`, `FILE_NOT_READABLE`, `NETWORK_NOT_UPGRADED`, `SERVICE_*`
+   * @throws AppError `CEREMONY_*`, `FILE_NOT_READABLE`, `NETWORK_NOT_UPGRADED`, `QUALITY_KEY_REFUSED`, `SERVICE_*`
    */
-  async begin({ file: path, isRehearsal = false }: CeremonyPlan, watch: CeremonyWatch = {}): Promise<Hosted> {
+  async begin({ file: path, isRehearsal = false, isQuality }: CeremonyPlan, watch: CeremonyWatch = {}): Promise<Hosted> {
     const { network } = await renewedNetwork(this.#home);
     requireUpgraded({ network });
+    if (isQuality) await requireReadyForQuality(network);
     const powers = path === undefined ? null : await measureCeremonyFile(path);
     if ((await this.#hosted(network)) === null && path !== undefined && powers !== null)
       await this.#host.upload((await this.#host.post('token', tokenSchema)).token, [{ ...powers, path }], watch);
-    await this.#host.complete('begin', { powers, isRehearsal }, watch);
+    await this.#host.complete('begin', { powers, isRehearsal, isQuality }, watch);
     return this.#requireHosted(network);
   }
 
   /**
-   * Finishes the open phase. After phase 2, deploys a new market (the trading contract) for the new keys, and proposes it to the network.
+   * Finishes the open phase. After phase 2, deploys the contracts for the new keys, such as a new market, and proposes them to the network.
    * @throws AppError `AUTHORITIES_WAITING`, `CEREMONY_*`
    */
   async finish(watch: CeremonyWatch = {}): Promise<'phase-2' | 'rehearsed' | 'finished'> {
@@ -99,7 +103,7 @@ export class CeremonyOperator {
   /** Returns the ceremony that this company hosts, or null. @throws AppError `CEREMONY_EXISTS` if another company hosts one instead */
   async #hosted(network: Network): Promise<Hosted | null> {
     const { ceremony } = await this.#host.info();
-    if (ceremony?.replaces === keysId(network)) return ceremony;
+    if (isCurrent(ceremony, network)) return ceremony;
     const other = await findCeremony(network);
     if (other !== null) throw ceremonyExists(say`${other.open.host} hosts a ceremony.`);
     return null;
@@ -113,7 +117,10 @@ export class CeremonyOperator {
 
   async #publish(known: HeldNetwork, hosted: Hosted, { signal }: CeremonyWatch): Promise<void> {
     const intent = `ceremony ${digestOf(hosted.keys)}`;
-    const build = async (content: Content) => withMarket(content, await this.#deployMarket(known.network, hosted));
+    const build = async (content: Content) => {
+      const next = hosted.isQuality ? content : withMarket(content, await this.#deployMarket(known.network, hosted));
+      return hosted.isQuality || hosted.quality ? withQualityKeys(next, await this.#deployQualityKeys(known.network)) : next;
+    };
     await publishNetworkFile({ home: this.#home, operator: this.#store, known, signal, intent, build });
   }
 
@@ -122,6 +129,20 @@ export class CeremonyOperator {
     const deploy = (provider: ChainProvider) => deployKeys(provider, fromHex(this.#treasuryKey), network, market);
     return { ...market, ...(await withProvider(this.#home, network, deploy)) };
   }
+
+  async #deployQualityKeys(network: Network): Promise<QualityKeys | undefined> {
+    const outcome = await this.#host.post('quality-outcome', qualityOutcomeSchema);
+    return withProvider(this.#home, network, (provider) => deployQualityOutcome(provider, fromHex(this.#treasuryKey), network, outcome));
+  }
+}
+
+async function requireReadyForQuality(network: Network): Promise<void> {
+  if (network.markets.at(-1)?.ceremony === undefined)
+    throw qualityKeyRefused(
+      say`The key for quality tests can have its own ceremony only after the network's other keys have had one.`,
+      say`If the network has no key for quality tests, add it with \`vouchsafe network quality-key --add\`. Then begin an ordinary ceremony, which replaces all keys.`,
+    );
+  await requireAuthoritiesWithTests(network);
 }
 
 /** Returns the hash and size of a ceremony's file. @throws AppError `FILE_NOT_READABLE`, `CEREMONY_FILE_INVALID` */

@@ -348,8 +348,8 @@ export function openOperatorProgram({ home, lock, signal, peer, network, log }: 
     },
 
     'ownNetwork.ceremony': async () => (await findCeremony((await networkIn(home)).network))?.open ?? null,
-    'ownNetwork.beginCeremony': ({ path, isRehearsal = false }, context) =>
-      operator.use(({ ceremony }) => ceremony.begin({ file: path, isRehearsal }, ceremonyWatch(context, signal))),
+    'ownNetwork.beginCeremony': ({ path, isRehearsal = false, isQuality }, context) =>
+      operator.use(({ ceremony }) => ceremony.begin({ file: path, isRehearsal, isQuality }, ceremonyWatch(context, signal))),
     'ownNetwork.finishCeremony': (_, context) =>
       operator.use(async ({ ceremony }) => ({ outcome: await ceremony.finish(ceremonyWatch(context, signal)) })),
     'ownNetwork.cancelCeremony': async () => {

@@ -158,6 +158,7 @@ const tradeTrustView = z.strictObject({
   /** The company that judges sales on markets from before the split. Null if there is none. */
   earlierJudge: z.string().nullable(),
   contributors: z.array(contributorView),
+  qualityContributors: z.array(contributorView).optional(),
   /** Whether this profile has an offer or a purchase. */
   hasTraded: z.boolean(),
 });

@@ -31,7 +31,7 @@ export function BeforeTrade() {
     <Disclosure title={t('trust')} isOpen={isShared && !hasTraded}>
       <Stack gap={2}>
         <Judges trust={trust} />
-        <CheckedKeys contributors={trust.contributors} />
+        <CheckedKeys {...trust} />
       </Stack>
     </Disclosure>
   );

@@ -10,7 +10,7 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Card, ErrorPanel, formatTime, LinkButton, Notice, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
 import { TaskRow } from '../tasks/index.tsx';
-import { CheckedKeys, Contributors } from './contributors.tsx';
+import { CheckedKeys, Contributors, titleOf } from './contributors.tsx';
 
 /** Polls the ceremony's state, because no event announces a ceremony. Only enrolled members poll, because only they may contribute. */
 function useCeremony(everyMs: number) {
@@ -52,13 +52,13 @@ export function MemberKeys({ trust }: { readonly trust: TrustView }) {
             {t('dropped.text')}
           </Notice>
         )}
-        <CheckedKeys contributors={trust.contributors} mine={mine} />
+        <CheckedKeys {...trust} mine={mine} />
         {error !== null && <Text tone="quiet">{t('unknown')}</Text>}
         {open !== null && (
-          <Card title={t(open.isRehearsal ? 'rehearsal' : 'hosted', { host: open.host })}>
+          <Card title={t(titleOf(open), { host: open.host })}>
             <Stack gap={3}>
               {isWanted ? <Contribute ceremony={open} /> : <Text>{t(hasContributed ? 'contributed' : 'closed')}</Text>}
-              <Contributors contributors={open.contributors} mine={mine} />
+              <Contributors contributors={open.contributors} qualityContributors={open.quality?.contributors} mine={mine} />
             </Stack>
           </Card>
         )}

@@ -4,7 +4,7 @@
  */
 
 import { useQuery } from '@tanstack/react-query';
-import type { ContributorView } from '../../../core/platform/operations/network.ts';
+import type { CeremonyView, ContributorView } from '../../../core/platform/operations/network.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Badge, ErrorPanel, ProgressBar, Row, Text } from '../../ui/index.ts';
@@ -12,30 +12,48 @@ import styles from '../network/network.module.css';
 
 interface ContributorsProps {
   readonly contributors: readonly ContributorView[];
+  /** The contributors to the key for quality tests, which has its own codes. */
+  readonly qualityContributors?: readonly ContributorView[] | undefined;
   /** The short fingerprints of the profile's own contributions. */
   readonly mine?: readonly string[];
 }
 
-export function Contributors({ contributors, mine = [] }: ContributorsProps) {
+const hasPhaseOne = ({ contributors, qualityContributors = [] }: ContributorsProps) =>
+  [...contributors, ...qualityContributors].some(({ phase }) => phase === 1);
+
+/** Returns the key of the text that heads an open ceremony. */
+export function titleOf({ isRehearsal, isQuality }: CeremonyView) {
+  if (isRehearsal) return 'rehearsal';
+  return isQuality ? 'quality.hosted' : 'hosted';
+}
+
+export function Contributors(props: ContributorsProps) {
   const t = useTexts('ceremony');
+  const { contributors, qualityContributors, mine = [] } = props;
   if (contributors.length === 0) return <Text tone="quiet">{t('nobody')}</Text>;
-  const hasPhases = contributors.some(({ phase }) => phase === 1);
+  const hasPhases = hasPhaseOne(props);
+  const list = (listed: readonly ContributorView[]) => (
+    <ul className={styles.checks}>
+      {listed.map(({ name, code, phase }) => (
+        <li key={code}>
+          <Row wrap>
+            <bdi>{name}</bdi>
+            <Text as="span" size="small" tone="quiet" mono>
+              {code}
+            </Text>
+            {hasPhases && <Badge>{t('phase', { phase })}</Badge>}
+            {mine.includes(code) && <Badge tone="success">{t('mine')}</Badge>}
+          </Row>
+        </li>
+      ))}
+    </ul>
+  );
+  const hasQuality = qualityContributors?.some(({ phase }) => phase === 2);
   return (
     <div>
-      <ul className={styles.checks}>
-        {contributors.map(({ name, code, phase }) => (
-          <li key={code}>
-            <Row wrap>
-              <bdi>{name}</bdi>
-              <Text as="span" size="small" tone="quiet" mono>
-                {code}
-              </Text>
-              {hasPhases && <Badge>{t('phase', { phase })}</Badge>}
-              {mine.includes(code) && <Badge tone="success">{t('mine')}</Badge>}
-            </Row>
-          </li>
-        ))}
-      </ul>
+      {list(contributors)}
+      {qualityContributors && <Text>{t(hasQuality ? 'quality.contributors' : 'quality.nobody')}</Text>}
+      {qualityContributors && hasQuality && list(qualityContributors)}
       {hasPhases && <Text>{t('notPublic')}</Text>}
       <Text size="small" tone="quiet">
         {t('names')}
@@ -50,7 +68,7 @@ export function Keys(props: ContributorsProps) {
   if (props.contributors.length === 0) return <Text>{t('development')}</Text>;
   return (
     <div>
-      <Text>{t(props.contributors.some(({ phase }) => phase === 1) ? 'made.phases' : 'made')}</Text>
+      <Text>{t(hasPhaseOne(props) ? 'made.phases' : 'made')}</Text>
       <Contributors {...props} />
     </div>
   );
@@ -60,7 +78,7 @@ export function Keys(props: ContributorsProps) {
 export function CheckedKeys(props: ContributorsProps) {
   // When the proving keys change, so does the list of contributors. The cache key includes that list, so the new keys are checked too.
   const check = useQuery({
-    queryKey: ['network.checkKeys', props.contributors],
+    queryKey: ['network.checkKeys', props.contributors, props.qualityContributors],
     queryFn: () => call('network.checkKeys', {}),
     enabled: props.contributors.length > 0,
   });

@@ -24,7 +24,7 @@ import {
   Text,
 } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
-import { Contributors, Keys } from './contributors.tsx';
+import { Contributors, Keys, titleOf } from './contributors.tsx';
 import { NodeCeremony } from './node-ceremony.tsx';
 
 type Kind = 'nodes' | 'members';
@@ -38,20 +38,29 @@ export function HostCeremony({ network }: { readonly network: OwnNetworkView }) 
   const planned = useCall('ownNetwork.plannedCeremony', { networkId }, { enabled: network.isNode, everyMs: 5_000 }).data;
   const beginning = useTask('ownNetwork.beginCeremony');
   const proposing = useTask('ownNetwork.proposeCeremony');
-  const [isAsking, setAsking] = useState(false);
+  const [asked, setAsked] = useState<'all' | 'quality' | null>(null);
   const begin = (kind: Kind, file: FileView | null) => {
     const request = { networkId, ...(file && { file: file.token }) };
     return kind === 'nodes' ? proposing.start({ ...request, again: true }) : beginning.start(request);
   };
-  const button = ceremony.data === null && !planned && (
-    <Button busy={beginning.running || proposing.running} onPress={() => setAsking(true)}>
+  const mayBegin = ceremony.data === null && !planned;
+  const lacksQualityKey = trust !== undefined && trust.contributors.length > 0 && trust.qualityContributors === undefined;
+  const button = mayBegin && (
+    <Button busy={beginning.running || proposing.running} onPress={() => setAsked('all')}>
       {t('begin')}
     </Button>
   );
   return (
     <Section title={t('title')} actions={button}>
       <Stack gap={3}>
-        {trust !== undefined && <Keys contributors={trust.contributors} />}
+        {trust !== undefined && <Keys {...trust} />}
+        {mayBegin && lacksQualityKey && (
+          <Row>
+            <Button busy={beginning.running || proposing.running} onPress={() => setAsked('quality')}>
+              {t('quality.begin')}
+            </Button>
+          </Row>
+        )}
         <TaskProgress task={beginning} />
         <TaskProgress task={proposing} />
         {planned && <NodeCeremony networkId={networkId} progress={planned} />}
@@ -59,7 +68,16 @@ export function HostCeremony({ network }: { readonly network: OwnNetworkView }) 
           <Query result={ceremony}>{(open) => open !== null && <OpenCeremony networkId={networkId} ceremony={open} />}</Query>
         )}
       </Stack>
-      {isAsking && <BeginDialog hasNodes={hasNodes} onClose={() => setAsking(false)} onBegin={begin} />}
+      {asked === 'all' && <BeginDialog hasNodes={hasNodes} onClose={() => setAsked(null)} onBegin={begin} />}
+      <ConfirmDialog
+        isOpen={asked === 'quality'}
+        onClose={() => setAsked(null)}
+        title={t('quality.begin')}
+        confirmLabel={t('begin.confirm')}
+        onConfirm={() => beginning.start({ networkId, isQuality: true })}
+      >
+        {t('quality.begin.text')}
+      </ConfirmDialog>
     </Section>
   );
 }
@@ -124,10 +142,10 @@ function OpenCeremony({ networkId, ceremony }: { readonly networkId: string; rea
   const close = () => setAsked(null);
   const finish = t(`finish.${phase}`);
   return (
-    <Card title={t(isRehearsal ? 'rehearsal' : 'hosted', { host })}>
+    <Card title={t(titleOf(ceremony), { host })}>
       <Stack gap={3}>
         <Text>{t(isClosed ? 'closed' : 'hosted.text')}</Text>
-        <Contributors contributors={contributors} />
+        <Contributors contributors={contributors} qualityContributors={ceremony.quality?.contributors} />
         {isHost && (
           <Row wrap>
             <Button

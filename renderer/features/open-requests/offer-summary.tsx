@@ -83,7 +83,7 @@ export function OfferDetails({ contents, source }: Offered) {
     <Stack gap={3}>
       <Contents contents={contents} source={source} more={more} />
       {trust && <Judges trust={trust} />}
-      {trust && <CheckedKeys contributors={trust.contributors} />}
+      {trust && <CheckedKeys {...trust} />}
     </Stack>
   );
 }

@@ -18,7 +18,7 @@ import { CeremonyClient } from '../../../platform/clients/ceremony.ts';
 import { keySigner } from '../../../platform/http/request-signature.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
-import { keysId, type Progress, TURN_MS } from '../../../platform/rules/network/ceremony.ts';
+import { isCurrent, type Progress, TURN_MS } from '../../../platform/rules/network/ceremony.ts';
 import type { AuthorityCard } from '../../../platform/rules/network/network-file.ts';
 import type { Task } from '../../../platform/scheduler/task.ts';
 import { contributorNameOf, listsCode, OWN_CODES_MAX, type OwnCode, ownCodeSchema, trustsPhase1 } from '../../rules/nodes/ceremony.ts';
@@ -26,7 +26,7 @@ import { withAccount } from '../../rules/nodes/plan-effects.ts';
 import type { AuthorityContext } from '../context.ts';
 
 /**
- * How many codes we keep for each host and phase.
+ * How many contributions we keep for each host and phase.
  * With a separate limit for each host, one host cannot evict the codes of another's ceremony.
  */
 const CODES_EACH = 4;
@@ -106,22 +106,24 @@ export class NodeContributor {
     const { network } = followed;
     const client = new CeremonyClient(authorityConnection(host, network), keySigner(keys.requestKey), 'node/');
     const { ceremony: open, isWorking } = await client.info(signal);
-    if (isWorking || open?.replaces !== keysId(network) || open.isClosed || open.isRehearsal) return;
+    if (isWorking || !isCurrent(open, network) || open.isClosed || open.isRehearsal) return;
     const codes = this.codesFor(plan);
     if (listsCode(open, open.phase, codes)) return;
     if (open.phase === 2 && !trustsPhase1(open, codes)) throw foreignPowers();
     const name = contributorNameOf(withAccount(network.authorities?.members, keys.account.address)?.name ?? '');
-    const store = ({ phase, code }: OwnCode) => this.#store({ phase, code, host: host.account, plan });
+    const store = (own: readonly OwnCode[]) => this.#store(own.map(({ phase, code }) => ({ phase, code, host: host.account, plan })));
     const onProgress = (step: Sentence, fraction: number) => {
       this.progress = { step, fraction: Math.min(fraction, 1) };
     };
-    const { phase, code } = await addContribution({ open, client, space: this.#space, name, store }, { signal, onProgress });
-    log({ event: 'ceremony-contributed', data: { phase, code } });
+    const own = await addContribution({ open, client, space: this.#space, name, store }, { signal, onProgress });
+    for (const { phase, code } of own) log({ event: 'ceremony-contributed', data: { phase, code } });
   }
 
-  async #store(added: Contribution): Promise<void> {
-    const all = [...this.#contributions, added];
-    const outdated = all.filter(({ host, phase }) => host === added.host && phase === added.phase).slice(0, -CODES_EACH);
+  /** Stores the codes of one contribution, which has a code for each part of the ceremony. */
+  async #store(added: readonly Contribution[]): Promise<void> {
+    const all = [...this.#contributions, ...added];
+    const similar = all.filter(({ host, phase }) => host === added[0]?.host && phase === added[0].phase);
+    const outdated = similar.slice(0, -CODES_EACH * added.length);
     const contributions = all.filter((own) => !outdated.includes(own)).slice(-OWN_CODES_MAX);
     await this.#context.documents.save(document, { version: 1, contributions });
     this.#contributions = contributions;

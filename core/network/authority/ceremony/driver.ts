@@ -4,10 +4,10 @@
  * market contract with the new keys. Each run derives the next step from the stored state, so a restart loses only the running computation.
  */
 
-import { deployKeys, marketWithKeys } from '../../../platform/ceremony/market.ts';
+import { deployKeys, deployQualityOutcome, marketWithKeys, withQualityKeys } from '../../../platform/ceremony/market.ts';
 import { nameEffect } from '../../../platform/chain/contracts/call-effects.ts';
 import type { Hosted, Progress } from '../../../platform/rules/network/ceremony.ts';
-import { networkFileHash, signNetworkFile } from '../../../platform/rules/network/network-file.ts';
+import { networkFileHash, signNetworkFile, type TradeMarket } from '../../../platform/rules/network/network-file.ts';
 import type { Task } from '../../../platform/scheduler/task.ts';
 import { sleep, unlessAborted } from '../../../platform/system/polling.ts';
 import { awaitedNodes } from '../../rules/nodes/ceremony.ts';
@@ -80,16 +80,15 @@ export class CeremonyDriver {
     }
   }
 
-  /** Deploys a market contract with the new keys, and collects the companies' signatures for a network file that lists it. */
+  /** Deploys the contracts for the new keys, and collects the companies' signatures for a network file that lists them. */
   async #publish(stored: StoredPlan, hosted: Hosted, signal: AbortSignal): Promise<void> {
-    const { followed, provider, keys } = this.#context;
+    const { followed, keys } = this.#context;
     const { host, signatures } = this.#parts;
     const market = marketWithKeys(followed.network, hosted, host.outcome());
-    if (host.deployed === undefined)
-      await host.keepDeployed(await unlessAborted(deployKeys(provider, keys.account.privateKey, followed.network, market), signal));
+    const { quality, ...addresses } = host.deployed ?? (await this.#deploy(market, signal));
     const present = sharedContentOf(followed.text);
-    const contracts = { ...present.contracts, markets: [...present.contracts.markets, { ...market, ...host.deployed }] };
-    const text = signNetworkFile({ ...present, serial: present.serial + 1, contracts }, keys.requestKey.privateKey);
+    const contracts = { ...present.contracts, markets: [...present.contracts.markets, { ...market, ...addresses }] };
+    const text = signNetworkFile(withQualityKeys({ ...present, serial: present.serial + 1, contracts }, quality), keys.requestKey.privateKey);
     const effect = nameEffect(present.authorities.contract, networkFileHash(followed.text), networkFileHash(text));
     const call = await callWithShortDeadline(this.#context, effect);
     const support = stepSupport(stored.id, text);
@@ -98,5 +97,16 @@ export class CeremonyDriver {
     const { isMade, missing } = await signatures.collect(call, support);
     this.unsigned = missing;
     if (isMade) await unlessAborted(signatures.complete(call), signal);
+  }
+
+  async #deploy(market: TradeMarket, signal: AbortSignal) {
+    const { followed, provider, keys } = this.#context;
+    const { host } = this.#parts;
+    const deployerKey = keys.account.privateKey;
+    const addresses = await unlessAborted(deployKeys(provider, deployerKey, followed.network, market), signal);
+    const quality = await unlessAborted(deployQualityOutcome(provider, deployerKey, followed.network, host.qualityOutcome()), signal);
+    const deployed = { ...addresses, quality };
+    await host.keepDeployed(deployed);
+    return deployed;
   }
 }

@@ -5,7 +5,7 @@
  * Invariant: the stored state refers only to files that have been checked and are on disk. A crash loses only the running step.
  */
 import { existsSync } from 'node:fs';
-import { appendFile, stat, truncate } from 'node:fs/promises';
+import { appendFile, copyFile, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
@@ -18,11 +18,14 @@ import { checkFiles } from '../../../platform/ceremony/checks.ts';
 import { ceremonyExists, ceremonyNotOpen, contributionRefused } from '../../../platform/ceremony/errors.ts';
 import { circuitsOf, makeFirstKeys } from '../../../platform/ceremony/first-keys.ts';
 import { servedFiles } from '../../../platform/ceremony/key-copies.ts';
-import type { MarketContracts } from '../../../platform/ceremony/market.ts';
+import { type QualityOutcome, qualityOutcomeOf } from '../../../platform/ceremony/market.ts';
 import { Turn } from '../../../platform/ceremony/turn.ts';
 import { during, Workspace } from '../../../platform/ceremony/workspace.ts';
 import { sha256OfFile } from '../../../platform/proving/artifact-store.ts';
 import { beginPowers, preparePowers } from '../../../platform/proving/ceremony/ceremony.ts';
+import { circuitArtifacts } from '../../../platform/proving/circuit-artifacts.ts';
+import { qualityKeysSchema } from '../../../platform/rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../../../platform/rules/network/quality-keys.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import {
@@ -35,7 +38,10 @@ import {
   type Hosted,
   type HostResponse,
   hostedSchema,
-  keysId,
+  isCurrent,
+  partsOf,
+  qualityPartSchema,
+  replacedKeysId,
   type Outcome,
   outcomeSchema,
   type Progress,
@@ -49,6 +55,9 @@ const stateSchema = hostedSchema.extend({
   beginning: z.string(),
   first: z.array(ceremonyFile),
   outcome: outcomeSchema,
+  quality: qualityPartSchema.extend({ outcome: outcomeSchema }).optional(),
+  /** The witness program of the circuit `quality`, if the ceremony makes its key. */
+  program: ceremonyFile.optional(),
   /** The hashes of the contributions that the host accepted in the current phase, keyed by member. */
   accepted: z.record(z.string(), z.string()),
   /**
@@ -56,10 +65,12 @@ const stateSchema = hostedSchema.extend({
    * `deployed` has the contracts that this authority has deployed for the new keys.
    */
   plan: hexOfLength(32).optional(),
-  deployed: z.object({ address: hexOfLength(20), verifier: hexOfLength(20) }).optional(),
+  deployed: z.object({ address: hexOfLength(20), verifier: hexOfLength(20), quality: qualityKeysSchema.optional() }).optional(),
 });
 const stateDocument = singleDocument('ceremony-hosted', z.object({ version: z.literal(1), state: stateSchema.nullable() }));
 type State = z.infer<typeof stateSchema>;
+type Deployed = NonNullable<State['deployed']>;
+type Origin = Pick<Hosted, 'isRehearsal' | 'isQuality' | 'powers'>;
 
 /**
  * The most recently proposed network files whose proving keys passed this authority's check.
@@ -102,7 +113,7 @@ export class CeremonyHost {
 
   /** The stored ceremony, or null if the network's proving keys have changed since the ceremony began. */
   get #state(): State | null {
-    return this.#stored?.replaces === keysId(this.#context.followed.network) ? this.#stored : null;
+    return isCurrent(this.#stored, this.#context.followed.network) ? this.#stored : null;
   }
 
   info(): HostResponse {
@@ -113,33 +124,42 @@ export class CeremonyHost {
     return this.#requireState().outcome;
   }
 
+  qualityOutcome(): QualityOutcome {
+    const state = this.#requireState();
+    const part = { ...state, ...state.quality };
+    return state.program === undefined ? null : qualityOutcomeOf(part, part.outcome, state.program);
+  }
+
   get plan(): Hex | null {
     return this.#state?.plan ?? null;
   }
 
-  get deployed(): MarketContracts | undefined {
+  get deployed(): Deployed | undefined {
     return this.#requireState().deployed;
   }
 
-  keepDeployed(deployed: MarketContracts): Promise<void> {
+  keepDeployed(deployed: Deployed): Promise<void> {
     return this.#save({ ...this.#requireState(), deployed });
   }
 
   /**
    * Begins a ceremony in the background, and returns the progress, or null when that is done. If a finished phase 1 file is given,
    * `checkPowers` may throw to refuse its contributors. With `plan`, that file was already uploaded with the proposal.
+   * A ceremony with `isQuality` and without a file uses the phase 1 file of the newest market.
    */
   begin(beginning: Beginning & { readonly plan?: Hex }, checkPowers?: (powers: Pick<Hosted, 'contributors'>) => void): Progress {
     const id = digestOf(beginning);
     if (this.#state?.beginning === id) return this.step.progressOf(id);
     if (this.#state !== null) throw ceremonyExists(say`This authority service hosts a different ceremony.`);
     return this.step.poll(id, async (watch) => {
-      const { isRehearsal, powers, plan } = beginning;
-      const replaces = keysId(this.#context.followed.network);
-      const common = { beginning: id, plan, replaces, isRehearsal, isClosed: false, outcome: [], accepted: {} };
-      if (powers !== null) {
-        if (plan === undefined) await this.takeUploads('operator', [powers]);
-        const second = await this.#secondPhase({ isRehearsal, powers }, watch);
+      const { network } = this.#context.followed;
+      const { isRehearsal, isQuality, plan } = beginning;
+      const replaces = replacedKeysId(beginning, network);
+      const common = { beginning: id, plan, replaces, isRehearsal, isQuality, isClosed: false, outcome: [], accepted: {} };
+      if (beginning.powers !== null && plan === undefined) await this.takeUploads('operator', [beginning.powers]);
+      const powers = beginning.powers ?? (isQuality && network.markets.at(-1)?.ceremony?.powers);
+      if (powers) {
+        const second = await this.#secondPhase({ isRehearsal, isQuality, powers }, watch);
         checkPowers?.(second);
         return this.#save({ ...common, ...second });
       }
@@ -176,7 +196,10 @@ export class CeremonyHost {
     });
   }
 
-  /** Accepts a member's uploaded files if they consist of the ceremony's latest files plus exactly one valid contribution. */
+  /**
+   * Accepts a member's uploaded files if they consist of the ceremony's latest files plus exactly one valid contribution.
+   * A contributor with 0.5.0 uploads no key for quality tests, so that key then stays as it is.
+   */
   accept(member: Hex, files: CeremonyFile[]): Progress {
     const state = this.#requireState();
     const id = digestOf([member, files]);
@@ -184,21 +207,26 @@ export class CeremonyHost {
     if (!this.step.has(id)) this.turn.requireHolder(member);
     return this.step.poll(id, async (watch) => {
       try {
-        const stale = contributionRefused(
-          say`The uploaded files must contain exactly one more contribution than the latest files of the ceremony.`,
-          say`Contribute again.`,
-        );
-        if (!growByOneContribution(state.phase === 1 ? [state.powers] : state.keys, files)) throw stale;
+        const latest = state.phase === 1 ? [state.powers] : state.keys;
+        const qualityPart = files.length > latest.length ? partsOf(state)[1] : undefined;
+        if (!growByOneContribution([...latest, ...(qualityPart?.keys ?? [])], files)) throw staleUpload();
         await this.takeUploads(member, files);
-        const next = state.phase === 1 ? { ...state, powers: files[0] as CeremonyFile } : { ...state, keys: files };
-        const { contributors, outcome } = await checkFiles(this.space, next, watch);
-        if (contributors.at(-1)?.phase !== state.phase || !isDeepStrictEqual(contributors.slice(0, -1), state.contributors)) throw stale;
-        await this.#save({ ...next, contributors, outcome, accepted: { ...state.accepted, [member]: id } });
+        const next = await this.#extend(state, files.slice(0, latest.length), watch);
+        const quality = qualityPart ? await this.#extend(qualityPart, files.slice(latest.length), watch) : state.quality;
+        await this.#save({ ...state, ...next, quality, accepted: { ...state.accepted, [member]: id } });
       } catch (error) {
         await this.clear();
         throw error;
       }
     });
+  }
+
+  /** Checks that `files` add one contribution to a part of the ceremony, and returns the fields of that part that can change. */
+  async #extend(part: Hosted, files: CeremonyFile[], watch: CeremonyWatch) {
+    const { powers, keys } = part.phase === 1 ? { ...part, powers: files[0] as CeremonyFile } : { ...part, keys: files };
+    const { contributors, outcome } = await checkFiles(this.space, { ...part, powers, keys }, watch);
+    if (contributors.at(-1)?.phase !== part.phase || !isDeepStrictEqual(contributors.slice(0, -1), part.contributors)) throw staleUpload();
+    return { powers, keys, contributors, outcome };
   }
 
   /** Whether the step that ends the open phase has begun. */
@@ -255,9 +283,22 @@ export class CeremonyHost {
     ]);
   }
 
-  async #secondPhase(origin: Pick<Hosted, 'isRehearsal' | 'powers'>, watch: CeremonyWatch) {
+  /** Computes the first keys. If the network has a key for quality tests, that key is replaced together with the market's. */
+  async #secondPhase(origin: Origin, watch: CeremonyWatch) {
     const { keys, contributors } = await makeFirstKeys(this.space, origin, watch);
-    return { phase: 2 as const, powers: origin.powers, first: keys, keys, contributors };
+    const phase = { phase: 2 as const, powers: origin.powers, first: keys, keys, contributors };
+    if (origin.isQuality) return { ...phase, program: await this.#keepProgram() };
+    if (origin.isRehearsal || this.#context.followed.network.quality === undefined) return phase;
+    const quality = await makeFirstKeys(this.space, { ...origin, isQuality: true }, watch);
+    return { ...phase, first: [...keys, ...quality.keys], quality: { ...quality, outcome: [] }, program: await this.#keepProgram() };
+  }
+
+  /** Copies the witness program of the circuit `quality` into the workspace, from which the others download it. */
+  async #keepProgram(): Promise<CeremonyFile> {
+    const { witnessCalculator } = await circuitArtifacts(QUALITY_CIRCUIT);
+    const draft = await this.space.draft('program');
+    await writing(draft, () => copyFile(witnessCalculator.path, draft));
+    return this.space.keep(draft, witnessCalculator);
   }
 
   /** Ends the turn of `holder`, and stores its uploads under their hashes. */
@@ -291,7 +332,15 @@ export class CeremonyHost {
 }
 
 function filesOf(state: State | null): CeremonyFile[] {
-  return state === null ? [] : [state.powers, ...state.first, ...state.keys];
+  if (state === null) return [];
+  return [state.powers, ...state.first, ...partsOf(state).flatMap(({ keys }) => keys), ...(state.program ? [state.program] : [])];
+}
+
+function staleUpload(): AppError {
+  return contributionRefused(
+    say`The uploaded files must contain exactly one more contribution than the latest files of the ceremony.`,
+    say`Contribute again.`,
+  );
 }
 
 /**

@@ -1,21 +1,23 @@
 /**
  * A ceremony makes new proving keys, which take effect when the authorities (one service for each company) sign a new network file.
  * If the operator has approved the ceremony, this policy lets its authority sign without asking again, but only a file that adds one market
- * contract with the new keys and changes nothing else.
+ * contract with the new keys, perhaps with a new key for quality tests, and changes nothing else.
  * The policy also checks the proving keys before every other signature of a network file.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { say } from '../../../base/sentence.ts';
+import type { ListedKeys } from '../../../platform/ceremony/checks.ts';
+import { withQualityKeys } from '../../../platform/ceremony/market.ts';
 import { argumentsOf, isSameEffect, nameEffect } from '../../../platform/chain/contracts/call-effects.ts';
 import type { AuthoritiesCall } from '../../../platform/rules/authorities/calls.ts';
-import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../platform/rules/network/network-file.ts';
+import { networkFileHash, type QualityKeys, readNetworkFile, type TradeMarket } from '../../../platform/rules/network/network-file.ts';
 import { fulfilsPlan } from '../../rules/nodes/ceremony.ts';
 import { readStepSupport } from '../../rules/nodes/plan.ts';
 import { sharedContentOf } from '../../rules/nodes/plan-effects.ts';
 import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityContext } from '../context.ts';
 import { changesOnly } from '../file-change.ts';
-import { hasGenuineMarket, type KeysCheck, provingKeysOf } from '../network-file-policy.ts';
+import { hasGenuineMarket, type KeysCheck } from '../network-file-policy.ts';
+import { addedQualityKeys, hasGenuineQualityKeys } from '../quality-key-rule.ts';
 import { readStep } from '../plans/state.ts';
 import { type CallPolicy, callRefused } from '../signatures.ts';
 import type { CeremonyParts } from './driver.ts';
@@ -43,23 +45,28 @@ export function ceremonyPolicy(context: AuthorityContext, { store, reports }: Ce
         return notNextStepRefusal;
       const next = readNetworkFile(proposedStep.file).network;
       const market = next.markets.at(-1);
-      if (market?.ceremony === undefined || !addsOnlyKeys(file, proposedStep.file, market)) return notNextStepRefusal;
+      // The approval covers a key for quality tests only if it replaces one.
+      const quality = start.quality && addedQualityKeys(start, next);
+      if (market === undefined || !addsOnlyKeys(file, proposedStep.file, market, quality)) return notNextStepRefusal;
       const nodes = reports.nodes(stored.id);
       if (nodes.some(({ report }) => report === undefined)) return { kind: 'wait' };
-      if (!fulfilsPlan(market.ceremony, plan.ceremony?.powers ?? null, nodes))
+      const isPlanned = ({ ceremony }: ListedKeys) => ceremony !== undefined && fulfilsPlan(ceremony, plan.ceremony?.powers ?? null, nodes);
+      if (!isPlanned(market) || (quality !== undefined && !isPlanned(quality)))
         return { kind: 'refuse', reason: say`its proving keys lack the contribution of a node, or start from another file` };
       const keys = await checkKeys(followed.network, next);
       if (keys.kind !== 'ask') return keys;
-      return (await hasGenuineMarket(provider, next)) ? { kind: 'sign' } : notNextStepRefusal;
+      const isGenuine = (await hasGenuineMarket(provider, next)) && (quality === undefined || (await hasGenuineQualityKeys(provider, next)));
+      return isGenuine ? { kind: 'sign' } : notNextStepRefusal;
     },
     beforeSigning: (call, support) => requireCheckedKeys(context, checkKeys, call, support),
   };
 }
 
-function addsOnlyKeys(file: string, text: string, { address, verifier, circuits, ceremony }: TradeMarket): boolean {
-  const { contracts } = sharedContentOf(file);
+function addsOnlyKeys(file: string, text: string, proposed: TradeMarket, addedQuality: QualityKeys | undefined): boolean {
+  const { address, verifier, circuits, ceremony } = proposed;
+  const { contracts, quality } = withQualityKeys(sharedContentOf(file), addedQuality);
   const market = { ...(readNetworkFile(file).network.markets.at(-1) as TradeMarket), address, verifier, circuits, ceremony };
-  return changesOnly(file, text, { contracts: { ...contracts, markets: [...contracts.markets, market] } });
+  return changesOnly(file, text, { contracts: { ...contracts, markets: [...contracts.markets, market] }, quality });
 }
 
 /**
@@ -77,12 +84,7 @@ export async function requireCheckedKeys(
   const text = readStepSupport(support)?.file ?? support;
   if (text === '' || networkFileHash(text) !== hash)
     throw callRefused(say`the proposed network file is missing or is not based on the current network file`);
-  const next = readNetworkFile(text).network;
-  for (const [position, market] of next.markets.entries()) {
-    const present = known.markets[position] ?? known.markets.at(-1);
-    if (present !== undefined && isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) continue;
-    const ruling = await checkKeys(known, { ...next, markets: [market] });
-    if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
-    if (ruling.kind === 'wait') throw callRefused(say`its proving keys are still being checked`);
-  }
+  const ruling = await checkKeys(known, readNetworkFile(text).network);
+  if (ruling.kind === 'refuse') throw callRefused(ruling.reason);
+  if (ruling.kind === 'wait') throw callRefused(say`its proving keys are still being checked`);
 }

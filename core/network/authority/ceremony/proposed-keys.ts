@@ -3,15 +3,16 @@
  * Before this authority's operator is asked to approve such a file, this module runs the full cryptographic check of the keys (checks.ts).
  * It also writes the text that shows the operator who has contributed.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
-import { type Sentence, say } from '../../../base/sentence.ts';
-import { checkNewKeys } from '../../../platform/ceremony/checks.ts';
-import { servedFiles } from '../../../platform/ceremony/key-copies.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import { checkNewKeys, type ListedKeys } from '../../../platform/ceremony/checks.ts';
+import { ceremonyFilesOf } from '../../../platform/ceremony/key-copies.ts';
 import { type Ceremony, digestOf, usesPublicFile } from '../../../platform/rules/network/ceremony.ts';
-import type { TradeMarket } from '../../../platform/rules/network/network-file.ts';
+import type { Network } from '../../../platform/rules/network/network-file.ts';
 import { listsNode, type OwnCode } from '../../rules/nodes/ceremony.ts';
-import type { KeysCheck } from '../network-file-policy.ts';
+import { type KeysCheck, provingKeysOf } from '../network-file-policy.ts';
 import type { CeremonyHost } from './host.ts';
 
 const invalidCodes: readonly ErrorCode[] = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
@@ -34,17 +35,21 @@ const lacksOwnCode = {
 export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[]): KeysCheck {
   let refused: string | undefined;
   return async (known, next) => {
-    const market = next.markets.at(-1) as TradeMarket;
-    if (market.ceremony === undefined) return { kind: 'refuse', reason: say`its proving keys do not come from a ceremony` };
-    if (known.nodes !== undefined && !listsNode(market.ceremony, ownCodes())) return lacksOwnCode;
-    const id = digestOf([known.circuits, market.circuits, market.ceremony]);
-    if (host.hasChecked(id)) return { kind: 'ask', words: describeCeremonyKeys(market.ceremony) };
+    const added = addedKeys(known, next);
+    const descriptions = [];
+    for (const keys of added) {
+      if (keys.ceremony === undefined) return { kind: 'refuse', reason: say`its proving keys do not come from a ceremony` };
+      if (known.nodes !== undefined && !listsNode(keys.ceremony, ownCodes())) return lacksOwnCode;
+      descriptions.push(describeCeremonyKeys(keys, keys.ceremony));
+    }
+    const id = digestOf([known.circuits, added]);
+    if (added.length === 0 || host.hasChecked(id)) return { kind: 'ask', words: listed(descriptions, ' ') };
     if (id === refused) return { kind: 'refuse', reason: say`its proving keys failed their check` };
     if (host.step.has(id) || !host.step.isRunning)
       host.step.poll(id, async (watch) => {
         try {
-          await checkNewKeys(host.space, known, market, watch);
-          await host.keepChecked(id, servedFiles({ markets: [market] }));
+          for (const keys of added) await checkNewKeys(host.space, known, keys, watch);
+          await host.keepChecked(id, added.flatMap(ceremonyFilesOf));
         } catch (error) {
           if (!isAppError(error) || !invalidCodes.includes(error.code)) throw error;
           refused = id;
@@ -56,9 +61,24 @@ export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[])
   };
 }
 
-function describeCeremonyKeys(ceremony: Ceremony): Sentence {
+/**
+ * Returns the entries of `next` whose proving keys need the check.
+ * A development key for quality tests needs none, as long as the market has development keys too.
+ */
+function addedKeys(known: Network, next: Network): ListedKeys[] {
+  const markets = next.markets.filter((market, position) => {
+    const present = known.markets[position] ?? known.markets.at(-1);
+    return present === undefined || !isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market));
+  });
+  const quality = (next.quality ?? []).filter((keys, position) => !isDeepStrictEqual(known.quality?.[position], keys));
+  return [...markets, ...quality.filter(({ ceremony }) => ceremony !== undefined || next.markets.at(-1)?.ceremony !== undefined)];
+}
+
+function describeCeremonyKeys(keys: ListedKeys, ceremony: Ceremony): Sentence {
   const namesIn = (wanted: number) =>
     ceremony.contributors.flatMap(({ phase, name, code }) => (phase === wanted ? `"${name}" (${code})` : [])).join(', ');
   const first = usesPublicFile(ceremony) ? say`the public file` : say`made by ${namesIn(1)} (the public file was not used)`;
+  if ('circuit' in keys)
+    return say`Use a key for quality tests from a ceremony. This key has its own codes, and each phase needs a contributor whose code you have confirmed. Phase 1: ${first}. Phase 2: ${namesIn(2)}.`;
   return say`Use the proving keys of a ceremony. Each phase needs a contributor that you trust. The contributors chose their own names, so ask them to confirm the codes shown here. Phase 1: ${first}. Phase 2: ${namesIn(2)}.`;
 }

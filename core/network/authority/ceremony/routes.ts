@@ -56,13 +56,14 @@ export function addCeremonyRoutes(app: FastifyInstance, context: AuthorityContex
   forOperator('begin', (body) => ceremonies.begin(readJsonBody(body, beginningSchema)));
   forOperator('close', (body) => ceremonies.close(readJsonBody(body, closingSchema).phase));
   forOperator('outcome', () => host.outcome());
+  forOperator('quality-outcome', () => host.qualityOutcome());
   forOperator('cancel', () => ceremonies.cancel());
   forOperator('give-up', () => ceremonies.giveUp());
   forNode('report', (sender, body) => ceremonies.report(sender, readJsonBody(body, reportRequestSchema)));
 
   const tokenOf = (request: FastifyRequest) => request.headers.authorization?.replace(/^Bearer /, '') ?? '';
   app.put<{ Params: { position: string; offset: string } }>(
-    '/v3/ceremony/uploads/:position(^[01]$)/:offset(^\\d+$)',
+    '/v3/ceremony/uploads/:position(^[012]$)/:offset(^\\d+$)',
     // Check the token before the server buffers the body.
     { bodyLimit: CEREMONY_CHUNK_BYTES, onRequest: async (request) => host.turn.requireToken(tokenOf(request)) },
     async (request, reply) => {

@@ -64,6 +64,7 @@ function describeCeremonyPlan(effects: PlanEffects): Sentence {
       ? say`Phase 1 is a public file, which your node checks. Every node contributes to phase 2.`
       : say`Every node contributes to both phases, which is much slower than with a public file.`,
     say`Your node then signs a market with the new keys, but only if they hold the contributions of all nodes.`,
+    ...(start.quality === undefined ? [] : [say`The key for quality tests is replaced in the same way.`]),
     say`Earlier requests keep the old keys. All companies must approve, and keep their nodes running.`,
     say`The proposal has the code ${planCode(planId(plan))}.`,
   ];

@@ -64,9 +64,11 @@ export const ceremonySchema = z.object({
 });
 export type Ceremony = z.infer<typeof ceremonySchema>;
 
+export const qualityPartSchema = z.object({ keys: z.array(ceremonyFile).length(1), contributors: contributorsSchema });
+
 /** The state of a ceremony at the authority that runs it (the host). */
 export const hostedSchema = z.object({
-  /** Identifies the proving keys that the ceremony will replace. See {@link keysId}. */
+  /** Identifies the proving keys that the ceremony will replace. See {@link replacedKeysId}. */
   replaces: hexOfLength(32),
   /** A rehearsal uses a small circuit and replaces no keys. */
   isRehearsal: z.boolean(),
@@ -79,6 +81,11 @@ export const hostedSchema = z.object({
   /** The latest proving key of each circuit. Empty in phase 1. */
   keys: z.array(ceremonyFile).max(2),
   contributors: contributorsSchema,
+  /**
+   * The key for quality tests, if phase 2 makes it beside the market's keys.
+   * It has its own contributors and codes, because a contributor with 0.5.0 ignores this field.
+   */
+  quality: qualityPartSchema.optional(),
 });
 export type Hosted = z.infer<typeof hostedSchema>;
 
@@ -90,9 +97,9 @@ export const hostResponseSchema = z.object({
 export type HostResponse = z.infer<typeof hostResponseSchema>;
 export const tokenSchema = z.object({ token: hexOfLength(32) });
 export const turnSchema = tokenSchema.extend({ ceremony: hostedSchema });
-export const beginningSchema = z.object({ powers: ceremonyFile.nullable(), isRehearsal: z.boolean() });
+export const beginningSchema = z.object({ powers: ceremonyFile.nullable(), ...hostedSchema.pick({ isRehearsal: true, isQuality: true }).shape });
 export type Beginning = z.infer<typeof beginningSchema>;
-export const contributionSchema = z.object({ files: z.array(ceremonyFile).min(1).max(2) });
+export const contributionSchema = z.object({ files: z.array(ceremonyFile).min(1).max(3) });
 export const closingSchema = z.object({ phase });
 /** The parts of the latest proving keys that go into the network file. */
 export const outcomeSchema = z.array(z.object({ verifyingKey: z.record(z.string(), z.unknown()), transcript })).max(2);
@@ -112,13 +119,42 @@ export function digestOf(value: unknown): Hex {
   return toHex(sha256(utf8(JSON.stringify(value))));
 }
 
+interface NetworkKeys {
+  readonly circuits: Readonly<Record<string, { readonly provingKey: CeremonyFile }>>;
+  readonly quality?: readonly unknown[] | undefined;
+}
+
 /** Identifies the proving keys of a market. */
-export function keysId({ circuits }: { readonly circuits: Readonly<Record<string, { readonly provingKey: CeremonyFile }>> }): Hex {
+export function keysId({ circuits }: NetworkKeys): Hex {
   return digestOf(
     Object.values(circuits)
       .map(({ provingKey }) => provingKey.sha256)
       .sort(),
   );
+}
+
+/** Identifies the newest key for quality tests, or its absence. The length is enough, because the list of these keys only grows. */
+export function qualityKeysId({ quality = [] }: Pick<NetworkKeys, 'quality'>): Hex {
+  return digestOf({ quality: quality.length });
+}
+
+/** Returns the `replaces` that a current ceremony has. A program of 0.5.0 expects {@link keysId}, and so overlooks one with `isQuality`. */
+export function replacedKeysId({ isQuality }: Pick<Hosted, 'isQuality'>, network: NetworkKeys): Hex {
+  return isQuality ? qualityKeysId(network) : keysId(network);
+}
+
+/** Whether there is a ceremony, and the network still has the keys that it replaces. */
+export function isCurrent<Found extends Hosted>(ceremony: Found | null, network: NetworkKeys): ceremony is Found {
+  return ceremony !== null && ceremony.replaces === replacedKeysId(ceremony, network);
+}
+
+/**
+ * Splits a ceremony into its *parts*, which share the phase 1 file and are otherwise independent.
+ * A second part exists if phase 2 makes the key for quality tests beside the market's keys.
+ */
+export function partsOf(ceremony: Hosted): [Hosted, ...Hosted[]] {
+  const { phase, quality } = ceremony;
+  return phase === 2 && quality !== undefined ? [ceremony, { ...ceremony, ...quality, isQuality: true }] : [ceremony];
 }
 
 /** Computes the code of a contribution from the contribution's hashes. The code has eight groups of four hexadecimal digits. */

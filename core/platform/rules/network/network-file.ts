@@ -209,14 +209,14 @@ const market = z.object({
 });
 
 /** A key of the circuit `quality`. `address` is the contract `QualityRecords` that accepts its proofs. */
-const qualityKeys = z.object({
+export const qualityKeysSchema = z.object({
   address: hexOf(20),
   verifier: hexOf(20),
   circuit,
   /** The ceremony in which members together made the proving key. Absent for a development key. */
   ceremony: ceremonySchema.optional(),
 });
-export type QualityKeys = z.infer<typeof qualityKeys>;
+export type QualityKeys = z.infer<typeof qualityKeysSchema>;
 
 export const checkpointSchema = z.object({ height: z.int().min(0), hash: hexOf(32) });
 /**
@@ -238,7 +238,7 @@ const secondVersion = z.object({
   earlier: earlier.optional(),
   rates: ratesSchema.optional(),
   // This field is outside `markets`, because an authority of 0.5.0 would refuse every market that follows one with an unknown field.
-  quality: z.array(qualityKeys).min(1).max(QUALITY_KEYS_MAX).optional(),
+  quality: z.array(qualityKeysSchema).min(1).max(QUALITY_KEYS_MAX).optional(),
   // This field and the next three are outside `chain`, because older programs refuse unknown fields there.
   nodes: nodes.optional(),
   checkpoint: checkpointSchema.optional(),

@@ -11,7 +11,7 @@ import type { Handlers, MemberContext } from '../../../platform/member/work/memb
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
 import { judgesOf } from '../../../platform/rules/authorities/judges.ts';
-import { contributorsOf } from '../../../platform/rules/network/ceremony.ts';
+import { contributorsIn } from '../../../platform/network-file/trust-view.ts';
 import { termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { pastTrades } from '../../../trade/market/past-trades.ts';
 import { requirePublishedRequest } from '../../../trade/market/requests/published-requests.ts';
@@ -105,7 +105,7 @@ export async function trustIn({ home, network, documents }: Pick<OpenHome, 'home
     judges: judgesOf(network),
     isSplit: network.earlier !== undefined,
     earlierJudge: earlier?.name ?? null,
-    contributors: contributorsOf(network.markets.at(-1)?.ceremony),
+    ...contributorsIn(network),
     hasTraded: records.some((names) => names.length > 0) || archiveOf(home).exists,
   };
 }

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import { AppError } from '../../../../base/app-error.ts';
 import { say } from '../../../../base/sentence.ts';
 import { checkFiles, requireSameContributors } from '../../../ceremony/checks.ts';
-import { addContribution } from '../../../ceremony/contribution.ts';
+import { addContribution, type OwnContribution } from '../../../ceremony/contribution.ts';
 import { ceremonyNotOpen } from '../../../ceremony/errors.ts';
 import { findCeremony, type OpenCeremony } from '../../../ceremony/hosts.ts';
 import { Workspace } from '../../../ceremony/workspace.ts';
@@ -26,6 +26,8 @@ import {
   type Hosted,
   hostedSchema,
   keysId,
+  partsOf,
+  qualityKeysId,
   usesPublicFile,
 } from '../../../rules/network/ceremony.ts';
 import { poll } from '../../../system/polling.ts';
@@ -48,11 +50,20 @@ interface CeremonyState {
 
 export async function ceremonyState(openHome: OpenHome): Promise<CeremonyState> {
   const open = (await findCeremony(openHome.network))?.open ?? null;
-  const own = open && (await confirmListed(openHome, open));
-  const isReplayed = (code: string) => open !== null && listsInOpenPhase(open, code) && code !== own?.code;
-  const mine = (await openHome.records(contributionDocument)).map(({ code }) => code).filter((code) => !isReplayed(code));
-  const dropped = (open?.isRehearsal === false && (await isMissingFrom(openHome, open))) || (await isDroppedFromKeys(openHome));
+  let mine = (await openHome.records(contributionDocument)).map(({ code }) => code);
+  let dropped = await isDroppedFromKeys(openHome);
+  for (const part of open === null ? [] : identifiedParts(openHome, open)) {
+    const own = await confirmListed(openHome, part);
+    // A code that the host has copied from elsewhere into the open phase must not be shown as the member's.
+    mine = mine.filter((code) => code === own?.code || !listsInOpenPhase(part, code));
+    dropped ||= !part.isRehearsal && (await isMissingFrom(openHome, part));
+  }
   return { open, mine, dropped };
+}
+
+/** Returns the parts of a ceremony. Each has its own `replaces`, so a contribution to one part never counts for the other. */
+function identifiedParts({ network }: OpenHome, open: Hosted): Hosted[] {
+  return partsOf(open).map((part) => (part.isQuality ? { ...part, replaces: qualityKeysId(network) } : part));
 }
 
 /** Looks for this member's contribution in the host's list for the open phase. If it is listed, marks it as accepted and returns it. */
@@ -80,7 +91,10 @@ export async function isDroppedFromKeys(openHome: OpenHome): Promise<boolean> {
   const { network } = openHome;
   const ceremony = network.markets.at(-1)?.ceremony;
   const replaces = network.markets.map(keysId).findLast((id) => id !== keysId(network));
-  return ceremony !== undefined && replaces !== undefined && isMissingFrom(openHome, { ...ceremony, replaces, phase: 2 });
+  if (ceremony !== undefined && replaces !== undefined && (await isMissingFrom(openHome, { ...ceremony, replaces, phase: 2 }))) return true;
+  const quality = network.quality?.at(-1)?.ceremony;
+  const replacedQuality = qualityKeysId({ quality: network.quality?.slice(0, -1) });
+  return quality !== undefined && isMissingFrom(openHome, { ...quality, replaces: replacedQuality, phase: 2 });
 }
 
 /**
@@ -100,13 +114,14 @@ async function isMissingFrom(openHome: OpenHome, ceremony: Pick<Hosted, 'replace
 
 /**
  * Contributes to the open phase of the ceremony. `name` appears in the public list of contributors. Safe to repeat.
+ * Returns a `qualityCode` too if the member has contributed to the key for quality tests beside the market's keys.
  * @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*`
  */
 export async function contribute(
   openHome: OpenHome,
   name: string,
   watch: CeremonyWatch = {},
-): Promise<Contributor & Pick<Hosted, 'isRehearsal'>> {
+): Promise<Contributor & Pick<Hosted, 'isRehearsal'> & { qualityCode?: string }> {
   requireName(name.trim());
   const signer = pseudonymSigner(openHome.keysOf(openHome.pseudonyms.at(-1)?.index ?? 0));
   const whenIdle = async () => {
@@ -122,19 +137,29 @@ export async function contribute(
   const { open, client } = found;
   const { replaces, isRehearsal } = open;
   const workspace = workspaceOf(openHome);
-  const store = (own: Contributor, isAccepted: boolean) => storeOwn(openHome, { ...own, replaces, isRehearsal, isAccepted });
-  const contribution = { open, client, space: workspace, name: name.trim(), store: (made: Contributor) => store(made, false) };
-  const own = (await confirmListed(openHome, open)) ?? (await addContribution(contribution, watch));
-  await store(own, true);
+  const store = async ([own, quality]: OwnContribution, isAccepted: boolean) => {
+    await storeOwn(openHome, { ...own, replaces, isRehearsal, isAccepted });
+    if (quality !== undefined) await storeOwn(openHome, { ...quality, replaces: qualityKeysId(openHome.network), isRehearsal, isAccepted });
+  };
+  const contribution = { open, client, space: workspace, name: name.trim(), store: (made: OwnContribution) => store(made, false) };
+  const made = (await acceptedEarlier(openHome, open)) ?? (await addContribution(contribution, watch));
+  await store(made, true);
   await workspace.clear();
-  return { ...own, isRehearsal };
+  const [own, quality] = made;
+  return { ...own, isRehearsal, ...(quality && { qualityCode: quality.code }) };
+}
+
+/** Returns this member's contribution to the open phase, if the host lists it. */
+async function acceptedEarlier(openHome: OpenHome, open: Hosted): Promise<OwnContribution | undefined> {
+  const [own, quality] = await Promise.all(identifiedParts(openHome, open).map((part) => confirmListed(openHome, part)));
+  return own && (quality ? [own, quality] : [own]);
 }
 
 /** Downloads the latest files of an open ceremony and runs the full check (checks.ts) on them. @throws AppError `CEREMONY_*` */
 export async function checkOpenCeremony(openHome: OpenHome, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
   if (open.phase === 1 && open.contributors.length === 0) return;
   const workspace = workspaceOf(openHome);
-  requireSameContributors((await checkFiles(workspace, open, watch)).contributors, open.contributors);
+  for (const part of partsOf(open)) requireSameContributors((await checkFiles(workspace, part, watch)).contributors, part.contributors);
   await workspace.clear();
 }
 

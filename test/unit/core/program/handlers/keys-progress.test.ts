@@ -12,7 +12,7 @@ test('reports the progress while the check runs, and none after it has failed', 
     onProgress?.(detail, 0.4);
     return check.promise;
   };
-  const handlers = networkHandlers({ openHome: { checkKeys } } as unknown as MemberContext);
+  const handlers = networkHandlers({ openHome: { checkKeys, network: { markets: [] } } } as unknown as MemberContext);
   const context = { signal: new AbortController().signal, onProgress: () => undefined };
   const checking = handlers['network.checkKeys']({}, context);
   expect(await handlers['network.keysProgress']({}, context)).toEqual({ step: 'ceremony', fraction: 0.4, detail });
