@@ -1,26 +1,33 @@
 /**
  * Gives tiny circuits and a tiny public file to the ceremonies of a test. Only the processes that compute a ceremony are changed,
- * so this works for nodes, commands and released programs alike. The resulting keys cannot prove a trade.
+ * so this works for nodes, commands and released programs alike.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { circuitFolder } from '../../../circuits/build.ts';
+import { withoutConstraints } from '../runner/quick-proofs.ts';
 import { chainSection } from '../../../core/platform/proving/ceremony/powers-file.ts';
 import { readSections, writeSections } from '../../../core/platform/proving/ceremony/section-file.ts';
 import { writeKnownPowers, writeTinyCircuit } from './ceremony-files.ts';
 
-const POWER = 5;
-
-/** Applies to the processes that start from now on. Returns a phase 1 file that counts as public, and one that does not. */
-export async function enableTinyCeremonies(folder: string) {
+/**
+ * Applies to the processes that start from now on. Returns a phase 1 file that counts as public, and one that does not.
+ * The resulting keys can prove a trade only with `forTrades`, which takes longer, because it uses the circuits of quick-proofs.ts.
+ */
+export async function enableTinyCeremonies(folder: string, { forTrades = false } = {}) {
+  const power = forTrades ? 10 : 5;
   const privateFile = join(folder, 'private.ptau');
   const publicFile = join(folder, 'public.ptau');
-  await writeTinyCircuit(join(folder, 'requirement.r1cs'), 20, 7);
-  await writeTinyCircuit(join(folder, 'readings.r1cs'), 20, 3);
-  await writeKnownPowers(privateFile, POWER);
+  for (const [circuit, publicSignals] of Object.entries({ requirement: 7, readings: 3, quality: 3 })) {
+    const path = join(folder, `${circuit}.r1cs`);
+    if (forTrades) writeFileSync(path, withoutConstraints(readFileSync(join(circuitFolder(circuit), 'circuit.r1cs'))));
+    else await writeTinyCircuit(path, circuit === 'quality' ? 12 : 20, publicSignals);
+  }
+  await writeKnownPowers(privateFile, power);
   const preload = join(folder, 'tiny-ceremony.mjs');
-  writeFileSync(preload, preloadFor(await writeAsPublic(privateFile, publicFile)));
+  writeFileSync(preload, preloadFor(power, await writeAsPublic(privateFile, publicFile)));
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${pathToFileURL(preload)}`;
   return { publicFile, privateFile };
 }
@@ -33,7 +40,7 @@ export async function writeAsPublic(powers: string, out: string): Promise<string
   return createHash('sha256').update(readFileSync(out)).digest('hex');
 }
 
-function preloadFor(hash: string): string {
+function preloadFor(power: number, hash: string): string {
   return `
     import { existsSync } from 'node:fs';
     import { basename, dirname, join } from 'node:path';
@@ -46,6 +53,6 @@ function preloadFor(hash: string): string {
       const { publicFiles } = await import(places.find(existsSync));
       const { read } = Constraints;
       Constraints.read = (path) => read(join(import.meta.dirname, basename(dirname(path)) + '.r1cs'));
-      publicFiles.push({ power: ${POWER}, algorithm: 'sha256', hash: '${hash}' });
+      publicFiles.push({ power: ${power}, algorithm: 'sha256', hash: '${hash}' });
     }`;
 }

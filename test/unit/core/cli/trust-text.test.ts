@@ -32,6 +32,16 @@ test('describes the proving keys, unless the network has a single authority and 
   expect(trustLines(await trustOf('A', { contributors: [{ phase: 2, code: 'AB12', name: 'Ada' }] }))).toContain('  phase 2  AB12  "Ada"');
 });
 
+test('lists the contributors to the key for quality tests, but only if new requests use that key', async () => {
+  const ceremonyOf = (name: string) => ({ contributors: [{ phase: 2, code: 'AB12', name }] });
+  const linesWith = async (keys: object) => {
+    const network = { ...networkOf('A', ceremonyOf('Ada')), quality: [keys] } as Network;
+    return trustLines(await trustIn({ network, home: import.meta.dirname, documents: new MemoryDocuments() })).join('\n');
+  };
+  expect(await linesWith({ ceremony: ceremonyOf('Bob') })).toMatch(/"Ada"\nThe key for quality tests .*\n.*"Bob"/);
+  expect(await linesWith({})).not.toContain('quality tests');
+});
+
 test.each(['sale-1', 'bought-1'])('prints the judges before the first trade, but not if the document %s exists', async (document) => {
   const home = { network: networkOf('ABC'), home: import.meta.dirname, documents: new MemoryDocuments() };
   const call = (() => trustIn(home)) as Call;

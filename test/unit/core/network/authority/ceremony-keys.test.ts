@@ -2,20 +2,20 @@
  * A dishonest host tries to get Birch's signature for keys whose secrets it knows. Birch contributes and checks with its real code.
  * The circuits are tiny, and the computations run in this process.
  */
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { CeremonyHost } from '../../../../../core/network/authority/ceremony/host.ts';
 import { requireCheckedKeys } from '../../../../../core/network/authority/ceremony/policy.ts';
 import { proposedKeysCheck } from '../../../../../core/network/authority/ceremony/proposed-keys.ts';
 import type { AuthorityContext } from '../../../../../core/network/authority/context.ts';
 import { sharedContentOf } from '../../../../../core/network/rules/nodes/plan-effects.ts';
-import { checkFiles } from '../../../../../core/platform/ceremony/checks.ts';
+import { checkContributions, checkFiles } from '../../../../../core/platform/ceremony/checks.ts';
 import { addContribution } from '../../../../../core/platform/ceremony/contribution.ts';
 import { makeFirstKeys } from '../../../../../core/platform/ceremony/first-keys.ts';
 import { ceremonySources } from '../../../../../core/platform/ceremony/hosts.ts';
-import { marketWithKeys } from '../../../../../core/platform/ceremony/market.ts';
+import { marketWithKeys, qualityOutcomeOf } from '../../../../../core/platform/ceremony/market.ts';
 import { Workspace } from '../../../../../core/platform/ceremony/workspace.ts';
 import { nameEffect } from '../../../../../core/platform/chain/contracts/call-effects.ts';
 import type { CeremonyClient } from '../../../../../core/platform/clients/ceremony.ts';
@@ -34,12 +34,14 @@ import {
   digestOf,
   type Hosted,
   keysId,
+  partsOf,
 } from '../../../../../core/platform/rules/network/ceremony.ts';
-import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../core/platform/rules/network/network-file.ts';
+import { networkFileHash, type QualityKeys, readNetworkFile, type TradeMarket } from '../../../../../core/platform/rules/network/network-file.ts';
 import { type PublicFile, publicFiles } from '../../../../../core/platform/rules/network/public-files.ts';
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { measureCeremonyFile } from '../../../../../core/program/operator/ceremony.ts';
+import { releasedPrograms } from '../../../../../core/proofs/released-programs.ts';
 import { marketCircuits } from '../../../../../core/proofs/conditions/statements.ts';
 import { writeKnownPowers, writeTinyCircuit } from '../../../../kit/crypto/ceremony-files.ts';
 import { writeAsPublic } from '../../../../kit/crypto/tiny-ceremony.ts';
@@ -86,7 +88,7 @@ async function contribute(ceremony: Hosted, codes: Contributor[], announced = ce
     for (const { path } of files) received.push(await serve(path));
   };
   const client = { post: async () => ({ ceremony }), upload, complete: async () => undefined } as unknown as CeremonyClient;
-  await addContribution({ open: announced, client, space: signer.space, name: 'Birch', store: async (own) => void codes.push(own) }, {});
+  await addContribution({ open: announced, client, space: signer.space, name: 'Birch', store: async (own) => void codes.push(...own) }, {});
   return received;
 }
 
@@ -100,8 +102,8 @@ async function marketOf(hosted: Hosted, keys: CeremonyFile[]): Promise<Keys> {
 }
 
 /** Asks for the signature after the check in the background has ended. */
-async function sign(market: TradeMarket): Promise<void> {
-  const file = fileWith(present, market);
+async function sign(market: TradeMarket, quality?: QualityKeys): Promise<void> {
+  const { file } = withContent(founded, { contracts: { ...contracts, markets: [present, market] }, quality: quality && [quality] });
   const checkKeys = proposedKeysCheck(signer, () => ownCodes);
   await checkKeys(followed.network, readNetworkFile(file).network);
   await expect.poll(() => signer.step.isRunning).toBe(false);
@@ -191,4 +193,53 @@ test('signs keys from a file in the public format only if it knows the hash', as
   await expect(sign(keys)).rejects.toThrow('failed their check');
   (publicFiles as unknown as PublicFile[]).push({ power: POWER, algorithm: 'sha256', hash });
   await expect(sign(keys)).resolves.toBeUndefined();
+});
+
+describe('with a key for quality tests', () => {
+  let market: Keys;
+  /** Birch has contributed to this key, and only the host to the other. */
+  let shared: QualityKeys;
+  let hostsOwn: QualityKeys;
+  const checkAsMember = (quality: QualityKeys) => checkContributions(signer.space, market, quality, {});
+
+  beforeAll(async () => {
+    await writeTinyCircuit(join(folder, 'quality'), 2);
+    writeFileSync(draft, 'a witness program');
+    const program = await serve(draft);
+    (releasedPrograms as Map<string, string>).set('quality', program.sha256);
+    const begun = await secondPhase(honest.ceremony.powers);
+    const hosted = { ...begun, quality: await makeFirstKeys(served, { ...begun, isQuality: true }, {}) };
+    const entryOf = async (files: CeremonyFile[]) => {
+      const part = { ...partsOf(hosted)[1]!, keys: files.slice(2) };
+      const { contributors, outcome } = await checkFiles(served, part, {});
+      return { address: present.address, verifier: present.verifier, ...qualityOutcomeOf({ ...part, contributors }, outcome, program)! };
+    };
+    const files = await contribute(hosted, ownCodes);
+    market = await marketOf(hosted, files.slice(0, 2));
+    shared = await entryOf(files);
+    hostsOwn = await entryOf(await contribute(hosted, []));
+  });
+
+  test('one contribution covers all three keys, which the node signs and a member accepts', async () => {
+    await expect(sign(market, shared)).resolves.toBeUndefined();
+    expect(await checkAsMember(shared)).toEqual({ kind: 'ceremony', contributors: market.ceremony.contributors });
+  });
+
+  test('refuses the key if the host made it without the node, or with another witness program', async () => {
+    await expect(sign(market, hostsOwn)).rejects.toThrow('lack a contribution of this node');
+    const circuit = { ...shared.circuit, witnessCalculator: shared.circuit.provingKey };
+    await expect(sign(market, { ...shared, circuit })).rejects.toThrow('failed their check');
+  });
+
+  const hostsKeyListing = ({ contributors }: Ceremony) => ({ ...hostsOwn, ceremony: { ...hostsOwn.ceremony!, contributors } });
+
+  test.each<[string, () => QualityKeys]>([
+    ["the host's key with the node's code", () => hostsKeyListing(shared.ceremony!)],
+    ["the host's key with the node's code for the market", () => hostsKeyListing(market.ceremony)],
+    ["the host's key with the node's transcript", () => ({ ...hostsOwn, ceremony: shared.ceremony })],
+    ['a development key', () => ({ ...shared, ceremony: undefined })],
+  ])('the node and a member refuse %s', async (_, forge) => {
+    await expect(sign(market, forge())).rejects.toThrow(/failed their check|do not come from a ceremony/);
+    await expect(checkAsMember(forge())).rejects.toMatchObject({ code: 'CEREMONY_INVALID' });
+  });
 });

@@ -12,7 +12,7 @@ import type { OpenHome } from '../../../../../core/platform/member/home/open-hom
 import { ceremonyState, contribute } from '../../../../../core/platform/member/membership/network/ceremony-contribution.ts';
 import { sha256OfFile } from '../../../../../core/platform/proving/artifact-store.ts';
 import type { DocumentFamily, StoredDocument } from '../../../../../core/platform/rules/documents/documents.ts';
-import { contributionCode, contributorName, digestOf } from '../../../../../core/platform/rules/network/ceremony.ts';
+import { contributionCode, contributorName, digestOf, qualityKeysId } from '../../../../../core/platform/rules/network/ceremony.ts';
 
 vi.mock('../../../../../core/platform/ceremony/hosts.ts');
 vi.mock('../../../../../core/platform/ceremony/first-keys.ts');
@@ -64,6 +64,22 @@ test('warns if the host first lists a contribution and then drops it, even if th
   hostLists(ada);
   expect(await ceremonyState(member)).toMatchObject({ mine: [ada.code], dropped: false });
   hostLists();
+  expect(await ceremonyState(member)).toMatchObject({ dropped: true });
+});
+
+test('warns if the host drops a contribution to the key for quality tests, during the ceremony or at its end', async () => {
+  const member = memberWith({ replaces: qualityKeysId({}) });
+  const hostListsForQuality = (...contributors: object[]) =>
+    vi.mocked(findCeremony).mockResolvedValue({ open: { ...ceremony, contributors: [ada], quality: { contributors } } } as never);
+  hostListsForQuality(ada);
+  expect(await ceremonyState(member)).toMatchObject({ dropped: false });
+  hostListsForQuality();
+  expect(await ceremonyState(member)).toMatchObject({ mine: [], dropped: true });
+
+  vi.mocked(findCeremony).mockResolvedValue(null);
+  Object.assign(member.network, { quality: [{ ceremony: { contributors: [ada] } }] });
+  expect(await ceremonyState(member)).toMatchObject({ dropped: false });
+  Object.assign(member.network, { quality: [{ ceremony: { contributors: [] } }] });
   expect(await ceremonyState(member)).toMatchObject({ dropped: true });
 });
 
