@@ -8,8 +8,8 @@ import type { CeremonyView } from '../../platform/operations/network.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
 import { usesPublicFile } from '../../platform/rules/network/ceremony.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
-import { withOperator } from '../network/with-operator.ts';
 import { qualityKeyTexts } from '../network/quality-key-action.ts';
+import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, printMessage, warn } from '../output/output.ts';
 
@@ -30,7 +30,9 @@ export async function begin(file: string | undefined, options: BeginOptions): Pr
 }
 
 export async function addContribution(options: HomeOptions & { readonly name: string }): Promise<void> {
-  const { isRehearsal, qualityCode, ...own } = await withMember(options, (call) => call('ceremony.contribute', { name: options.name }, printedSteps()));
+  const { isRehearsal, qualityCode, ...own } = await withMember(options, (call) =>
+    call('ceremony.contribute', { name: options.name }, printedSteps()),
+  );
   addResult('ceremony contribute', { contributor: own, isRehearsal, qualityCode });
   print(`Your contribution to phase ${own.phase} was accepted. Its code is ${own.code}.`);
   if (qualityCode !== undefined) print(`Your contribution to the key for quality tests has its own code: ${qualityCode}.`);

@@ -4,12 +4,13 @@
  * Invariant: an accepted file makes exactly one kind of change.
  * It adds one market or one key for quality tests, closes the chain to outsiders, or changes the chain nodes (with the `agreement`
  * setting), one exchange rate, the checkpoint or the root certificate. All other content is unchanged, except for the serial number and
- * the signer.
+ * the signer. A ceremony's market may come together with that ceremony's key for quality tests.
  */
 
 import { isDeepStrictEqual } from 'node:util';
 import { isAppError } from '../../base/app-error.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { withQualityKeys } from '../../platform/ceremony/market.ts';
 import { argumentsOf, isSameEffect, nameEffect } from '../../platform/chain/contracts/call-effects.ts';
 import { isKnownCode } from '../../platform/chain/contracts/code-check.ts';
 import { checkNetworkOnChain } from '../../platform/chain/contracts/network-check.ts';
@@ -25,10 +26,10 @@ import { ruleOnCertificates } from './certificate-rule.ts';
 import { ruleOnCheckpoint } from './checkpoint-rule.ts';
 import type { AuthorityContext } from './context.ts';
 import { changesOnly, rawContent } from './file-change.ts';
-import { hasGenuineQualityKeys, ruleOnQualityKey } from './quality-key-rule.ts';
+import { addedCeremonyKey, hasGenuineQualityKeys, ruleOnQualityKey, unknownQualityCode } from './quality-key-rule.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 
-/** Checks the proving keys of the newest market in `next`, and describes them for the operator. */
+/** Checks the proving keys that `next` adds, and describes them for the operator. */
 export type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
@@ -55,6 +56,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
       if (!isCurrent()) return refuse(say`the proposed network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const proposed = readNetworkFile(text).network;
+      if (addedCeremonyKey(followed.network, proposed) !== undefined) return ruleOnCeremonyKey(context, text, checkKeys);
       if (!isDeepStrictEqual(proposed.quality, followed.network.quality))
         return ruleOnQualityKey(followed, text, (next) => hasGenuineQualityKeys(context.provider, next));
       if (proposed.closed !== followed.network.closed) return ruleOnClosing(followed, text, countUnready());
@@ -121,14 +123,25 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
   return { kind: 'ask', words: describeChainNodeChange(known, { ...network, chain, agreement }) };
 }
 
+/** Rules on a file that adds a ceremony's key for quality tests, alone or with a market. */
+async function ruleOnCeremonyKey(context: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
+  const { network: known, text: presentText } = context.followed;
+  const { network: next } = readNetworkFile(text);
+  const addsMarket = next.markets.length > known.markets.length;
+  if (!addsOnly(presentText, text, addsMarket)) return refuse(say`the proposed network file may only add one key for quality tests`);
+  if (!(await hasGenuineQualityKeys(context.provider, next))) return unknownQualityCode;
+  return addsMarket ? ruleOnMarket(context, text, checkKeys) : checkKeys(known, next);
+}
+
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
   const known = followed.network;
   const { network: next } = readNetworkFile(text);
-  if (!addsOnlyMarket(followed.text, text)) return refuse(say`the proposed network file may only add one market to the current file`);
+  if (!addsOnly(followed.text, text, true)) return refuse(say`the proposed network file may only add one market to the current file`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
   if (!(await hasGenuineMarket(provider, next))) return refuse(say`the proposed market was not deployed from code that this program knows`);
   const words = describeMarketChange(present, market);
-  if (isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) return { kind: 'ask', words };
+  const keepsKeys = isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market)) && addedCeremonyKey(known, next) === undefined;
+  if (keepsKeys) return { kind: 'ask', words };
   const keys = await checkKeys(known, next);
   if (keys.kind === 'refuse' || keys.kind === 'wait') return keys;
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
@@ -148,11 +161,14 @@ export async function hasGenuineMarket(provider: AuthorityContext['provider'], n
   return isGenuine;
 }
 
-function addsOnlyMarket(presentText: string, nextText: string): boolean {
+/** Whether the next file only appends a ceremony's key for quality tests, if it has one, and with `addsMarket` its last market. */
+function addsOnly(presentText: string, nextText: string, addsMarket: boolean): boolean {
   const present = rawContent(presentText);
   if (present.version !== 2) return false;
-  const markets = [...present.contracts.markets, ...readNetworkFile(nextText).network.markets.slice(-1)];
-  return changesOnly(presentText, nextText, { contracts: { ...present.contracts, markets } });
+  const next = readNetworkFile(nextText).network;
+  const markets = [...present.contracts.markets, ...(addsMarket ? next.markets.slice(-1) : [])];
+  const { quality } = withQualityKeys(present, addedCeremonyKey(present, next));
+  return changesOnly(presentText, nextText, { contracts: { ...present.contracts, markets }, quality });
 }
 
 /**

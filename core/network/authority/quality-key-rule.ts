@@ -11,8 +11,20 @@ import type { Ruling } from './signatures.ts';
 
 type Current = Pick<AuthorityContext['followed'], 'network' | 'text'>;
 
+export const unknownQualityCode = {
+  kind: 'refuse',
+  reason: say`the proposed key for quality tests uses code that this program does not know`,
+} as const;
+
+/** Returns the key that follows the known ones in `next`, if it comes from a ceremony. */
+export function addedCeremonyKey(known: Pick<Network, 'quality'>, next: Network): QualityKeys | undefined {
+  const added = next.quality?.[known.quality?.length ?? 0];
+  return added?.ceremony === undefined ? undefined : added;
+}
+
 /**
- * Rules on a file whose list `quality` differs from the current one. The file may only append one development key.
+ * Rules on a file whose list `quality` differs from the current one, unless it adds a key from a ceremony.
+ * The file may only append one development key.
  * @param isGenuine checks the contracts of that key on the chain
  */
 export async function ruleOnQualityKey(
@@ -31,8 +43,7 @@ export async function ruleOnQualityKey(
     return { kind: 'refuse', reason: say`the proposed network file may only add one key for quality tests` };
   if (added.ceremony !== undefined || qualityKeyState(known) !== 'missing')
     return { kind: 'refuse', reason: say`a development key for quality tests is allowed only once, and only before the first ceremony` };
-  if (!(await isGenuine(next)))
-    return { kind: 'refuse', reason: say`the proposed key for quality tests uses code that this program does not know` };
+  if (!(await isGenuine(next))) return unknownQualityCode;
   return {
     kind: 'ask',
     words: say`Add a development key for quality tests, so that buyers can demand proofs of them. The company that made the key could forge such proofs until the network holds a ceremony.`,

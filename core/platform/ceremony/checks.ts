@@ -9,12 +9,12 @@ import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { releasedPrograms } from '../../proofs/released-programs.ts';
-import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import { type Contribution, checkKey, checkPowers } from '../proving/ceremony/ceremony.ts';
 import { documentFamily } from '../rules/documents/documents.ts';
 import { type CeremonyWatch, type Contributor, contributionCode, digestOf, type Hosted, type Outcome } from '../rules/network/ceremony.ts';
 import type { QualityKeys, TradeMarket } from '../rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 import { ceremonyInvalid } from './errors.ts';
 import {
   circuitNamesOf,

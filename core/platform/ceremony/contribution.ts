@@ -78,7 +78,9 @@ async function addSecret(
   const files = [];
   for (const [at, keys] of (await fetchKeys(space, first, ceremony, watch)).entries()) {
     const out = await space.draft(`next-${circuitNamesOf(ceremony)[at]}`);
-    const step = ceremony.isQuality ? say`Contributing to the key for quality tests` : say`Contributing to key ${at + 1} of ${first.keys.length}`;
+    const step = ceremony.isQuality
+      ? say`Contributing to the key for quality tests`
+      : say`Contributing to key ${at + 1} of ${first.keys.length}`;
     const facts = await contributeToKey({ ...keys, name, out }, during(watch, step));
     files.push({ ...facts, path: out });
   }

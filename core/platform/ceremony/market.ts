@@ -10,8 +10,8 @@ import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import type { ChainProvider } from '../chain/connection/ethers-provider.ts';
 import { deployNextMarket, deployQualityKeys } from '../chain/contracts/contract-deployment.ts';
 import type { Ceremony, CeremonyFile, Hosted, Outcome } from '../rules/network/ceremony.ts';
-import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 import { type Network, type NetworkContent, type QualityKeys, qualityKeysSchema, type TradeMarket } from '../rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../rules/network/quality-keys.ts';
 
 type Content = Extract<NetworkContent, { version: 2 }>;
 export type MarketContracts = Pick<TradeMarket, 'address' | 'verifier'>;

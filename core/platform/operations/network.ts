@@ -171,6 +171,10 @@ export const networkOperations = {
   'network.keysProgress': vault.query(nothing, progressView.nullable()),
   'ceremony.get': vault.query(nothing, ceremonyStateView),
   /** Verifies the proving keys, like `network.checkKeys`, and also the files of an open ceremony. */
-  'ceremony.check': noWindow.task(nothing, ceremonyStateView.extend({ keys: keysView, qualityContributors: trustView.shape.qualityContributors }), { renewsMembership: true }),
+  'ceremony.check': noWindow.task(
+    nothing,
+    ceremonyStateView.extend({ keys: keysView, qualityContributors: trustView.shape.qualityContributors }),
+    { renewsMembership: true },
+  ),
   'ceremony.contribute': vault.task(z.strictObject({ name: z.string() }), contributionView, { renewsMembership: true }),
 } as const;

@@ -13,11 +13,11 @@ import { fetchNewerNetwork } from '../../platform/member/home/home-opening.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../../platform/member/membership/network/ceremony-contribution.ts';
 import { freshnessOf, hasChainAnswered, networkStatusHandler } from '../../platform/member/membership/network/status.ts';
 import type { Handlers, MemberContext, MemberHost } from '../../platform/member/work/member-context.ts';
+import { contributorsIn } from '../../platform/network-file/trust-view.ts';
 import { verificationOf } from '../../platform/network-file/verification-view.ts';
 import type { ProgressView } from '../../platform/operations/shapes.ts';
 import type { CeremonyWatch } from '../../platform/rules/network/ceremony.ts';
 import { qualityKeysForRequests } from '../../platform/rules/network/quality-keys.ts';
-import { contributorsIn } from '../../platform/network-file/trust-view.ts';
 import { textFile } from '../../platform/system/text-file.ts';
 import { loadBacklog } from '../../trade/datasets/restore-backlog.ts';
 

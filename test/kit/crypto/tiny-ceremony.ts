@@ -7,9 +7,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { circuitFolder } from '../../../circuits/build.ts';
-import { withoutConstraints } from '../runner/quick-proofs.ts';
 import { chainSection } from '../../../core/platform/proving/ceremony/powers-file.ts';
 import { readSections, writeSections } from '../../../core/platform/proving/ceremony/section-file.ts';
+import { withoutConstraints } from '../runner/quick-proofs.ts';
 import { writeKnownPowers, writeTinyCircuit } from './ceremony-files.ts';
 
 /**

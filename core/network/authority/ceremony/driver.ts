@@ -88,7 +88,10 @@ export class CeremonyDriver {
     const { quality, ...addresses } = host.deployed ?? (await this.#deploy(market, signal));
     const present = sharedContentOf(followed.text);
     const contracts = { ...present.contracts, markets: [...present.contracts.markets, { ...market, ...addresses }] };
-    const text = signNetworkFile(withQualityKeys({ ...present, serial: present.serial + 1, contracts }, quality), keys.requestKey.privateKey);
+    const text = signNetworkFile(
+      withQualityKeys({ ...present, serial: present.serial + 1, contracts }, quality),
+      keys.requestKey.privateKey,
+    );
     const effect = nameEffect(present.authorities.contract, networkFileHash(followed.text), networkFileHash(text));
     const call = await callWithShortDeadline(this.#context, effect);
     const support = stepSupport(stored.id, text);

@@ -24,8 +24,6 @@ import { during, Workspace } from '../../../platform/ceremony/workspace.ts';
 import { sha256OfFile } from '../../../platform/proving/artifact-store.ts';
 import { beginPowers, preparePowers } from '../../../platform/proving/ceremony/ceremony.ts';
 import { circuitArtifacts } from '../../../platform/proving/circuit-artifacts.ts';
-import { qualityKeysSchema } from '../../../platform/rules/network/network-file.ts';
-import { QUALITY_CIRCUIT } from '../../../platform/rules/network/quality-keys.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
 import {
@@ -39,13 +37,15 @@ import {
   type HostResponse,
   hostedSchema,
   isCurrent,
-  partsOf,
-  qualityPartSchema,
-  replacedKeysId,
   type Outcome,
   outcomeSchema,
   type Progress,
+  partsOf,
+  qualityPartSchema,
+  replacedKeysId,
 } from '../../../platform/rules/network/ceremony.ts';
+import { qualityKeysSchema } from '../../../platform/rules/network/network-file.ts';
+import { QUALITY_CIRCUIT } from '../../../platform/rules/network/quality-keys.ts';
 import { writing } from '../../../platform/system/atomic-file.ts';
 import type { AuthorityContext } from '../context.ts';
 

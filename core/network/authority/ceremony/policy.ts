@@ -17,8 +17,8 @@ import { ATTEMPT_SECONDS } from '../changes/pieces.ts';
 import type { AuthorityContext } from '../context.ts';
 import { changesOnly } from '../file-change.ts';
 import { hasGenuineMarket, type KeysCheck } from '../network-file-policy.ts';
-import { addedQualityKeys, hasGenuineQualityKeys } from '../quality-key-rule.ts';
 import { readStep } from '../plans/state.ts';
+import { addedCeremonyKey, hasGenuineQualityKeys } from '../quality-key-rule.ts';
 import { type CallPolicy, callRefused } from '../signatures.ts';
 import type { CeremonyParts } from './driver.ts';
 import { runningCeremony } from './plans.ts';
@@ -46,7 +46,7 @@ export function ceremonyPolicy(context: AuthorityContext, { store, reports }: Ce
       const next = readNetworkFile(proposedStep.file).network;
       const market = next.markets.at(-1);
       // The approval covers a key for quality tests only if it replaces one.
-      const quality = start.quality && addedQualityKeys(start, next);
+      const quality = start.quality && addedCeremonyKey(start, next);
       if (market === undefined || !addsOnlyKeys(file, proposedStep.file, market, quality)) return notNextStepRefusal;
       const nodes = reports.nodes(stored.id);
       if (nodes.some(({ report }) => report === undefined)) return { kind: 'wait' };
@@ -55,7 +55,8 @@ export function ceremonyPolicy(context: AuthorityContext, { store, reports }: Ce
         return { kind: 'refuse', reason: say`its proving keys lack the contribution of a node, or start from another file` };
       const keys = await checkKeys(followed.network, next);
       if (keys.kind !== 'ask') return keys;
-      const isGenuine = (await hasGenuineMarket(provider, next)) && (quality === undefined || (await hasGenuineQualityKeys(provider, next)));
+      const isGenuine =
+        (await hasGenuineMarket(provider, next)) && (quality === undefined || (await hasGenuineQualityKeys(provider, next)));
       return isGenuine ? { kind: 'sign' } : notNextStepRefusal;
     },
     beforeSigning: (call, support) => requireCheckedKeys(context, checkKeys, call, support),

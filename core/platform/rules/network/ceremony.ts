@@ -97,7 +97,10 @@ export const hostResponseSchema = z.object({
 export type HostResponse = z.infer<typeof hostResponseSchema>;
 export const tokenSchema = z.object({ token: hexOfLength(32) });
 export const turnSchema = tokenSchema.extend({ ceremony: hostedSchema });
-export const beginningSchema = z.object({ powers: ceremonyFile.nullable(), ...hostedSchema.pick({ isRehearsal: true, isQuality: true }).shape });
+export const beginningSchema = z.object({
+  powers: ceremonyFile.nullable(),
+  ...hostedSchema.pick({ isRehearsal: true, isQuality: true }).shape,
+});
 export type Beginning = z.infer<typeof beginningSchema>;
 export const contributionSchema = z.object({ files: z.array(ceremonyFile).min(1).max(3) });
 export const closingSchema = z.object({ phase });

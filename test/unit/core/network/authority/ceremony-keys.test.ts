@@ -36,13 +36,18 @@ import {
   keysId,
   partsOf,
 } from '../../../../../core/platform/rules/network/ceremony.ts';
-import { networkFileHash, type QualityKeys, readNetworkFile, type TradeMarket } from '../../../../../core/platform/rules/network/network-file.ts';
+import {
+  networkFileHash,
+  type QualityKeys,
+  readNetworkFile,
+  type TradeMarket,
+} from '../../../../../core/platform/rules/network/network-file.ts';
 import { type PublicFile, publicFiles } from '../../../../../core/platform/rules/network/public-files.ts';
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { measureCeremonyFile } from '../../../../../core/program/operator/ceremony.ts';
-import { releasedPrograms } from '../../../../../core/proofs/released-programs.ts';
 import { marketCircuits } from '../../../../../core/proofs/conditions/statements.ts';
+import { releasedPrograms } from '../../../../../core/proofs/released-programs.ts';
 import { writeKnownPowers, writeTinyCircuit } from '../../../../kit/crypto/ceremony-files.ts';
 import { writeAsPublic } from '../../../../kit/crypto/tiny-ceremony.ts';
 import { foundedState, paperCompany, withContent } from '../../../../kit/nodes/plan-scene.ts';
