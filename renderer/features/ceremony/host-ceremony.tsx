@@ -122,7 +122,7 @@ function BeginDialog({ hasNodes, onBegin, onClose }: BeginProps) {
               </Row>
             ))}
             <Text size="small" tone="quiet">
-              {t('source.older')}
+              {t('source.older')} {t('source.cost')}
             </Text>
           </Stack>
           <DropZone kind="powers" title={file?.name ?? t('source.drop')} detail={t('source.drop.text')} onFile={setFile} compact />

@@ -1,8 +1,11 @@
-/** Two companies, whose network began without a key for quality tests, make that key in ceremonies. The circuits are tiny. */
+/**
+ * Two companies, whose network began without a key for quality tests, make that key in ceremonies. The circuits are tiny.
+ * The tests build on each other.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { release } from '../../../core/base/release.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
 import type { Ceremony } from '../../../core/platform/rules/network/ceremony.ts';
@@ -51,13 +54,6 @@ async function holdWithNina(...beginning: string[]): Promise<string> {
   return text;
 }
 
-beforeAll(async () => {
-  for (const name of ['Alder', 'Birch']) nodes.push(await startTestNode(folder, name));
-  await agree(['node', 'found', nodes[1]?.address as string], alder, birch);
-  await expectWorking(alder, release, release);
-  nina = await admitAtNodes([alder, birch], 'Nina', program);
-});
-
 afterAll(async () => {
   await Promise.all(nodes.map(({ stop }) => stop()));
   rmSync(folder, { recursive: true, force: true });
@@ -67,9 +63,16 @@ const bothPhases = ['1 Alder', '1 Birch', '2 Alder', '2 Birch'];
 const firstKey = [...bothPhases, '2 Nina'];
 const ofNodes = ['2 Alder', '2 Birch'];
 
-test("after a ceremony without the key, the key gets its own phase 2 on that ceremony's phase 1", async () => {
+test('a ceremony makes no key for quality tests in a network that has none', async () => {
+  for (const name of ['Alder', 'Birch']) nodes.push(await startTestNode(folder, name));
+  await agree(['node', 'found', nodes[1]?.address as string], alder, birch);
+  await expectWorking(alder, release, release);
+  nina = await admitAtNodes([alder, birch], 'Nina', program);
   await agree(['node', 'ceremony'], alder, birch);
   await expectContributors(bothPhases);
+});
+
+test("the key then gets its own phase 2 on that ceremony's phase 1", async () => {
   expect(await holdWithNina('--quality')).toContain('Use a key for quality tests from a ceremony');
   await expectContributors(bothPhases, firstKey);
 });

@@ -82,3 +82,9 @@ test('the member of 0.5.0 sells and buys with the new keys', async () => {
   await sell(rita, nina, await draft(rita));
   await sell(nina, rita, await draft(nina));
 });
+
+test('a quality test is proved with the newest key', async () => {
+  const bob = await admit(operator.home, current, 'Bob', current);
+  await sell(nina, bob, await draft(nina), { asking: ['--max-flat', '5'] });
+  expect(await bob.cli('request', 'list')).toMatchObject([{ testsMode: 'proved' }]);
+});
