@@ -11,10 +11,20 @@ import { digestOf } from '../rules/network/ceremony.ts';
 import type { QualityKeys } from '../rules/network/network-file.ts';
 import { checkedDocument } from './checks.ts';
 
-/** A successful check is stored, because it searches the chain's history. @throws AppError `NETWORK_CODE_UNKNOWN`, `CHAIN_*` */
-export async function requireKnownQualityCode(provider: ChainProvider, documents: Documents, keys: QualityKeys): Promise<void> {
-  const checked = checkedDocument(digestOf([keys.address, keys.verifier]));
+/**
+ * A successful check is stored, because it searches the chain's history, and because the app shows checked keys offline too.
+ * @param checkNetwork compares the contracts' settings with the network file
+ * @throws AppError `NETWORK_*`, `CHAIN_*`
+ */
+export async function requireKnownQualityCode(
+  provider: ChainProvider,
+  documents: Documents,
+  keys: QualityKeys,
+  checkNetwork: () => Promise<void>,
+): Promise<void> {
+  const checked = checkedDocument(digestOf([keys.address, keys.verifier, keys.circuit]));
   if ((await documents.load(checked)) !== undefined) return;
+  await checkNetwork();
   if (!(await withChainErrors(hasKnownQualityCode)(provider, keys)))
     throw new AppError('NETWORK_CODE_UNKNOWN', {
       what: 'The network records quality tests in a smart contract that this version of Vouchsafe does not know.',

@@ -86,5 +86,7 @@ test('the member of 0.5.0 sells and buys with the new keys', async () => {
 test('a quality test is proved with the newest key', async () => {
   const bob = await admit(operator.home, current, 'Bob', current);
   await sell(nina, bob, await draft(nina), { asking: ['--max-flat', '5'] });
-  expect(await bob.cli('request', 'list')).toMatchObject([{ testsMode: 'proved' }]);
+  const [{ requestId }] = await bob.cli('request', 'list');
+  const offers = await bob.cli('request', 'offers', requestId);
+  expect(offers).toMatchObject([{ tests: 'proved' }]);
 });

@@ -298,8 +298,7 @@ export class OpenHome {
     return this.#checkingKeys(async () => {
       if (quality !== undefined) {
         const { requireKnownQualityCode } = await import('../../ceremony/quality-code.ts');
-        await this.checkNetwork();
-        await requireKnownQualityCode(this.#provider, this.documents, quality);
+        await requireKnownQualityCode(this.#provider, this.documents, quality, () => this.checkNetwork());
       }
       const { checkContributions } = await import('../../ceremony/checks.ts');
       const { Workspace } = await import('../../ceremony/workspace.ts');
