@@ -8,13 +8,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { circuitFolder } from '../../../circuits/build.ts';
 import { chainSection } from '../../../core/platform/proving/ceremony/powers-file.ts';
-import { readSections, writeSections } from '../../../core/platform/proving/ceremony/section-file.ts';
-import { withoutConstraints } from '../runner/quick-proofs.ts';
+import { readSections, sectionOf, writeSections } from '../../../core/platform/proving/ceremony/section-file.ts';
 import { writeKnownPowers, writeTinyCircuit } from './ceremony-files.ts';
 
 /**
  * Applies to the processes that start from now on. Returns a phase 1 file that counts as public, and one that does not.
- * The resulting keys can prove a trade only with `forTrades`, which takes longer, because it uses the circuits of quick-proofs.ts.
+ * The resulting keys can prove a trade only with `forTrades`, which takes longer, because its circuits have the real ones' wires.
  */
 export async function enableTinyCeremonies(folder: string, { forTrades = false } = {}) {
   const power = forTrades ? 10 : 5;
@@ -22,7 +21,7 @@ export async function enableTinyCeremonies(folder: string, { forTrades = false }
   const publicFile = join(folder, 'public.ptau');
   for (const [circuit, publicSignals] of Object.entries({ requirement: 7, readings: 3, quality: 3 })) {
     const path = join(folder, `${circuit}.r1cs`);
-    if (forTrades) writeFileSync(path, withoutConstraints(readFileSync(join(circuitFolder(circuit), 'circuit.r1cs'))));
+    if (forTrades) await writeWithoutConstraints(circuit, path);
     else await writeTinyCircuit(path, circuit === 'quality' ? 12 : 20, publicSignals);
   }
   await writeKnownPowers(privateFile, power);
@@ -30,6 +29,16 @@ export async function enableTinyCeremonies(folder: string, { forTrades = false }
   writeFileSync(preload, preloadFor(power, await writeAsPublic(privateFile, publicFile)));
   process.env.NODE_OPTIONS = `${process.env.NODE_OPTIONS ?? ''} --import=${pathToFileURL(preload)}`;
   return { publicFile, privateFile };
+}
+
+/** Writes a circuit's wires, with 1,000 constraints that are all 0 * 0 = 0, as quick-proofs.ts does for development keys. */
+async function writeWithoutConstraints(circuit: string, out: string): Promise<void> {
+  const rows = 1000;
+  const header = sectionOf(new Map(await readSections(join(circuitFolder(circuit), 'circuit.r1cs'), 'r1cs')), 1);
+  header.writeUInt32LE(rows, header.length - 4);
+  // Each of a constraint's three sides is a count of four bytes.
+  const constraints = Buffer.alloc(rows * 3 * 4);
+  await writeSections(out, 'r1cs', new Map([header, constraints].map((bytes, at) => [at + 1, bytes])));
 }
 
 /** Copies a phase 1 file without its contributions, which gives it the format of a public file. Returns the copy's SHA-256. */

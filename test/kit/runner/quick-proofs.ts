@@ -53,7 +53,7 @@ function writeQuickKey(circuit: string): void {
 }
 
 /** Changes an r1cs file in place, so that each of its constraints is 0 * 0 = 0. */
-export function withoutConstraints(r1cs: Buffer): Buffer {
+function withoutConstraints(r1cs: Buffer): Buffer {
   for (let head = HEAD_BYTES; head < r1cs.length; ) {
     const section = r1cs.readUInt32LE(head);
     const start = head + HEAD_BYTES;
