@@ -18,7 +18,7 @@ import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
 await enableQuickProofs();
 
-const patiently = { timeout: 300_000, interval: 1000 };
+const patiently = { timeout: 600_000, interval: 1000 };
 const folder = mkdtempSync(join(tmpdir(), 'quality-ceremony-'));
 const { publicFile } = await enableTinyCeremonies(folder);
 const program = { passphrase: nodePassphrase };

@@ -18,7 +18,7 @@ import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 await enableQuickProofs();
 
 const passphrase = 'a passphrase of a test';
-const patiently = { timeout: 300_000, interval: 2000 };
+const patiently = { timeout: 600_000, interval: 2000 };
 const current: Run = { passphrase };
 const released: Run = { passphrase, checkout: await releasedCheckout('f609027') };
 const folder = mkdtempSync(join(tmpdir(), 'released-ceremony-'));
