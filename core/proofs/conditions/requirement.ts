@@ -44,7 +44,10 @@ export function requirementSchemaFor(text: (lengthMax: number) => z.ZodString) {
     slots: z
       .array(
         z.discriminatedUnion('kind', [
-          z.object({ ...slotOf('number'), unit: text(100), tests: z.array(qualityTestShape).exactOptional() }),
+          z
+            .object({ ...slotOf('number'), unit: text(100), tests: z.array(qualityTestShape).exactOptional() })
+            // The promise of an offer hashes the unit as canonical JSON, which has no form for half of a surrogate pair.
+            .refine(({ unit, tests = [] }) => tests.length === 0 || unit.isWellFormed(), 'a tested column needs a unit in valid Unicode'),
           z.object({ ...slotOf('time'), tests: noTests }),
           z
             .object({ ...slotOf('text'), tests: noTests })

@@ -34,6 +34,7 @@ test.each<[string, object[], object?]>([
   ['a test with an unknown field', [{ ...slot, tests: [{ ...flat, window: 3 }] }]],
   ['tests that are no list', [{ ...slot, tests: null }]],
   ['a test of a time column', [{ asks: '', kind: 'time', claims: [], tests: [flat] }]],
+  ['a test in a unit that has no canonical JSON', [{ ...slot, unit: '\ud800C', tests: [flat] }]],
   ['17 tests in two columns', [8, 9].map((length) => ({ ...slot, tests: new Array(length).fill(flat) }))],
   ['a malformed address of the record', tested.slots, { testRecords: 'here' }],
 ])('refuses to publish %s, but keeps the other conditions of a published request', (_, slots, more = {}) => {
