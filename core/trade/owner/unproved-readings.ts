@@ -11,7 +11,7 @@ import type { Agenda } from '../../platform/member/work/agenda/agenda.ts';
 import { whileOnline } from '../../platform/member/work/member-context.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
 import { provingSeconds } from '../../proofs/conditions/proving-time.ts';
-import { testCheckOf, testsAsked } from '../../proofs/conditions/requirement.ts';
+import { hasTests, testCheckOf, testsAsked } from '../../proofs/conditions/requirement.ts';
 import { datasets, requireDataset } from '../datasets/datasets.ts';
 import type { ProofChain } from '../datasets/proof-chains.ts';
 import { readingsChains } from '../datasets/tables.ts';
@@ -30,7 +30,8 @@ interface Offered {
 
 /**
  * Estimates how many seconds this computer needs to prove an offer's readings and quality tests.
- * While the chain is unreachable, nothing counts as already proved.
+ * While the chain is unreachable, nothing counts as already proved. For a request with tests, only the stored proofs count, because a
+ * question to the chain would show a validator which column the owner tries, and so whether it passes.
  */
 export async function provingSecondsFor(openHome: TradingHome, published: KnownRequest, offered: Offered, watch: Watch): Promise<number> {
   const { request, requirement } = published;
@@ -41,16 +42,21 @@ export async function provingSecondsFor(openHome: TradingHome, published: KnownR
   if (dataset?.state !== 'ready' || dataset.version !== 2)
     return provingSeconds(rows, { columns: readings.length, tests }, availableParallelism());
 
+  const tables = await openHome.tables;
+  const isProved = async (chain: ProofChain) =>
+    hasTests(requirement)
+      ? (await tables.provedReadings(dataset.datasetId, chain.key, chain.name, chain.length - 1)) !== undefined
+      : whileOnline(chain.isProved, false);
   const unproved = {
-    columns: await countUnproved(await readingsChains(openHome, dataset, watch, readings, request.market)),
-    tests: await countUnproved(await testChains(openHome, dataset, published, positions, watch)),
+    columns: await countUnproved(await readingsChains(openHome, dataset, watch, readings, request.market), isProved),
+    tests: await countUnproved(await testChains(openHome, dataset, published, positions, watch), isProved),
   };
   return provingSeconds(rows, unproved, availableParallelism());
 }
 
-async function countUnproved(chains: readonly ProofChain[]): Promise<number> {
+async function countUnproved(chains: readonly ProofChain[], isProved: (chain: ProofChain) => Promise<boolean>): Promise<number> {
   let count = 0;
-  for (const chain of chains) if (!(await whileOnline(chain.isProved, false))) count++;
+  for (const chain of chains) if (!(await isProved(chain))) count++;
   return count;
 }
 

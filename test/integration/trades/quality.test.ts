@@ -173,6 +173,17 @@ describe('a stuck sensor', () => {
     expect([proofs(), storageNodes.mock.calls, await transactions()]).toEqual([[], [], before]);
   });
 
+  test('looks like a live one to the validators while its owner only considers an offer', async () => {
+    const requestId = await published(asking([flat]));
+    const questions = [vi.spyOn(owner.trade, 'isTestProved'), vi.spyOn(owner.trade, 'isProved')];
+    for (const readings of [stuck, alive]) {
+      const datasetId = await imported(103, { 'oven (°F)': readings });
+      await advanceTable(owner, datasetId);
+      expect((await program.call('offer.contents', { requestId, datasetId, columns: null })).provingSeconds).toBeGreaterThan(0);
+    }
+    for (const question of questions) expect(question).not.toHaveBeenCalled();
+  });
+
   test('does not fit, unless another column, the requested period or a copy with the unit passes', async () => {
     const requestId = await published(asking([flat]));
     const verdictOf = async (columns: Parameters<typeof imported>[1]) => matchOf(requestId, await imported(100, columns));
