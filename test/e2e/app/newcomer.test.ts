@@ -121,7 +121,10 @@ test("a newcomer sells Ada's data to Carl", async () => {
     for (const name of [/^Proof(?! of)/, /^Proof of the quality tests/, /^Re-encryption/, /^Verification/])
       await window.getByRole('button', { name }).click();
     await window.getByText('Fragments verified').waitFor();
-    await window.getByText(/^It is final: \d of \d groups signed it/).scrollIntoViewIfNeeded();
+    await window
+      .getByText(/^It is final: \d of \d groups signed it/)
+      .first()
+      .scrollIntoViewIfNeeded();
     expect(await checkWindow(running, 'newcomer-protection-details')).toEqual([]);
     await press('See the validators');
     await window.getByRole('heading', { name: 'Validators', level: 1 }).waitFor();
