@@ -44,9 +44,11 @@ const hash = await loadPoseidon();
 const notFlat = inIntegers({ test: 'flat', readings: 60, tolerance: '1' });
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-proof-'));
 try {
-  const readings = await compareProvers('readings', readingsExample('readings', hash), 'One proof of 3,024 readings');
+  const readings = await compareProvers('readings', readingsExample('readings', hash));
+  figure('One proof of 3,024 readings', seconds(readings[OURS]!.wall), peersIn(readings));
   const test = chainOf('quality', exampleColumn(QUALITY_CELLS), notFlat, hash).statement(0);
-  const quality = await compareProvers('quality', test, 'One proof of a quality test on 1,008 readings');
+  const quality = await compareProvers('quality', test);
+  figure('One proof of a quality test on 1,008 readings', seconds(quality[OURS]!.wall), peersIn(quality));
   row('readings a second, quality/readings', 'by wall time', 'by processor');
   for (const name of [OURS, PRODUCT]) {
     const ratio = (of: keyof Figures) => (QUALITY_CELLS / SEGMENT_CELLS) * (readings[name]![of] / quality[name]![of]);
@@ -61,7 +63,7 @@ try {
 }
 
 /** Measures every prover on one statement, prints the medians, and returns them by the prover's name. */
-async function compareProvers(circuit: string, statement: Statement, figureName: string): Promise<Record<string, Figures>> {
+async function compareProvers(circuit: string, statement: Statement): Promise<Record<string, Figures>> {
   const witness = await calculateWitness(circuit, statement.inputs);
   const files = await provingFiles(circuit);
   const key = readFileSync(files.provingKey.path);
@@ -100,8 +102,6 @@ async function compareProvers(circuit: string, statement: Statement, figureName:
     row(`${circuit}, medians of ${proofs}`, 'wall time', 'ours/this', 'processor time', 'ours/this');
     for (const { name, wall, processor } of medians)
       row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
-    const peers = medians.slice(1, -1).map(({ name, wall }) => `${name} ${seconds(wall)}`);
-    figure(figureName, seconds(ours?.wall ?? Number.NaN), peers.join('; '));
     const peak = megabytes(productProcess, 'VmHWM');
     const shared = megabytes(productProcess, 'RssFile');
     console.log(`peak memory of the prover process: ${peak} MB, ${shared} MB of which are program files shared with other processes\n`);
@@ -110,6 +110,11 @@ async function compareProvers(circuit: string, statement: Statement, figureName:
     await product.close();
     await engine.close();
   }
+}
+
+function peersIn(figures: Record<string, Figures>): string {
+  const peers = Object.entries(figures).filter(([name]) => name !== OURS && name !== PRODUCT);
+  return peers.map(([name, { wall }]) => `${name} ${seconds(wall)}`).join('; ');
 }
 
 /** Runs `work`. Returns the wall-clock time, and the processor time that the process `processId` used meanwhile. */
