@@ -15,10 +15,11 @@ import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { qualityKeysAt } from '../../../platform/rules/network/quality-keys.ts';
 import { hasReceived } from '../../../platform/tables/received-files.ts';
 import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
+import { parsePublished } from '../../../proofs/conditions/requirement.ts';
 import { unarchivedPurchases } from '../../../trade/buyer/purchases.ts';
 import { requests } from '../../../trade/buyer/requests/publish-request.ts';
 import { marketOfRequest } from '../../../trade/market/requests/published-requests.ts';
-import { type RequestWork, requestDocument, requirementOf } from '../../../trade/rules/request-workflow.ts';
+import { type RequestWork, requestDocument } from '../../../trade/rules/request-workflow.ts';
 import type { Comparison } from './report.ts';
 
 export async function compareRequests(comparison: Comparison): Promise<void> {
@@ -63,7 +64,7 @@ function compareRequest(comparison: Comparison, work: RequestWork): void {
 
   if (orderIn(work.words) !== null || isClosed(work) || work.terms.deadline <= nowSeconds) return;
   // The proofs that this request demands cannot be recorded. Without them, the buyer would get less than it has asked for.
-  const { testRecords } = requirementOf(work);
+  const testRecords = parsePublished(work.words)?.testRecords;
   if (testRecords !== undefined && qualityKeysAt(home.network, testRecords as Hex) === undefined) {
     if (work.state === 'published') saveRequest(comparison, { ...work, isClosed: true });
     return;
