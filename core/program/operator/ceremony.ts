@@ -14,7 +14,11 @@ import type { AuthorityOperatorClient } from '../../platform/clients/authority.t
 import { CeremonyClient } from '../../platform/clients/ceremony.ts';
 import type { HomeStore } from '../../platform/home/home-store.ts';
 import { withProvider } from '../../platform/network-file/home-provider.ts';
-import { qualityKeyRefused, requireAuthoritiesWithTests } from '../../platform/network-file/quality-support.ts';
+import {
+  qualityKeyRefused,
+  requireAuthoritiesForCeremony,
+  requireAuthoritiesWithTests,
+} from '../../platform/network-file/quality-support.ts';
 import { type HeldNetwork, renewedNetwork } from '../../platform/network-file/renewal.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
 import { sha256OfFile } from '../../platform/proving/artifact-store.ts';
@@ -67,6 +71,7 @@ export class CeremonyOperator {
     const { network } = await renewedNetwork(this.#home);
     requireUpgraded({ network });
     if (isQuality) await requireReadyForQuality(network);
+    else if (!isRehearsal) await requireAuthoritiesForCeremony(network);
     const powers = path === undefined ? null : await measureCeremonyFile(path);
     if ((await this.#hosted(network)) === null && path !== undefined && powers !== null)
       await this.#host.upload((await this.#host.post('token', tokenSchema)).token, [{ ...powers, path }], watch);

@@ -14,6 +14,7 @@ import { fileInvalid, nodesTooOld } from '../../platform/ceremony/errors.ts';
 import { during } from '../../platform/ceremony/workspace.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import { CeremonyClient } from '../../platform/clients/ceremony.ts';
+import { requireAuthoritiesForCeremony } from '../../platform/network-file/quality-support.ts';
 import { companyNetwork } from '../../platform/network-file/renewal.ts';
 import type { ArtifactFile } from '../../platform/proving/artifact-files.ts';
 import { checkPowers } from '../../platform/proving/ceremony/ceremony.ts';
@@ -31,6 +32,7 @@ export async function proposeNodeCeremony(
   watch: CeremonyWatch,
 ): Promise<PlanProgress | null> {
   await requireNodes(home);
+  await requireAuthoritiesForCeremony((await companyNetwork(home)).network);
   const file = path === undefined ? null : await publicFileAt(path, watch);
   const request = { powers: file && ceremonyFile.parse(file), again };
   const propose = (isUploaded: boolean) => post(home, authority, 'plan', ceremonyResponseSchema, { ...request, isUploaded });

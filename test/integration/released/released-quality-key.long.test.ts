@@ -78,3 +78,10 @@ test('that company cannot propose a network file, because it would drop the key'
   const rate = ['network', 'rate', '--set', '2', '--currency', 'EUR', '--from', '2026-01-01'];
   expect((await vouchsafe([...rate, '--home', birch.home], released)).errors).toMatch(/CALL_REFUSED.*may only set or remove one rate/s);
 });
+
+test('no ceremony begins until that company has updated, because it would refuse the new key for quality tests', async () => {
+  for (const command of ['ceremony begin', 'node ceremony --no-wait']) {
+    const { errors } = await vouchsafe([...command.split(' '), '--home', maker.home], current);
+    expect(errors).toMatch(/CEREMONY_NODES_TOO_OLD.*key for quality tests.*Birch/s);
+  }
+});

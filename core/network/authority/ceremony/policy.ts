@@ -1,7 +1,7 @@
 /**
  * A ceremony makes new proving keys, which take effect when the authorities (one service for each company) sign a new network file.
  * If the operator has approved the ceremony, this policy lets its authority sign without asking again, but only a file that adds one market
- * contract with the new keys, perhaps with a new key for quality tests, and changes nothing else.
+ * contract with the new keys, replaces the key for quality tests if there is one, and changes nothing else.
  * The policy also checks the proving keys before every other signature of a network file.
  */
 import { say } from '../../../base/sentence.ts';
@@ -45,8 +45,9 @@ export function ceremonyPolicy(context: AuthorityContext, { store, reports }: Ce
         return notNextStepRefusal;
       const next = readNetworkFile(proposedStep.file).network;
       const market = next.markets.at(-1);
-      // The approval covers a key for quality tests only if it replaces one.
+      // A key for quality tests must be replaced too, because the host may know the secret of the present one.
       const quality = start.quality && addedCeremonyKey(start, next);
+      if (start.quality !== undefined && quality === undefined) return notNextStepRefusal;
       if (market === undefined || !addsOnlyKeys(file, proposedStep.file, market, quality)) return notNextStepRefusal;
       const nodes = reports.nodes(stored.id);
       if (nodes.some(({ report }) => report === undefined)) return { kind: 'wait' };

@@ -11,6 +11,7 @@ import { checkNewKeys, type ListedKeys } from '../../../platform/ceremony/checks
 import { ceremonyFilesOf } from '../../../platform/ceremony/key-copies.ts';
 import { type Ceremony, digestOf, usesPublicFile } from '../../../platform/rules/network/ceremony.ts';
 import type { Network } from '../../../platform/rules/network/network-file.ts';
+import { qualityKeyState } from '../../../platform/rules/network/quality-keys.ts';
 import { listsNode, type OwnCode } from '../../rules/nodes/ceremony.ts';
 import { type KeysCheck, provingKeysOf } from '../network-file-policy.ts';
 import type { CeremonyHost } from './host.ts';
@@ -42,6 +43,8 @@ export function proposedKeysCheck(host: CeremonyHost, ownCodes: () => OwnCode[])
       if (known.nodes !== undefined && !listsNode(keys.ceremony, ownCodes())) return lacksOwnCode;
       descriptions.push(describeCeremonyKeys(keys, keys.ceremony));
     }
+    if (added.length > 0 && !added.some((keys) => 'circuit' in keys) && qualityKeyState(next) === 'ceremony')
+      descriptions.push(say`The key for quality tests is not replaced, so it still depends on the contributors to an earlier ceremony.`);
     const id = digestOf([known.circuits, added]);
     if (added.length === 0 || host.hasChecked(id)) return { kind: 'ask', words: listed(descriptions, ' ') };
     if (id === refused) return { kind: 'refuse', reason: say`its proving keys failed their check` };

@@ -23,6 +23,7 @@ import {
   type Contributor,
   contributorName,
   contributorSchema,
+  contributorsOf,
   type Hosted,
   hostedSchema,
   keysId,
@@ -37,6 +38,8 @@ const ownSchema = z.object({
   ...contributorSchema.shape,
   ...hostedSchema.pick({ replaces: true, isRehearsal: true }).shape,
   isAccepted: z.boolean(),
+  /** For a contribution to the key for quality tests: the code of the contribution to the market's keys in the same turn. */
+  marketCode: contributorSchema.shape.code.optional(),
 });
 const contributionDocument = documentFamily('contribution-', ownSchema);
 
@@ -92,20 +95,35 @@ export async function isDroppedFromKeys(openHome: OpenHome): Promise<boolean> {
   const ceremony = network.markets.at(-1)?.ceremony;
   const replaces = network.markets.map(keysId).findLast((id) => id !== keysId(network));
   if (ceremony !== undefined && replaces !== undefined && (await isMissingFrom(openHome, { ...ceremony, replaces, phase: 2 }))) return true;
+  if (await isQualityKeyWithheld(openHome)) return true;
   const quality = network.quality?.at(-1)?.ceremony;
-  const replacedQuality = qualityKeysId({ quality: network.quality?.slice(0, -1) });
-  return quality !== undefined && isMissingFrom(openHome, { ...quality, replaces: replacedQuality, phase: 2 });
+  if (quality === undefined) return false;
+  // This key needs an honest phase 1 too. Contributions to that phase are stored under the id of the market's keys.
+  if (replaces !== undefined && (await isMissingFrom(openHome, { ...quality, replaces, phase: 2 }, [1]))) return true;
+  return isMissingFrom(openHome, { ...quality, replaces: qualityKeysId({ quality: network.quality?.slice(0, -1) }), phase: 2 });
+}
+
+/** Whether the newest market has this member's contribution, but the key for quality tests of the same turn was never published. */
+async function isQualityKeyWithheld(openHome: OpenHome): Promise<boolean> {
+  const { network } = openHome;
+  const listed = contributorsOf(network.markets.at(-1)?.ceremony);
+  const own = await openHome.records(contributionDocument);
+  return own.some(({ replaces, marketCode }) => replaces === qualityKeysId(network) && listed.some(({ code }) => code === marketCode));
 }
 
 /**
- * Whether the ceremony's list lacks this member in a phase for which the host had accepted its contribution.
+ * Whether the ceremony's list lacks this member in a phase `among` those given, for which the host had accepted its contribution.
  * A ceremony has two phases, and is identified by `replaces`, the id of the keys that it replaces.
  */
-async function isMissingFrom(openHome: OpenHome, ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>): Promise<boolean> {
+async function isMissingFrom(
+  openHome: OpenHome,
+  ceremony: Pick<Hosted, 'replaces' | 'contributors' | 'phase'>,
+  among = [1, 2],
+): Promise<boolean> {
   const all = await openHome.records(contributionDocument);
   const own = all.filter(({ replaces, isRehearsal }) => replaces === ceremony.replaces && !isRehearsal);
   const isListed = ({ code }: Contributor) => ceremony.contributors.some((listed) => listed.code === code);
-  const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? [2] : [1, 2];
+  const phases = ceremony.phase === 2 && usesPublicFile(ceremony) ? among.filter((phase) => phase === 2) : among;
   return phases.some((phase) => {
     const made = own.filter((contribution) => contribution.phase === phase);
     return made.some(({ isAccepted }) => isAccepted) && !made.some(isListed);
@@ -139,7 +157,8 @@ export async function contribute(
   const workspace = workspaceOf(openHome);
   const store = async ([own, quality]: OwnContribution, isAccepted: boolean) => {
     await storeOwn(openHome, { ...own, replaces, isRehearsal, isAccepted });
-    if (quality !== undefined) await storeOwn(openHome, { ...quality, replaces: qualityKeysId(openHome.network), isRehearsal, isAccepted });
+    if (quality !== undefined)
+      await storeOwn(openHome, { ...quality, replaces: qualityKeysId(openHome.network), isRehearsal, isAccepted, marketCode: own.code });
   };
   const contribution = { open, client, space: workspace, name: name.trim(), store: (made: OwnContribution) => store(made, false) };
   const made = (await acceptedEarlier(openHome, open)) ?? (await addContribution(contribution, watch));

@@ -5,14 +5,19 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import * as contribution from '../../../../../core/platform/ceremony/contribution.ts';
 import { findCeremony } from '../../../../../core/platform/ceremony/hosts.ts';
 import { Workspace } from '../../../../../core/platform/ceremony/workspace.ts';
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
-import { ceremonyState, contribute } from '../../../../../core/platform/member/membership/network/ceremony-contribution.ts';
+import {
+  ceremonyState,
+  contribute,
+  isDroppedFromKeys,
+} from '../../../../../core/platform/member/membership/network/ceremony-contribution.ts';
 import { sha256OfFile } from '../../../../../core/platform/proving/artifact-store.ts';
 import type { DocumentFamily, StoredDocument } from '../../../../../core/platform/rules/documents/documents.ts';
-import { contributionCode, contributorName, digestOf, qualityKeysId } from '../../../../../core/platform/rules/network/ceremony.ts';
+import { contributionCode, contributorName, digestOf, keysId, qualityKeysId } from '../../../../../core/platform/rules/network/ceremony.ts';
 
 vi.mock('../../../../../core/platform/ceremony/hosts.ts');
 vi.mock('../../../../../core/platform/ceremony/first-keys.ts');
@@ -81,6 +86,44 @@ test('warns if the host drops a contribution to the key for quality tests, durin
   expect(await ceremonyState(member)).toMatchObject({ dropped: false });
   Object.assign(member.network, { quality: [{ ceremony: { contributors: [] } }] });
   expect(await ceremonyState(member)).toMatchObject({ dropped: true });
+});
+
+describe('a member who has contributed to both phases and all three keys', () => {
+  const entryOf = (phase: 1 | 2, seed: string) => ({ phase, name: 'Ada', code: contributionCode([digestOf(seed)]) });
+  const toPowers = entryOf(1, 'powers');
+  const toMarket = entryOf(2, 'market');
+  const toQuality = entryOf(2, 'quality');
+  const oldMarket = { circuits: {} };
+  const oldKey = { ceremony: { contributors: [entryOf(2, 'host')] } };
+  const newMarket = { circuits: { readings: { provingKey: { sha256: '0x01' } } }, ceremony: { contributors: [toPowers, toMarket] } };
+
+  async function contributor(): Promise<OpenHome> {
+    const stored = new Map<string, object>();
+    const member = Object.assign(memberWith({}), {
+      network: { ...oldMarket, markets: [oldMarket], quality: [oldKey] },
+      records: async ({ schema }: DocumentFamily) => [...stored.values()].map((value) => schema.parse(value)),
+      documents: { save: async ({ name }: StoredDocument, value: object) => stored.set(name, value) },
+    });
+    for (const made of [[toPowers], [toMarket, toQuality]] as const) {
+      vi.spyOn(contribution, 'addContribution').mockResolvedValueOnce(made);
+      const open = { phase: made[0].phase, replaces: keysId(oldMarket), isRehearsal: false, contributors: [] };
+      vi.mocked(findCeremony).mockResolvedValue({ open } as never);
+      await contribute(member, 'Ada');
+    }
+    return member;
+  }
+
+  test.each([
+    ['is not warned if the new key for quality tests has both contributions', [[toPowers, toQuality]], false],
+    ['is warned if the host keeps the earlier key for quality tests', [], true],
+    ["is warned if the new key for quality tests starts from the host's own phase 1", [[entryOf(1, 'host'), toQuality]], true],
+  ])('%s', async (_, added, isDropped) => {
+    const member = await contributor();
+    expect(await isDroppedFromKeys(member)).toBe(false);
+    const quality = [oldKey, ...added.map((contributors) => ({ ceremony: { contributors } }))];
+    Object.assign(member.network, { circuits: newMarket.circuits, markets: [oldMarket, newMarket], quality });
+    expect(await isDroppedFromKeys(member)).toBe(isDropped);
+  });
 });
 
 test("a contributor's name cannot contain the code of another contribution", () => {

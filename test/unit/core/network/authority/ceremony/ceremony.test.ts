@@ -1,9 +1,13 @@
 /** Which proving keys a node signs, and what a ceremony's plan covers. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { english, say } from '../../../../../../core/base/sentence.ts';
+import type { CeremonyParts } from '../../../../../../core/network/authority/ceremony/driver.ts';
 import type { CeremonyHost } from '../../../../../../core/network/authority/ceremony/host.ts';
-import { requireCheckedKeys } from '../../../../../../core/network/authority/ceremony/policy.ts';
+import { runningCeremony } from '../../../../../../core/network/authority/ceremony/plans.ts';
+import { ceremonyPolicy, requireCheckedKeys } from '../../../../../../core/network/authority/ceremony/policy.ts';
 import { proposedKeysCheck } from '../../../../../../core/network/authority/ceremony/proposed-keys.ts';
+import type { AuthorityContext } from '../../../../../../core/network/authority/context.ts';
+import { readStep } from '../../../../../../core/network/authority/plans/state.ts';
 import { signPiece } from '../../../../../../core/network/rules/changes/document.ts';
 import { ceremonyStep, contributorNameOf, fulfilsPlan, type NodeState } from '../../../../../../core/network/rules/nodes/ceremony.ts';
 import { type Plan, planId, stepSupport } from '../../../../../../core/network/rules/nodes/plan.ts';
@@ -12,8 +16,16 @@ import { missingApprovals, nextStep } from '../../../../../../core/network/rules
 import { describePlan } from '../../../../../../core/network/rules/nodes/plan-text.ts';
 import { nameEffect } from '../../../../../../core/platform/chain/contracts/call-effects.ts';
 import { type Contributor, contributionCode, contributorName, digestOf } from '../../../../../../core/platform/rules/network/ceremony.ts';
-import { networkFileHash, readNetworkFile, type TradeMarket } from '../../../../../../core/platform/rules/network/network-file.ts';
+import {
+  networkFileHash,
+  type QualityKeys,
+  readNetworkFile,
+  type TradeMarket,
+} from '../../../../../../core/platform/rules/network/network-file.ts';
 import { foundedState, paperCompany, paperPlan, withContent } from '../../../../../kit/nodes/plan-scene.ts';
+
+vi.mock('../../../../../../core/network/authority/ceremony/plans.ts');
+vi.mock('../../../../../../core/network/authority/plans/state.ts');
 
 const companies = ['Alder', 'Birch', 'Cedar'].map((name) => paperCompany(name));
 const state = foundedState(companies);
@@ -102,6 +114,42 @@ describe("a ceremony's plan", () => {
     expect(fulfilsPlan(ofBothPhases, powers, nodes)).toBe(false);
     for (const position of ofBothPhases.contributors.keys())
       expect(fulfilsPlan({ powers, contributors: ofBothPhases.contributors.toSpliced(position, 1) }, null, nodes)).toBe(false);
+  });
+});
+
+describe('in a network whose key for quality tests comes from an earlier ceremony', () => {
+  const circuit = { witnessCalculator: powers, provingKey: powers, verifyingKey: {} };
+  const keyOf = (contributors: Contributor[]): QualityKeys => ({ ...marketOf(contributors), circuit });
+  const earlier = keyOf([other2]);
+  const start = withContent(state, { quality: [earlier] });
+  const followed = readNetworkFile(start.file);
+
+  function withNewMarket(quality: QualityKeys[]): string {
+    const markets = [present, marketOf([own2])];
+    return withContent(start, { serial: followed.network.serial + 1, contracts: { ...contracts, markets }, quality }).file;
+  }
+
+  test("the approval of a ceremony's plan covers only a file that replaces that key", async () => {
+    const plan: Plan = { ...paperPlan(start, []), ceremony: { powers, nonce: `0x${'00'.repeat(16)}` } };
+    vi.mocked(runningCeremony).mockReturnValue({ id: planId(plan), effects: effectsOf(plan) } as never);
+    vi.mocked(readStep).mockResolvedValue({ step: { kind: 'ceremony' }, file: start.file });
+    const context = { followed, clock: { nowMs: () => 0 } } as AuthorityContext;
+    const parts = { reports: { nodes: () => [{ report: { codes: [own2] } }] } } as unknown as CeremonyParts;
+    const policy = ceremonyPolicy(context, parts, async () => ({ kind: 'wait' }));
+    const ruleOn = (file: string) => {
+      const effect = nameEffect(authorities.contract, networkFileHash(start.file), networkFileHash(file));
+      return policy.rule({ ...effect, until: 1 }, stepSupport(planId(plan), file), { blockSeconds: 0 } as never);
+    };
+    expect(await ruleOn(withNewMarket([earlier, keyOf([own2])]))).toEqual({ kind: 'wait' });
+    for (const added of [[], [keyOf([other2])], [keyOf([own2]), keyOf([other2])]])
+      expect(await ruleOn(withNewMarket([earlier, ...added]))).toMatchObject({ kind: 'refuse' });
+  });
+
+  test("a proposal of a ceremony's market says so if it keeps that key", async () => {
+    const checkKeys = proposedKeysCheck({ hasChecked: () => true } as unknown as CeremonyHost, () => [own2]);
+    const describeFile = async (file: string) => JSON.stringify(await checkKeys(followed.network, readNetworkFile(file).network));
+    expect(await describeFile(withNewMarket([earlier]))).toContain('is not replaced');
+    expect(await describeFile(withNewMarket([earlier, keyOf([own2])]))).not.toContain('is not replaced');
   });
 });
 
