@@ -133,7 +133,7 @@ describe('in a network whose key for quality tests comes from an earlier ceremon
     const plan: Plan = { ...paperPlan(start, []), ceremony: { powers, nonce: `0x${'00'.repeat(16)}` } };
     vi.mocked(runningCeremony).mockReturnValue({ id: planId(plan), effects: effectsOf(plan) } as never);
     vi.mocked(readStep).mockResolvedValue({ step: { kind: 'ceremony' }, file: start.file });
-    const context = { followed, clock: { nowMs: () => 0 } } as AuthorityContext;
+    const context = { followed, clock: { nowMs: () => 0 } } as unknown as AuthorityContext;
     const parts = { reports: { nodes: () => [{ report: { codes: [own2] } }] } } as unknown as CeremonyParts;
     const policy = ceremonyPolicy(context, parts, async () => ({ kind: 'wait' }));
     const ruleOn = (file: string) => {
