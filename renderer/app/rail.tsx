@@ -37,7 +37,7 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   const list = (...groups: RouteGroup[]) => (
     <ul>
       {screens
-        .filter(({ group }) => groups.includes(group))
+        .filter((screen) => groups.includes(sectionOf(screen)))
         .map((screen) => (
           <RailItem key={screen.name} screen={screen} count={countOf(screen)} isCurrent={current?.name === screen.name} />
         ))}
@@ -57,6 +57,11 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
       {list('bottom')}
     </nav>
   );
+}
+
+/** Only owners have My data. It still follows Home instead of standing under "Sell", because data is also kept and shared. */
+function sectionOf({ name, group }: Screen): RouteGroup {
+  return name === 'datasets' ? 'top' : group;
 }
 
 /** Counts the applications, names and proposals that wait for the operator, in all running networks. */

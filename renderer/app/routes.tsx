@@ -57,9 +57,9 @@ function screen(name: string, group: RouteGroup, icon: LucideIcon, path = `/${na
 /** Every screen, in the order in which the navigation rail lists them. */
 export const screens: readonly Screen[] = [
   screen('home', 'top', House, '/'),
+  screen('datasets', 'own', Database),
   screen('shares', 'top', Share2),
   screen('fleets', 'top', Factory),
-  screen('datasets', 'own', Database),
   screen('feeds', 'own', Activity),
   screen('open-requests', 'own', ListChecks, '/open-requirements'),
   screen('my-offers', 'own', KeyRound, '/grants'),

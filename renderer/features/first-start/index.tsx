@@ -1,6 +1,6 @@
 /**
- * The setup screen. It appears at the first start of the app, and when the user adds a profile. The user can follow an invitation, share
- * data with a partner, collect data from customers, try the sample data or restore a profile.
+ * The setup screen. It appears at the first start of the app, and when the user adds a profile. The user can try the sample data,
+ * follow an invitation, share data with a partner, collect data from customers or restore a profile.
  * An operator can host a network, or run a validator or an authority.
  * At the first start, the user must also choose how to protect the key that encrypts the app's data, before any step stores encrypted data.
  * A user who joins a network makes this choice in the profile form.

@@ -24,10 +24,10 @@ interface WayCard {
 }
 
 const welcomeCards: readonly WayCard[] = [
+  { way: 'sample', icon: FlaskConical },
   { way: 'join', icon: MailOpen, texts: 'invited' },
   { way: 'share', icon: Share2 },
   { way: 'collect', icon: Factory },
-  { way: 'sample', icon: FlaskConical },
   { way: 'restore', icon: ArchiveRestore },
 ];
 const sharingCards: readonly WayCard[] = [

@@ -81,7 +81,7 @@ describe('accessibility and layout of overlays', () => {
     withoutFaults(async () => {
       const { app, window } = running;
       const { press } = hands;
-      await window.getByRole('heading', { name: 'Vouch for data. Share it safely.' }).waitFor();
+      await window.getByRole('heading', { name: 'Welcome to Vouchsafe' }).waitFor();
       await check('first-start');
       await window.getByRole('button', { name: /^Try with sample data/ }).click();
       await check('first-start-keys');

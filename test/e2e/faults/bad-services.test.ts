@@ -204,7 +204,7 @@ describe('damaged files', () => {
     writeFileSync(path, '{"state": {"version": 1, "profiles": "none"');
     const again = await launch({ userData: other.userData });
     try {
-      await again.window.getByRole('heading', { name: 'Vouch for data. Share it safely.' }).first().waitFor();
+      await again.window.getByRole('heading', { name: 'Welcome to Vouchsafe' }).first().waitFor();
       const aside = readdirSync(other.userData).filter((name) => name.startsWith('installation.unreadable-'));
       expect(aside).toHaveLength(1);
       await again.window.getByText(aside[0] as string, { exact: false }).waitFor();

@@ -78,6 +78,6 @@ test('removing a network removes its profiles, and shows the first-start screen 
   await window.getByText('These profiles and their data are removed too: Carl, Ada.').waitFor();
   expect(await checkWindow(running, 'ask-remove-network')).toEqual([]);
   await agree('Remove permanently');
-  await window.getByRole('heading', { name: 'Vouch for data. Share it safely.' }).waitFor();
+  await window.getByRole('heading', { name: 'Welcome to Vouchsafe' }).waitFor();
   await expectNothingLeft();
 });

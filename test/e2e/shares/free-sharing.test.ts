@@ -134,9 +134,9 @@ test("the owner of free shares sees no text about money, and sees the partner's 
   const screens = await readAll('owner');
   expect(screens).toEqual([
     'Home',
+    'My data',
     'Shares',
     'Fleets',
-    'My data',
     'Feeds',
     'Requests',
     'Catalogue',
