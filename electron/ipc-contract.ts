@@ -477,6 +477,8 @@ export const events = {
       'settings',
       'tasks',
       'import',
+      'back',
+      'forward',
       'home',
       'datasets',
       'open-requirements',

@@ -23,6 +23,12 @@ export function chosenLanguage(choice: 'system' | Language, preferred: readonly 
   return preferred.flatMap((tag) => languageName.safeParse(tag.toLowerCase().split(/[-_]/)[0]).data ?? [])[0] ?? 'en';
 }
 
+/** Returns the decimal mark of a system's locale. Its name may be one that `Intl` refuses, such as `C` or `de-DE@euro`. */
+export function decimalMarkOf(systemLocale: string): '.' | ',' {
+  const locale = /^[a-z]{2,3}(?:-[A-Z]{2})?\b/.exec(systemLocale.replace('_', '-'))?.[0] ?? 'en';
+  return (1.5).toLocaleString(locale).includes(',') ? ',' : '.';
+}
+
 /** Translates a sentence and fills in its values. */
 export function inLanguage(message: LocalizedText, language: Language): string {
   return spoken(message, formatters[language]);

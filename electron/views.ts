@@ -160,6 +160,8 @@ export const appView = z.strictObject({
   /** The version that is downloaded and waits to be installed. */
   waitingUpdate: line(100).nullable(),
   systemLanguage: line(40),
+  /** The decimal mark of the system's regional format, which spreadsheets follow. */
+  decimalMark: z.enum(['.', ',']),
   hasSandbox: z.boolean(),
   lock: z.enum(['unlocked', 'locked', 'first-start']),
   keychain: keychainView,

@@ -14,6 +14,7 @@ import { MissingRole } from '../features/roles/add-role.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, NetworkRates, OfflineIsNormal, Page, PageHeader, Skeleton } from '../ui/index.ts';
 import { AddressConsent } from './address-consent.tsx';
+import { useBackAndForward } from './back-and-forward.ts';
 import { ClockJump } from './clock-jump.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
@@ -71,12 +72,15 @@ function Frame() {
   const [drawer, setDrawer] = useState(false);
   const main = useRef<HTMLElement>(null);
   const available = screensFor(trader, useUsesCoins());
+  const go = useBackAndForward();
   useIncomingCoins(trader !== null);
 
   useEvent('app.command', ({ command }) => {
     if (command === 'palette') setPalette(true);
     else if (command === 'tasks') setDrawer((open) => !open);
     else if (command === 'import') navigate('/datasets/import');
+    else if (command === 'back') go(-1);
+    else if (command === 'forward') go(1);
     else navigate(command === 'home' ? '/' : `/${command}`);
   });
   useShortcuts({

@@ -6,12 +6,14 @@ import { Router } from 'wouter';
 import { useHashLocation } from 'wouter/use-hash-location';
 import { connect, makeQueryClient } from '../api/client.ts';
 import { App } from './app.tsx';
+import { disableSideButtons } from './back-and-forward.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 
 const root = document.getElementById('root');
 if (root === null) throw new Error('The page has no #root element.');
 const queries = makeQueryClient();
 connect(queries);
+disableSideButtons();
 createRoot(root).render(
   <StrictMode>
     <ErrorBoundary>

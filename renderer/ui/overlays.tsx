@@ -35,6 +35,10 @@ export interface DialogProps {
   readonly isDismissable?: boolean;
 }
 
+export function isDialogOpen(): boolean {
+  return document.querySelector('[role="dialog"]') !== null;
+}
+
 /** If the focused element disappears, keys go to the page's body and miss the dialog. Escape must still close the topmost dialog. */
 function useEscapeWithoutFocus(isOpen: boolean, onClose: () => void) {
   const dialog = useRef<HTMLElement>(null);

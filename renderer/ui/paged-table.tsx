@@ -2,14 +2,15 @@
  * A virtualized table that loads its rows in pages.
  * Browsers limit the height of a scroll area, so the area can be too short to hold all rows. The table therefore converts the scroll
  * position proportionally into a row number. For example, the middle of the scrollbar shows the middle row.
- * The mouse wheel and the keyboard still move by whole rows.
+ * The mouse wheel and the keyboard still move by whole rows. The user can select cells, and copy them into a spreadsheet.
  */
 import {
   type CSSProperties,
-  type KeyboardEvent,
+  type HTMLAttributes,
   type UIEvent,
   useCallback,
   useEffect,
+  useId,
   useMemo,
   useRef,
   useState,
@@ -17,11 +18,12 @@ import {
 } from 'react';
 import { useLanguage } from '../app/texts.ts';
 import { localDecimal, localIsoTime } from '../model/figures.ts';
+import { type Cell, isInRange, TITLE_ROW, useCellSelection } from './cell-selection.ts';
 import { classNames } from './class-names.ts';
+import { useCopyCells } from './copy-cells.ts';
 import styles from './data-table.module.css';
 import { useDistinctNames } from './distinct-names.ts';
 import { ErrorPanel } from './feedback.tsx';
-import { rowOfKey } from './grid-keys.ts';
 
 export interface PagedHeader {
   readonly label: string;
@@ -100,12 +102,27 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
     if (area < areaMax || Math.abs(event.deltaX) > Math.abs(event.deltaY)) return;
     go(first + Math.sign(event.deltaY) * Math.max(1, Math.round(Math.abs(event.deltaY) / rowHeight)));
   };
-  const onKeyDown = (event: KeyboardEvent) => {
-    const target = rowOfKey(event.key, first, visible - 1, lastFirst);
-    if (target === undefined) return;
-    event.preventDefault();
-    go(target);
-  };
+  const { range, active, handlers } = useCellSelection({
+    element: scroller,
+    last: { row: totalRows - 1, column: headers.length - 1 },
+    firstVisibleRow: first,
+    visibleRows: visible,
+    scrollTo: go,
+  });
+  useCopyCells({ grid: scroller, range, headers, rowAt, loadPage });
+  const gridId = useId();
+  const idOf = ({ row, column }: Cell) => `${gridId}-${row}-${column}`;
+  const isActiveDrawn = active !== null && (active.row === TITLE_ROW || (active.row >= drawnFirst && active.row < drawnEnd));
+  const cellProps = (cell: Cell) => ({
+    id: idOf(cell),
+    'aria-selected': isInRange(range, cell),
+    className: classNames(
+      styles.cell,
+      styles.selectable,
+      headers[cell.column]?.align === 'end' && styles.end,
+      cell.row === active?.row && cell.column === active.column && styles.activeCell,
+    ),
+  });
 
   const { template, atLeast } = gridOf(headers, longest);
   // Position the rendered rows so that row `first` is at the top of the viewport.
@@ -119,20 +136,22 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
         aria-label={label}
         aria-rowcount={totalRows + 1}
         aria-readonly="true"
+        aria-multiselectable="true"
+        aria-activedescendant={isActiveDrawn ? idOf(active) : undefined}
         tabIndex={0}
         className={styles.grid}
         ref={scroller}
         onScroll={onScroll}
         onWheel={onWheel}
-        onKeyDown={onKeyDown}
+        {...handlers}
       >
         {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
         <div role="rowgroup" className={styles.head} style={{ minWidth: atLeast }}>
           {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid. */}
           <div role="row" aria-rowindex={1} className={styles.headRow} style={template}>
-            {headers.map((header) => (
+            {headers.map((header, column) => (
               // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
-              <div key={header.label} role="columnheader" className={classNames(styles.cell, header.align === 'end' && styles.end)}>
+              <div key={header.label} role="columnheader" {...cellProps({ row: TITLE_ROW, column })}>
                 {header.label}
                 {header.detail !== undefined && header.detail !== '' && <span className={styles.detail}> {header.detail}</span>}
               </div>
@@ -144,7 +163,7 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
           {Array.from({ length: Math.max(0, drawnEnd - drawnFirst) }, (_, offset) => drawnFirst + offset).map((index) => {
             const row = rowAt(index);
             const style = { ...template, minWidth: atLeast, top: topOffset + (index - drawnFirst) * rowHeight, height: rowHeight };
-            return <PagedRow key={index} index={index} row={row} headers={headers} style={style} />;
+            return <PagedRow key={index} index={index} row={row} headers={headers} style={style} cellProps={cellProps} />;
           })}
         </div>
       </div>
@@ -175,11 +194,13 @@ function PagedRow({
   row,
   headers,
   style,
+  cellProps,
 }: {
   readonly index: number;
   readonly row: readonly string[] | undefined;
   readonly headers: readonly PagedHeader[];
   readonly style: CSSProperties;
+  readonly cellProps: (cell: Cell) => HTMLAttributes<HTMLElement>;
 }) {
   const language = useLanguage();
   return (
@@ -187,7 +208,7 @@ function PagedRow({
     <div role="row" aria-rowindex={index + 2} className={styles.row} style={style}>
       {headers.map((header, column) => (
         // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
-        <div key={header.label} role="gridcell" className={classNames(styles.cell, styles.figure, header.align === 'end' && styles.end)}>
+        <div key={header.label} role="gridcell" {...cellProps({ row: index, column })}>
           {row === undefined ? <span className={styles.waiting} /> : <Value text={row[column] ?? ''} header={header} language={language} />}
         </div>
       ))}

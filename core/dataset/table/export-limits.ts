@@ -64,7 +64,8 @@ function columnLimits({ kind, decimals }: Column, name: string, format: ExportFo
   return [{ finds: (cell) => hasManyDigits(cell as bigint), isLong: true, note }];
 }
 
-function hasManyDigits(integer: bigint): boolean {
+/** Whether a spreadsheet would round a number with these digits. */
+export function hasManyDigits(integer: bigint): boolean {
   let digits = integer < 0n ? -integer : integer;
   while (digits >= DIGITS_END && digits % 10n === 0n) digits /= 10n;
   return digits >= DIGITS_END;

@@ -22,7 +22,7 @@ import { statementCsv } from '../../../core/program/operations/statement-file.ts
 import { statementPage } from '../../../core/program/operations/statement-page.ts';
 import type { WatchedFolderView } from '../../../core/trade/operations/datasets.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
-import { chosenLanguage } from '../../language.ts';
+import { chosenLanguage, decimalMarkOf } from '../../language.ts';
 import type { AppView, SettingsView } from '../../views.ts';
 import { sampleFile, type UserFolders } from '../folders.ts';
 import type { Backups } from '../installation/backups.ts';
@@ -386,6 +386,7 @@ async function buildAppView({ installation, lock, networks, collecting, updates,
     updatesItself: updatesItself(),
     waitingUpdate: updates.waitingVersion,
     systemLanguage: chosenLanguage('system', app.getPreferredSystemLanguages()),
+    decimalMark: decimalMarkOf(app.getSystemLocale()),
     hasSandbox: !app.commandLine.hasSwitch('no-sandbox'),
     lock: lock.state,
     keychain: { mode: keychain.mode, backend, available },

@@ -73,9 +73,12 @@ export function setMenu({ translate, command, help, verifyEvidence, lock, quit: 
         ],
       },
       {
-        // These items show no shortcuts. The window uses Ctrl+1 through Ctrl+9 for its navigation rail, which differs for each role.
+        // The screens show no shortcuts. The window uses Ctrl+1 through Ctrl+9 for its navigation rail, which differs for each role.
         label: translate(say`Go`),
         submenu: [
+          { label: translate(say`Back`), accelerator: isMac ? 'Cmd+[' : 'Alt+Left', click: () => command('back') },
+          { label: translate(say`Forward`), accelerator: isMac ? 'Cmd+]' : 'Alt+Right', click: () => command('forward') },
+          separator,
           { label: translate(say`Home`), click: () => command('home') },
           { label: translate(say`My data`), click: () => command('datasets') },
           { label: translate(say`Requests`), click: () => command('open-requirements') },

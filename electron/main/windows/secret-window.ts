@@ -7,14 +7,16 @@ import { app, BrowserWindow, session } from 'electron';
 import { AppError } from '../../../core/base/app-error.ts';
 import type { LocalizedText } from '../../../core/base/sentence.ts';
 import { responseOf } from '../../../core/platform/hosting/link.ts';
-import type { CallResponse } from '../../../core/platform/operations/shapes.ts';
+import type { CallResponse, Language } from '../../../core/platform/operations/shapes.ts';
 import { type SecretPurpose, secretContract, secretPurpose } from '../../ipc-contract.ts';
-import type { SettingsView } from '../../views.ts';
+import { inLanguage } from '../../language.ts';
 import { handleWindowCalls, type WindowCalls } from '../calls/router.ts';
 import { preloadScript, rendererFolder } from '../folders.ts';
 import { pageUrl, serveApp } from './app-protocol.ts';
 import { applySessionRules } from './content-rules.ts';
+import { addContextMenu, secretEntries } from './context-menu.ts';
 import { backgroundColor, webPreferences, windowIcon } from './window-frame.ts';
+import { smallestWindow } from './window-state-file.ts';
 
 /** Checks the text that the user typed. Returns an error message, or null if the text is acceptable. */
 export type Acceptance = (text: string, sessionToken?: string) => Promise<LocalizedText | null> | LocalizedText | null;
@@ -29,11 +31,11 @@ interface Question {
 /** Shows prompts in the secret window, one prompt at a time. */
 export class SecretWindow {
   readonly #parent: () => BrowserWindow | undefined;
-  readonly #language: () => SettingsView['language'];
+  readonly #language: () => Language;
   #question: Question | undefined;
   #isQuitting = false;
 
-  constructor(parent: () => BrowserWindow | undefined, language: () => SettingsView['language']) {
+  constructor(parent: () => BrowserWindow | undefined, language: () => Language) {
     this.#parent = parent;
     this.#language = language;
     const calls: WindowCalls = {
@@ -84,6 +86,7 @@ export class SecretWindow {
         webPreferences: { ...webPreferences, devTools: false, session: secretSession(), preload: preloadScript('secret') },
       });
       window.setMenu(null);
+      addContextMenu(window, secretEntries, (message) => inLanguage(message, this.#language()));
       window.setContentProtection(true);
       window.once('ready-to-show', () => window.show());
       let accepted = false;
@@ -125,7 +128,7 @@ export class SecretWindow {
 
 function heightFor(kind: SecretPurpose['kind']): number {
   if (kind === 'unlock') return 420;
-  return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? 640 : 500;
+  return kind.endsWith('phrase') && !kind.endsWith('passphrase') ? smallestWindow.height : 500;
 }
 
 let cachedSession: Electron.Session | undefined;

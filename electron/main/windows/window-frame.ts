@@ -51,9 +51,10 @@ export interface WindowFrame {
 export function openFrame(userData: string): WindowFrame {
   nativeTheme.themeSource = chosenTheme(userData);
   const bounds = readSavedBounds(userData);
+  const { workAreaSize } = screen.getPrimaryDisplay();
   const window = new BrowserWindow({
-    width: 1280,
-    height: 820,
+    width: Math.min(1280, workAreaSize.width),
+    height: Math.min(820, workAreaSize.height),
     ...(bounds !== undefined && isOnScreen(bounds) ? { x: bounds.x, y: bounds.y, width: bounds.width, height: bounds.height } : {}),
     minWidth: smallestWindow.width,
     minHeight: smallestWindow.height,

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export const smallestWindow = { width: 1024, height: 700 } as const;
+export const smallestWindow = { width: 1024, height: 560 } as const;
 
 /** The window's outer position and size when it is not maximized, in device-independent pixels. */
 export interface WindowBounds {

@@ -2,6 +2,7 @@
 import { type BrowserWindow, dialog, nativeTheme } from 'electron';
 import { type LocalizedText, say } from '../../../core/base/sentence.ts';
 import { type EventName, type EventOf, events } from '../../ipc-contract.ts';
+import { addContextMenu, textEntries } from './context-menu.ts';
 import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts';
 import { saveWindowState, smallestWindow } from './window-state-file.ts';
 
@@ -87,6 +88,7 @@ export class MainWindow {
   #create(): BrowserWindow {
     const { window } = this.#frame ?? openFrame(this.#userData);
     this.#frame = null;
+    addContextMenu(window, textEntries, this.#translate);
     window.on('close', () => {
       const { x, y, width, height } = window.getNormalBounds();
       const bounds = {

@@ -363,7 +363,7 @@ function AddUnits({
   const t = useTexts('open-requests');
   const copying = useTask('dataset.copyWithUnits');
   const copyId = copying.value?.datasetId;
-  if (copyId !== undefined) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} />;
+  if (copyId !== undefined) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} replace />;
   const columns = result.slots.flatMap(({ column }) => column ?? []);
   const questions = words.slots.flatMap((slot, index) => {
     const own = result.columns.find(({ source }) => source === columns[index]);
