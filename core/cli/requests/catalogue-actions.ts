@@ -16,6 +16,7 @@ import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import { describeRefusalEffect, type ListingBuyerView, type PricedView } from '../../features/listings/operations/listings.ts';
 import { listingNameIn } from '../../features/listings/rules/link.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
+import { searchable } from '../../platform/operations/page.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import { licenceOf } from '../../platform/rules/market/terms-of-use.ts';
 import { textFile } from '../../platform/system/text-file.ts';
@@ -65,8 +66,8 @@ export async function list(words: readonly string[], options: ListOptions): Prom
   });
   // Unlike the app's search, an argument that contains a space must occur as a whole.
   const found = items.filter((entry) => {
-    const text = [...entryTexts(entry), entry.priced?.description ?? '', names.of(entry.owner) ?? ''].join(' ').toLowerCase();
-    return words.every((word) => text.includes(word.toLowerCase()));
+    const text = searchable([...entryTexts(entry), entry.priced?.description ?? '', names.of(entry.owner) ?? ''].join(' '));
+    return words.every((word) => text.includes(searchable(word)));
   });
   const entries = found.map((entry) => ({ ...entry, priced: entry.priced ?? undefined, ownerName: names.of(entry.owner) }));
   addEntries('catalogue list', entries);

@@ -1,4 +1,5 @@
 /** Converts the text that a user types into the search box of a list of trades into a query for the backend. */
+import { searchable } from '../../../core/platform/operations/page.ts';
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
 import { useTexts } from '../../app/texts.ts';
 
@@ -7,9 +8,9 @@ import { useTexts } from '../../app/texts.ts';
  * search for that label. But the backend knows only the member's address, and not the translated word "Buyer", so it would find nothing.
  */
 export function useTradeSearch(typed: string, other: RoleName): string {
-  const role = useTexts('ui')(`person.${other}`, { code: '' }).trim().toLocaleLowerCase();
+  const role = searchable(useTexts('ui')(`person.${other}`, { code: '' }).trim());
   return typed
     .split(/\s+/)
-    .filter((word) => word.toLocaleLowerCase() !== role)
+    .filter((word) => searchable(word) !== role)
     .join(' ');
 }
