@@ -1,12 +1,26 @@
-/** A virtualized table with variable row heights. Arrow keys move between rows, and Enter opens a row. */
+/** A virtualized table with variable row heights. Arrow keys move between rows, Enter opens a row, and each row has a context menu. */
 import { useVirtualizer } from '@tanstack/react-virtual';
-import { type CSSProperties, type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from 'react';
+import { ArrowDown, ArrowUp } from 'lucide-react';
+import {
+  type ComponentProps,
+  type CSSProperties,
+  type KeyboardEvent,
+  type MouseEvent,
+  type ReactNode,
+  useEffect,
+  useRef,
+  useState,
+} from 'react';
+import { Button as AriaButton, type DropItem, useDrop } from 'react-aria-components';
+import type { SortOrder } from '../../core/platform/operations/page.ts';
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
 import { rowOfKey } from './grid-keys.ts';
 import { Pager, type PagerProps } from './pager.tsx';
+import { copyRow, type RowMenuProps, useRowMenu } from './row-menu.tsx';
+import { useRowSelection } from './row-selection.tsx';
 
-export interface DataColumn<Row> {
+export interface DataColumn<Row, SortKey extends string = never> {
   readonly id: string;
   readonly header: string;
   readonly cell: (row: Row) => ReactNode;
@@ -15,15 +29,22 @@ export interface DataColumn<Row> {
   readonly align?: 'start' | 'end';
   /** Hides the column when the table is narrow. This happens, for example, beside a detail pane or at 200% zoom. */
   readonly secondary?: boolean;
+  /** Makes the header a button, whose first press asks for this order. */
+  readonly sort?: SortOrder<SortKey>;
 }
-export interface DataTableProps<Row> {
+export interface DataTableProps<Row, SortKey extends string = never> extends RowMenuProps<Row> {
   readonly label: string;
-  readonly columns: readonly DataColumn<Row>[];
+  readonly columns: readonly DataColumn<Row, SortKey>[];
   readonly rows: readonly Row[];
-  readonly rowKey: (row: Row) => string;
+  /** The caller sorts the rows. Null stands for the list's own order. */
+  readonly sorting?:
+    | { readonly order: SortOrder<SortKey> | null; readonly onChange: (order: SortOrder<SortKey> | null) => void }
+    | undefined;
   /** Gathers the rows under headings. The groups are in the order of their first rows. */
   readonly groupOf?: ((row: Row) => string) | undefined;
-  readonly onOpen?: (row: Row) => void;
+  /** Lets the user drop files on a row. */
+  readonly onDrop?: (row: Row, items: DropItem[]) => void;
+  /** The key of the row that is open. */
   readonly selected?: string | null;
   /** The content to show instead of the table if there are no rows. */
   readonly empty?: ReactNode;
@@ -38,12 +59,12 @@ const rowHeights = { normal: 44, compact: 32 };
 const track = (width: string | undefined) => (width === undefined || width.endsWith('fr') ? `minmax(0, ${width ?? '1fr'})` : width);
 
 /** The table fills its parent. */
-export function DataTable<Row>({ pager, ...table }: DataTableProps<Row>) {
+export function DataTable<Row, SortKey extends string = never>(table: DataTableProps<Row, SortKey>) {
+  const { pager } = table;
   if (pager === undefined || pager.total === 0) return <Grid {...table} />;
   return (
     <div className={styles.withPager}>
-      {/* The key makes each page begin at its first row. */}
-      <Grid key={pager.offset} {...table} />
+      <Grid {...table} />
       <Pager {...pager} />
     </div>
   );
@@ -57,11 +78,14 @@ function listLines<Row>({ rows, rowKey, groupOf }: Pick<DataTableProps<Row>, 'ro
   return [...Map.groupBy(lines, ({ row }) => groupOf(row))].flatMap(([heading, group]) => [{ key: `\n${heading}`, heading }, ...group]);
 }
 
-function Grid<Row>({ label, columns, onOpen, selected = null, empty, density = 'normal', overscan = 12, ...content }: DataTableProps<Row>) {
-  const lines = listLines(content);
+function Grid<Row, SortKey extends string>(props: DataTableProps<Row, SortKey>) {
+  const { label, columns, onOpen, onDrop, selected = null, empty, density = 'normal', overscan = 12, sorting, pager } = props;
+  const lines = listLines(props);
   const scroller = useRef<HTMLDivElement>(null);
   const [active, setActive] = useState(0);
   const focusNext = useRef(false);
+  const selection = useRowSelection(props);
+  const menu = useRowMenu(props);
   const virtual = useVirtualizer({
     count: lines.length,
     getScrollElement: () => scroller.current,
@@ -80,29 +104,47 @@ function Grid<Row>({ label, columns, onOpen, selected = null, empty, density = '
       row.focus();
     }
   });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each page and each order begins at its first row.
+  useEffect(() => {
+    scroller.current?.scrollTo({ top: 0 });
+    setActive(0);
+  }, [pager?.offset, sorting?.order?.by, sorting?.order?.descending]);
   if (lines.length === 0 && empty !== undefined) return <>{empty}</>;
-  const go = (index: number) => {
-    const next = Math.max(0, Math.min(lines.length - 1, index));
-    focusNext.current = true;
-    setActive(next);
-    virtual.scrollToIndex(next);
+
+  const rowAt = (index: number) => {
+    const line = lines[index];
+    return line !== undefined && 'row' in line ? line.row : undefined;
   };
-  const onKeyDown = (event: KeyboardEvent) => {
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    const element = event.target as HTMLElement;
+    if (element.role !== 'row') return;
     const page = Math.max(1, Math.floor((scroller.current?.clientHeight ?? 0) / rowHeights[density]) - 1);
     const target = rowOfKey(event.key, current, page, lines.length - 1);
-    if ((event.target as HTMLElement).role !== 'row') return;
+    const row = rowAt(current);
     if (target !== undefined) {
-      event.preventDefault();
-      go(target);
-    } else if (event.key === 'Enter' || event.key === ' ') {
-      const line = lines[current];
-      if (line !== undefined && 'row' in line && onOpen !== undefined) {
-        event.preventDefault();
-        onOpen(line.row);
-      }
+      const next = Math.max(0, Math.min(lines.length - 1, target));
+      if (event.shiftKey) selection?.extend(row, rowAt(next));
+      focusNext.current = true;
+      setActive(next);
+      virtual.scrollToIndex(next);
+    } else if (row === undefined) return;
+    else if (event.key === 'c' && (event.ctrlKey || event.metaKey)) copyRow(element);
+    else if (!selection?.handleKey(event, row)) {
+      if (onOpen === undefined || (event.key !== 'Enter' && event.key !== ' ')) return;
+      onOpen(row);
     }
+    event.preventDefault();
   };
-  const tracks = (shown: readonly DataColumn<Row>[]) => shown.map(({ width }) => track(width)).join(' ');
+  const onClick = (event: MouseEvent<HTMLElement>, row: Row) => {
+    // Ignore clicks on controls, and clicks in a row's open menu.
+    // The menu is outside the row in the DOM, but React still bubbles its events to the row.
+    const target = event.target as HTMLElement;
+    if (!event.currentTarget.contains(target) || target.closest('button, a, input, label')) return;
+    if (selection && (event.shiftKey || event.ctrlKey || event.metaKey)) selection.toggle(row, event.shiftKey);
+    else onOpen?.(row);
+  };
+  const tracks = (shown: readonly DataColumn<Row, SortKey>[]) =>
+    [...(selection ? ['var(--icon)'] : []), ...shown.map(({ width }) => track(width))].join(' ');
   const template = { '--tracks': tracks(columns), '--tracks-narrow': tracks(columns.filter(({ secondary }) => secondary !== true)) };
   return (
     // biome-ignore lint/a11y/useSemanticElements: a <table> cannot lay out virtualized rows.
@@ -110,53 +152,66 @@ function Grid<Row>({ label, columns, onOpen, selected = null, empty, density = '
       role="grid"
       aria-label={label}
       aria-rowcount={lines.length + 1}
+      aria-multiselectable={selection && true}
       className={styles.grid}
       style={template as CSSProperties}
       onKeyDown={onKeyDown}
       ref={scroller}
       tabIndex={-1}
     >
-      <Head columns={columns} />
+      <Head columns={columns} sorting={sorting}>
+        {selection?.allBox}
+      </Head>
       {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
       <div role="rowgroup" className={styles.body} style={{ height: virtual.getTotalSize() }}>
         {virtual.getVirtualItems().map((item) => {
           const line = lines[item.index];
           if (line === undefined) return null;
-          const { key } = line;
-          const opens = onOpen !== undefined && 'row' in line;
+          const row = rowAt(item.index);
+          const opens = onOpen !== undefined && row !== undefined;
+          const isSelected = selection?.keys.has(line.key) ?? line.key === selected;
           return (
-            // biome-ignore lint/a11y/useSemanticElements lint/a11y/useKeyWithClickEvents: the virtualized grid handles the keys.
-            <div
-              key={key}
-              role="row"
+            <GridRow
+              key={line.key}
               aria-rowindex={item.index + 2}
-              {...(opens && { 'aria-selected': key === selected })}
+              {...(opens && { 'aria-selected': isSelected })}
               tabIndex={item.index === current ? 0 : -1}
-              className={classNames(styles.row, styles.tracks, opens && styles.opens, key === selected && styles.selected)}
+              className={classNames(
+                styles.row,
+                styles.tracks,
+                opens && styles.opens,
+                (isSelected || line.key === selected) && styles.selected,
+              )}
               ref={virtual.measureElement}
               data-index={item.index}
               style={{ top: item.start, minHeight: rowHeights[density] }}
-              onFocus={(event) => {
-                if (event.target === event.currentTarget) setActive(item.index);
-              }}
-              onClick={(event) => {
-                setActive(item.index);
-                // Ignore clicks on controls, and clicks in a row's open menu.
-                // The menu is outside the row in the DOM, but React still bubbles its events to the row.
-                const target = event.target as HTMLElement;
-                if (opens && event.currentTarget.contains(target) && !target.closest('button, a, input, label')) onOpen(line.row);
-              }}
+              onFocus={() => setActive(item.index)}
+              {...(row !== undefined && {
+                onClick: (event) => onClick(event, row),
+                onContextMenu: (event) => menu.open(event, row),
+                onDropItems: onDrop && ((items) => onDrop(row, items)),
+              })}
             >
+              {row !== undefined && selection?.boxOf(row)}
               <Cells line={line} columns={columns} />
-            </div>
+            </GridRow>
           );
         })}
       </div>
+      {menu.element}
     </div>
   );
 }
 
-function Cells<Row>({ line, columns }: { readonly line: Line<Row>; readonly columns: readonly DataColumn<Row>[] }) {
+/** A row, which is also a drop target if it has `onDropItems`. */
+function GridRow({ onDropItems, ...row }: ComponentProps<'div'> & { readonly onDropItems?: ((items: DropItem[]) => void) | undefined }) {
+  // The ref serves only drags by keyboard, which cannot carry files.
+  const { dropProps, isDropTarget } = useDrop({ ref: useRef(null), isDisabled: !onDropItems, onDrop: ({ items }) => onDropItems?.(items) });
+  // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the virtualized grid gives each row its `tabIndex`.
+  return <div role="row" data-drop-target={isDropTarget || undefined} {...dropProps} {...row} />;
+}
+
+function Cells<Row>({ line, columns }: { readonly line: Line<Row>; readonly columns: readonly DataColumn<Row, string>[] }) {
   if ('heading' in line)
     return (
       // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: virtualized grid whose rows take the focus.
@@ -181,23 +236,51 @@ export function TitleCell({ title, children }: { readonly title: ReactNode; read
   );
 }
 
-function Head<Row>({ columns }: { readonly columns: readonly DataColumn<Row>[] }) {
+/** `children` is a cell that comes before the columns. */
+function Head<Row, SortKey extends string>({
+  columns,
+  sorting,
+  children,
+}: Pick<DataTableProps<Row, SortKey>, 'columns' | 'sorting'> & { readonly children: ReactNode }) {
   return (
     // biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid.
     <div role="rowgroup" className={styles.head}>
       {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the grid's header row is not interactive. */}
       <div role="row" aria-rowindex={1} className={classNames(styles.headRow, styles.tracks)}>
-        {columns.map((column) => (
-          // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
-          <div key={column.id} role="columnheader" className={cellClass(column)}>
-            {column.header}
-          </div>
-        ))}
+        {children}
+        {columns.map((column) => {
+          const { id, header, sort } = column;
+          const order = sort && sorting?.order?.by === sort.by ? sorting.order : undefined;
+          return (
+            // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
+            <div
+              key={id}
+              role="columnheader"
+              aria-sort={order && (order.descending ? 'descending' : 'ascending')}
+              className={cellClass(column)}
+            >
+              {sort && sorting ? (
+                <AriaButton className={styles.sort ?? ''} onPress={() => sorting.onChange(nextOrder(sort, order))}>
+                  {header}
+                  {order && (order.descending ? <ArrowDown /> : <ArrowUp />)}
+                </AriaButton>
+              ) : (
+                header
+              )}
+            </div>
+          );
+        })}
       </div>
     </div>
   );
 }
 
-function cellClass<Row>({ align, secondary }: DataColumn<Row>): string {
+/** The first press on a header sorts by its column, the second reverses the order, and the third returns to the list's own order. */
+function nextOrder<SortKey extends string>(first: SortOrder<SortKey>, current: SortOrder<SortKey> | undefined): SortOrder<SortKey> | null {
+  if (current === undefined) return first;
+  return current.descending === first.descending ? { ...first, descending: !first.descending } : null;
+}
+
+function cellClass<Row>({ align, secondary }: DataColumn<Row, string>): string {
   return classNames(styles.cell, align === 'end' && styles.end, secondary === true && styles.secondary);
 }

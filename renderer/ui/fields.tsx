@@ -251,10 +251,11 @@ export interface ToggleProps {
   readonly isDisabled?: boolean;
 }
 
-export function Checkbox({ children, isSelected, onChange, help, isDisabled = false }: ToggleProps) {
+/** `isIndeterminate` says that the choice holds only for some of several items. */
+export function Checkbox({ children, help, ...state }: ToggleProps & { readonly isIndeterminate?: boolean }) {
   return (
-    <AriaCheckbox className={styles.toggle ?? ''} isSelected={isSelected} onChange={onChange} isDisabled={isDisabled}>
-      <span className={styles.tick}>{isSelected && <Check />}</span>
+    <AriaCheckbox className={styles.toggle ?? ''} {...state}>
+      <span className={styles.tick}>{state.isIndeterminate ? <Minus /> : state.isSelected && <Check />}</span>
       <span className={styles.toggleText}>
         <span>{children}</span>
         {help !== undefined && <span className={styles.help}>{help}</span>}

@@ -5,6 +5,7 @@ import {
   Button as AriaButton,
   Dialog as AriaDialog,
   Menu as AriaMenu,
+  type MenuProps as AriaMenuProps,
   Heading,
   MenuItem,
   MenuTrigger,
@@ -170,26 +171,62 @@ export function Menu({ label, items, trigger }: MenuProps) {
         </AriaButton>
       )}
       <Popover className={styles.popover ?? ''} offset={4}>
-        <AriaMenu aria-label={label} className={styles.menu ?? ''}>
-          {items.map((item) => (
-            <MenuItem
-              key={item.id}
-              id={item.id}
-              textValue={item.label}
-              isDisabled={item.isDisabled ?? false}
-              onAction={item.onAction}
-              className={classNames(styles.entry, item.danger === true && styles.dangerEntry)}
-            >
-              {item.icon}
-              <span className={styles.entryText}>
-                <span>{item.label}</span>
-                {item.detail !== undefined && <span className={styles.entryDetail}>{item.detail}</span>}
-              </span>
-            </MenuItem>
-          ))}
-        </AriaMenu>
+        <MenuEntries label={label} items={items} />
       </Popover>
     </MenuTrigger>
+  );
+}
+
+/** Where the user has asked for a context menu: an element, and a point in the window. */
+export interface MenuAnchor {
+  readonly element: Element;
+  readonly x: number;
+  readonly y: number;
+}
+
+/** A menu that is open at a point. Render it after a `contextmenu` event, which a right click and the keyboard's menu key both send. */
+export function ContextMenu({
+  anchor,
+  onClose,
+  ...menu
+}: Omit<MenuProps, 'trigger'> & { readonly anchor: MenuAnchor; readonly onClose: () => void }) {
+  const trigger = useRef(anchor.element);
+  return (
+    <Popover
+      isOpen
+      onOpenChange={onClose}
+      triggerRef={trigger}
+      getTargetRect={() => new DOMRect(anchor.x, anchor.y)}
+      placement="bottom start"
+      offset={0}
+      aria-label={menu.label}
+      className={styles.popover ?? ''}
+    >
+      <MenuEntries {...menu} autoFocus="first" onClose={onClose} />
+    </Popover>
+  );
+}
+
+function MenuEntries({ label, items, ...menu }: Omit<MenuProps, 'trigger'> & Pick<AriaMenuProps<object>, 'autoFocus' | 'onClose'>) {
+  return (
+    <AriaMenu aria-label={label} className={styles.menu ?? ''} {...menu}>
+      {items.map((item) => (
+        <MenuItem
+          key={item.id}
+          id={item.id}
+          textValue={item.label}
+          isDisabled={item.isDisabled ?? false}
+          onAction={item.onAction}
+          className={classNames(styles.entry, item.danger === true && styles.dangerEntry)}
+        >
+          {item.icon}
+          <span className={styles.entryText}>
+            <span>{item.label}</span>
+            {item.detail !== undefined && <span className={styles.entryDetail}>{item.detail}</span>}
+          </span>
+        </MenuItem>
+      ))}
+    </AriaMenu>
   );
 }
 
