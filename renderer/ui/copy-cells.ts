@@ -7,13 +7,18 @@ import { clipboardFormats, type TypedCell } from '../model/spreadsheet-cells.ts'
 import { type CellRange, TITLE_ROW } from './cell-selection.ts';
 import { formatCount } from './format.ts';
 import { toast, toastError } from './overlays.tsx';
-import type { PagedHeader, PagedTableProps } from './paged-table.tsx';
 
 /** More cells would keep the window and the spreadsheet busy for long. An export has no such limit. */
 const CELLS_MAX = 100_000;
 
 type Row = readonly string[];
-interface Source extends Pick<PagedTableProps, 'headers' | 'loadPage'> {
+export interface CopiedColumn {
+  readonly title: string;
+  readonly kind: TypedCell['kind'];
+}
+interface Source {
+  readonly columns: readonly CopiedColumn[];
+  readonly loadPage: (offset: number, count: number) => Promise<readonly Row[]>;
   readonly grid: RefObject<HTMLElement | null>;
   readonly range: CellRange | null;
   /** Returns a row if the table has loaded it. */
@@ -22,13 +27,8 @@ interface Source extends Pick<PagedTableProps, 'headers' | 'loadPage'> {
 
 const isShortened = ({ text }: TypedCell) => text.length === CELL_LENGTH_MAX && text.endsWith('…');
 
-function kindOf({ align, isTime }: PagedHeader): TypedCell['kind'] {
-  if (isTime) return 'time';
-  return align === 'end' ? 'number' : 'text';
-}
-
 /** Handles the system's Copy command while the grid has the focus. Returns a function that copies in the same way. */
-export function useCopyCells({ grid, range, headers, rowAt, loadPage }: Source): () => void {
+export function useCopyCells({ grid, range, columns, rowAt, loadPage }: Source): () => void {
   const t = useTexts('ui');
   const language = useLanguage();
   const { decimalMark } = useApp();
@@ -36,13 +36,13 @@ export function useCopyCells({ grid, range, headers, rowAt, loadPage }: Source):
   const fetched = useRef(new Map<number, Row>());
 
   const cellsOf = ({ top, bottom, left, right }: CellRange): TypedCell[][] | null => {
-    const columns = headers.slice(left, right + 1);
+    const chosen = columns.slice(left, right + 1);
     const cells: TypedCell[][] = [];
-    if (top === TITLE_ROW) cells.push(columns.map(({ label, detail = '' }) => ({ kind: 'text', text: `${label} ${detail}`.trim() })));
+    if (top === TITLE_ROW) cells.push(chosen.map(({ title }) => ({ kind: 'text', text: title })));
     for (let index = Math.max(0, top); index <= bottom; index += 1) {
       const row = rowAt(index) ?? fetched.current.get(index);
       if (row === undefined) return null;
-      cells.push(columns.map((header, offset) => ({ kind: kindOf(header), text: row[left + offset] ?? '' })));
+      cells.push(chosen.map(({ kind }, offset) => ({ kind, text: row[left + offset] ?? '' })));
     }
     return cells;
   };

@@ -20,7 +20,7 @@ import { useLanguage } from '../app/texts.ts';
 import { localDecimal, localIsoTime } from '../model/figures.ts';
 import { type Cell, isInRange, TITLE_ROW, useCellSelection } from './cell-selection.ts';
 import { classNames } from './class-names.ts';
-import { useCopyCells } from './copy-cells.ts';
+import { type CopiedColumn, useCopyCells } from './copy-cells.ts';
 import styles from './data-table.module.css';
 import { useDistinctNames } from './distinct-names.ts';
 import { ErrorPanel } from './feedback.tsx';
@@ -109,7 +109,7 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
     visibleRows: visible,
     scrollTo: go,
   });
-  useCopyCells({ grid: scroller, range, headers, rowAt, loadPage });
+  useCopyCells({ grid: scroller, range, columns: headers.map(copiedColumn), rowAt, loadPage });
   const gridId = useId();
   const idOf = ({ row, column }: Cell) => `${gridId}-${row}-${column}`;
   const isActiveDrawn = active !== null && (active.row === TITLE_ROW || (active.row >= drawnFirst && active.row < drawnEnd));
@@ -169,6 +169,12 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
       </div>
     </div>
   );
+}
+
+function copiedColumn({ label, detail = '', align, isTime }: PagedHeader): CopiedColumn {
+  const title = detail === '' ? label : `${label} (${detail})`;
+  if (isTime) return { title, kind: 'time' };
+  return { title, kind: align === 'end' ? 'number' : 'text' };
 }
 
 /** Computes each column's width from the length of its header and of its longest value. */
