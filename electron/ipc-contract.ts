@@ -128,6 +128,8 @@ export type FleetInvitationView = z.infer<typeof fleetInvitationView>;
 const claimedSeal = pendingInvitationView.pick({ sealed: true, readers: true });
 export type ClaimedSeal = z.infer<typeof claimedSeal>;
 
+/** Null stands for an installation without a profile. */
+const draftOwner = z.strictObject({ profileId: localId.nullable() });
 const linkRef = z.strictObject({ id: localId });
 const invitedMachine = operations['fleet.add'].request.omit({ listing: true }).extend({ file: fileToken });
 const evidenceFiles = z.strictObject({ file: fileToken, network: fileToken, acceptLarge: z.boolean().exactOptional() });
@@ -170,6 +172,9 @@ export const contract = {
   'app.discardLink': mainEvenLocked.action(linkRef, done),
   'clock.show': main.query(nothing, z.strictObject({ jumpedDays: z.int() })),
   'clock.confirm': main.action(nothing, done),
+  /** The entries of unfinished forms, by their keys. Main does not interpret the texts. A text of null deletes its entry. */
+  'draft.list': main.query(draftOwner, z.record(z.string(), z.string())),
+  'draft.save': main.action(draftOwner.extend({ key: z.string().max(1000), text: z.string().max(900_000).nullable() }), done),
   'link.openFile': mainAtFirstStart.action(z.strictObject({ file: fileToken }), done),
   /** Selects the network file that an invitation carries. */
   'link.networkFile': mainAtFirstStart.query(linkRef, fileView),

@@ -28,6 +28,7 @@ export function userFolders(userData: string) {
   return {
     profiles: join(userData, 'profiles'),
     profile: (id: string) => join(userData, 'profiles', id),
+    drafts: (profileId: string | null) => join(userData, ...(profileId === null ? [] : ['profiles', profileId]), 'drafts'),
     networks: join(userData, 'networks'),
     network: (id: string) => join(userData, 'networks', id),
     validators: join(userData, 'validators'),

@@ -9,6 +9,7 @@ import { useCall } from '../api/client.ts';
 import { EvidenceVerifier } from '../features/evidence/verifier.tsx';
 import { Help } from '../features/help/help.tsx';
 import { ErrorPanel, ToastRegion } from '../ui/index.ts';
+import { Drafts } from './drafts.tsx';
 import { Links } from './links.tsx';
 import { LockedScreen } from './locked-screen.tsx';
 import styles from './shell.module.css';
@@ -69,20 +70,24 @@ function Content({ app }: { readonly app: AppView }) {
   if (app.lock === 'locked') return <LockedScreen />;
   if (isEmpty || isBeginning) {
     return (
-      <EvidenceVerifier>
-        <Suspense fallback={<Starting />}>
-          <main className={styles.alone}>
-            <FirstStart onWay={setBeginning} />
-          </main>
-        </Suspense>
-      </EvidenceVerifier>
+      <Drafts>
+        <EvidenceVerifier>
+          <Suspense fallback={<Starting />}>
+            <main className={styles.alone}>
+              <FirstStart onWay={setBeginning} />
+            </main>
+          </Suspense>
+        </EvidenceVerifier>
+      </Drafts>
     );
   }
   return (
-    <EvidenceVerifier>
-      <Shell />
-      <UnsealedQuestion key={app.activeProfile} />
-    </EvidenceVerifier>
+    <Drafts>
+      <EvidenceVerifier>
+        <Shell />
+        <UnsealedQuestion key={app.activeProfile} />
+      </EvidenceVerifier>
+    </Drafts>
   );
 }
 

@@ -12,7 +12,7 @@ import { useOwnNetwork } from '../features/network/network-choice.tsx';
 import { OperatorLink } from '../features/network/operator-link.tsx';
 import { MissingRole } from '../features/roles/add-role.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
-import { clearToasts, NetworkRates, OfflineIsNormal, Page, PageHeader, Skeleton } from '../ui/index.ts';
+import { clearToasts, isDialogOpen, NetworkRates, OfflineIsNormal, Page, PageHeader, Skeleton } from '../ui/index.ts';
 import { AddressConsent } from './address-consent.tsx';
 import { useBackAndForward } from './back-and-forward.ts';
 import { ClockJump } from './clock-jump.tsx';
@@ -75,21 +75,23 @@ function Frame() {
   const go = useBackAndForward();
   useIncomingCoins(trader !== null);
 
+  // A change of screen would close an open dialog, and lose its entries.
+  const open = (route: string) => (palette || !isDialogOpen()) && navigate(route);
   useEvent('app.command', ({ command }) => {
-    if (command === 'palette') setPalette(true);
-    else if (command === 'tasks') setDrawer((open) => !open);
-    else if (command === 'import') navigate('/datasets/import');
+    if (command === 'palette') setPalette(palette || !isDialogOpen());
+    else if (command === 'tasks') setDrawer((isOpen) => !isOpen);
+    else if (command === 'import') open('/datasets/import');
     else if (command === 'back') go(-1);
     else if (command === 'forward') go(1);
-    else navigate(command === 'home' ? '/' : `/${command}`);
+    else open(command === 'home' ? '/' : `/${command}`);
   });
   useShortcuts({
-    palette: () => setPalette((open) => !open),
-    tasks: () => setDrawer((open) => !open),
-    settings: () => navigate('/settings'),
+    palette: () => setPalette(!palette && !isDialogOpen()),
+    tasks: () => setDrawer((isOpen) => !isOpen),
+    settings: () => open('/settings'),
     screen: (index) => {
       const target = available.filter(({ group }) => group !== 'bottom' && group !== 'unlisted')[index];
-      if (target !== undefined) navigate(target.path);
+      if (target !== undefined) open(target.path);
     },
   });
   const current = screenOf(path);

@@ -246,6 +246,7 @@ const withoutCommand = {
   'the installation of the app': [
     'app.',
     'lock.',
+    'draft.',
     'profile.switch',
     'profile.rename',
     'profile.rehearsePhrase',

@@ -71,6 +71,17 @@ export class ChosenFiles {
     throw refusal('FILE_TOKEN_UNKNOWN', say`The file is no longer selected.`, say`Choose it again.`);
   }
 
+  /** Returns the files on disk whose tokens occur in `text`. */
+  namedIn(text: string): FileView[] {
+    const tokens = new Set(text.match(/\b[0-9a-f]{20}\b/g));
+    return [...this.#files.values()].map(({ view }) => view).filter(({ token, path }) => tokens.has(token) && path !== '');
+  }
+
+  /** Makes the tokens of files valid again that {@link namedIn} has returned. */
+  restore(views: readonly FileView[]): void {
+    for (const view of views) if (!this.#files.has(view.token)) this.#keep(view);
+  }
+
   /** Invalidates all tokens when the app locks. */
   clear(): void {
     this.#files.clear();

@@ -43,6 +43,7 @@ import { readNetworkText, viewOfNetworkFile, viewOfValidatorFile } from '../netw
 import type { Networks } from '../networks/networks.ts';
 import { lastDayOf } from '../networks/unattended.ts';
 import type { Delegates } from '../profiles/delegates.ts';
+import { Drafts } from '../profiles/drafts.ts';
 import { addGateway, type GatewayPorts } from '../profiles/gateways.ts';
 import { type Profiles, proverId } from '../profiles/profiles.ts';
 import { trySample } from '../profiles/sample.ts';
@@ -66,6 +67,7 @@ interface HandlerParts extends GatewayPorts {
   readonly appFolders: UserFolders;
   readonly services: Services;
   readonly logs: ServiceLogs;
+  readonly log: (line: string) => void;
   readonly tasks: Tasks;
   readonly files: ChosenFiles;
   readonly links: PendingLinks;
@@ -116,6 +118,7 @@ export function mainHandlers(parts: HandlerParts): MainHandlers {
   return {
     ...appHandlers(parts),
     ...clockHandlers(parts),
+    ...draftHandlers(parts),
     ...linkHandlers(parts),
     ...lockHandlers(parts),
     ...profileHandlers(parts),
@@ -124,6 +127,16 @@ export function mainHandlers(parts: HandlerParts): MainHandlers {
     ...networkHandlers(parts),
     ...unattendedHandlers(parts),
     ...validatorHandlers(parts),
+  };
+}
+
+function draftHandlers({ installation, appFolders, lock, files, log }: HandlerParts): MainHandlers {
+  const exists = (id: string | null) => id === null || installation.state.profiles.some((profile) => profile.id === id);
+  const folderOf = (id: string | null) => (exists(id) ? appFolders.drafts(id) : undefined);
+  const drafts = new Drafts({ folderOf, key: () => lock.key(), files, version: app.getVersion(), log });
+  return {
+    'draft.list': ({ profileId }) => drafts.list(profileId),
+    'draft.save': ({ profileId, key, text }) => drafts.save(profileId, key, text),
   };
 }
 

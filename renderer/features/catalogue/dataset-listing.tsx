@@ -1,9 +1,11 @@
 /** Lets an owner add a dataset to the catalogue, edit the entry or remove it. */
+
 import { useState } from 'react';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { CatalogueEntryView } from '../../../core/trade/operations/catalogue.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { call, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import { Button, ConfirmDialog, Menu, Query, Text, TextField } from '../../ui/index.ts';
@@ -57,8 +59,8 @@ function ListingForm({
 }) {
   const t = useTexts('catalogue');
   const proposal = useCall('catalogue.proposal', { datasetId });
-  const [typed, setTyped] = useState(listed?.title);
-  const [keywords, setKeywords] = useState(listed?.keywords.join(', ') ?? '');
+  const [typed, setTyped] = useField('entry.typed', listed?.title);
+  const [keywords, setKeywords] = useField('entry.keywords', listed?.keywords.join(', ') ?? '');
   const title = (typed ?? proposal.data?.title ?? '').trimStart();
   const add = () => call('catalogue.add', { datasetId, title, keywords: keywordsOf(keywords) });
   const label = t(listed === null ? 'add' : 'update');

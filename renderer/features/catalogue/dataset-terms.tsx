@@ -1,8 +1,10 @@
 /** Lets an owner choose a dataset's terms of use: none, a standard licence or a custom text. */
+
 import { useState } from 'react';
 import { type Licence, licenceNames, licences } from '../../../core/base/licences.ts';
 import type { TermsOfUseView } from '../../../core/trade/operations/catalogue.ts';
 import { call, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Query, Select, Text, TextField } from '../../ui/index.ts';
 import styles from './catalogue.module.css';
@@ -39,8 +41,8 @@ function TermsForm({
   readonly onClose: () => void;
 }) {
   const t = useTexts('catalogue');
-  const [choice, setChoice] = useState<Choice>(terms?.licence ?? 'own');
-  const [typed, setTyped] = useState<string>();
+  const [choice, setChoice] = useField<Choice>('terms.choice', terms?.licence ?? 'own');
+  const [typed, setTyped] = useField<string | undefined>('terms.typed', undefined);
   const stored = useCall('terms.text', { hash: terms?.licence === null ? terms.hash : '' }, { enabled: terms?.licence === null });
   const own = typed ?? stored.data?.text ?? '';
   const text = choice === 'none' ? null : choice === 'own' ? own : licences[choice];

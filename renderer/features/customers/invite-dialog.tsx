@@ -3,14 +3,15 @@
  * It writes one invitation file per customer into a folder.
  * Then it shows the code that the maker tells each customer by phone, which proves that the invitation is the maker's.
  */
+
 import { useMutation } from '@tanstack/react-query';
 import { FolderOpen } from 'lucide-react';
-import { useState } from 'react';
 import { invitationDefaults } from '../../../core/base/defaults.ts';
 import { customerName } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../../core/features/fleets/rules/limits.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, Notice, NumberField, Row, Stack, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
@@ -46,8 +47,8 @@ export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProp
   const letter = useLetterField();
   const keep = useKeepRunningChoice();
   // Undefined until the user edits the field, so a customer who is already invited keeps its current limit of machines.
-  const [machinesMax, setMachinesMax] = useState<number>();
-  const [terms, setTerms] = useState<string | null>(null);
+  const [machinesMax, setMachinesMax] = useField<number | undefined>('customers.machinesMax', undefined);
+  const [terms, setTerms] = useField<string | null>('customers.terms', null);
   if (inviting.value)
     return <SendDialog {...inviting.value} admits={admission.isWanted} hasLetters={letter.value !== undefined} onClose={onClose} />;
 
@@ -114,7 +115,7 @@ export function LimitField(field: { readonly initial: number; readonly onChange:
  */
 function useNames() {
   const t = useTexts('customers');
-  const [typed, setTyped] = useState('');
+  const [typed, setTyped] = useField('customers.typed', '');
   const reading = useMutation({
     mutationFn: async () => {
       const [file] = await call('file.choose', { kind: 'list' });

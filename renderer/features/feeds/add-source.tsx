@@ -3,11 +3,11 @@
  * a folder of files. For a machine, the dialog continues on the page "Connect a machine".
  */
 
-import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { machineRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { FileChoice, KeyValueList, RadioCards, Select, TaskProgress, Text, TextField } from '../../ui/index.ts';
@@ -29,11 +29,11 @@ export function AddSource({ onAdded, onClose }: { readonly onAdded: (source: Add
   const adding = useTask('source.add');
   const keep = useKeepRunningChoice();
   const presets = useCall('preset.list', {}).data ?? [];
-  const [name, setName] = useState('');
-  const [kind, setKind] = useState<(typeof kinds)[number]>('machine');
-  const [typedAddress, setAddress] = useState('127.0.0.1:8086');
-  const [preset, setPreset] = useState(ANY_PRESET);
-  const [files, setFiles] = useState<KeyFiles>({});
+  const [name, setName] = useField('source.name', '');
+  const [kind, setKind] = useField<(typeof kinds)[number]>('source.kind', 'machine');
+  const [typedAddress, setAddress] = useField('source.typedAddress', '127.0.0.1:8086');
+  const [preset, setPreset] = useField('source.preset', ANY_PRESET);
+  const [files, setFiles] = useField<KeyFiles>('source.files', {});
   const { certificate, key } = files;
   const address = typedAddress.trim().replace(/^\w+:\/\//, '');
   const needsTls = kind === 'influx' && address !== '' && !isLoopback(address);

@@ -3,9 +3,11 @@
  * A feed sells readings period by period, for example hourly, and a period is sold only if its values are within the promised ranges and it
  * is complete enough. The dialog shows which past periods would have met the new conditions.
  */
+
 import { useState } from 'react';
 import type { FeedView } from '../../../core/features/feeds/operations/feeds.ts';
 import { call } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { Button, Checkbox, ErrorPanel, Notice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
@@ -40,7 +42,7 @@ export function ChangeConditions({ feed, suggested, onClose }: ConditionsProps) 
   const ofListings = useTexts('listings');
   const ofShares = useTexts('shares');
   const language = useLanguage();
-  const [draft, setDraft] = useState(() => conditionsDraftOf(feed, language, suggested));
+  const [draft, setDraft] = useField('conditions.draft', () => conditionsDraftOf(feed, language, suggested));
   const [publicConditions, setPublicConditions] = useState(false);
   const change = (changed: Partial<ConditionsDraft>) => setDraft((before) => ({ ...before, ...changed }));
   const { columns } = draft;

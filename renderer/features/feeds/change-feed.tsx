@@ -7,6 +7,7 @@ import { useState } from 'react';
 import { feedSettingList, gapWaitSetting } from '../../../core/base/feed-settings.ts';
 import { type FeedView, feedSettings } from '../../../core/features/feeds/operations/feeds.ts';
 import { call, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { feedRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -32,12 +33,12 @@ export function ChangeFeed({ feed, onClose }: ChangeProps) {
   const language = useLanguage();
   const stored = useCall('terms.text', { hash: feed.terms?.hash ?? '' }, { enabled: feed.terms !== null });
   const openNext = useNextScreen();
-  const [name, setName] = useState(feed.name);
-  const [settings, setSettings] = useState(() => feedSettings.parse(feed));
-  const [gapWaitSeconds, setGapWait] = useState(feed.gapWaitSeconds);
-  const [typedPrice, setPrice] = useState(typedCoins(feed.price, language));
-  const [description, setDescription] = useState(feed.description);
-  const [terms, setTerms] = useState<string | null>();
+  const [name, setName] = useField('change-feed.name', feed.name);
+  const [settings, setSettings] = useField('change-feed.settings', () => feedSettings.parse(feed));
+  const [gapWaitSeconds, setGapWait] = useField('change-feed.gapWaitSeconds', feed.gapWaitSeconds);
+  const [typedPrice, setPrice] = useField('change-feed.typedPrice', typedCoins(feed.price, language));
+  const [description, setDescription] = useField('change-feed.description', feed.description);
+  const [terms, setTerms] = useField<string | null | undefined>('change-feed.terms', undefined);
   const price = weiOf(typedPrice, language);
   const newName = name.trim();
   const changes = {

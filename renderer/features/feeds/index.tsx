@@ -6,6 +6,7 @@
 import { useState } from 'react';
 import { Redirect, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
+import { DraftForm } from '../../app/drafts.tsx';
 import { machineRoute, routeOfFeed, sourceRoute, supplyRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { routePart, textOfPart } from '../../model/route-part.ts';
@@ -30,7 +31,13 @@ export default function Feeds() {
     setConnected({ source, series });
     openNext(waiting ? supplyRoute(waiting.supplyId) : `/feeds/new/${routePart(source)}`, { replace: true });
   };
-  if (view === 'connect') return name === null ? <ConnectMachine source={undefined} onStored={toFeed} /> : <ChangeMachine name={name} />;
+  if (view === 'connect' && name !== null) return <ChangeMachine name={name} />;
+  if (view === 'connect')
+    return (
+      <DraftForm>
+        <ConnectMachine source={undefined} onStored={toFeed} />
+      </DraftForm>
+    );
   if (view === 'listing') return <OwnListing listingId={name} />;
   if (view !== 'new') return <Overview view={view} name={name} />;
   return (
@@ -39,11 +46,13 @@ export default function Feeds() {
         const first = all.find((source) => source.name === name) ?? all[0];
         if (first === undefined) return <Redirect to={machineRoute()} replace />;
         return (
-          <NewFeed
-            sources={all.map((source) => source.name)}
-            first={first.name}
-            ticked={connected?.source === name ? connected.series : []}
-          />
+          <DraftForm>
+            <NewFeed
+              sources={all.map((source) => source.name)}
+              first={first.name}
+              ticked={connected?.source === name ? connected.series : []}
+            />
+          </DraftForm>
         );
       }}
     </Query>

@@ -7,6 +7,7 @@ import { useState } from 'react';
 import type { CadenceView } from '../../../core/features/listings/operations/listings.ts';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Select, shortHex, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
@@ -42,9 +43,9 @@ export function MakeDataset({ source, forSale, onClose }: MakeDatasetProps) {
   const importing = useTask('source.import');
   const pseudonyms = useCall('identity.get', {}).data?.pseudonyms ?? [];
   const [pseudonym, setPseudonym] = useState('0');
-  const [name, setName] = useState('');
-  const [columns, setColumns] = useState<readonly ColumnDraft[]>(forSale?.columns ?? []);
-  const [stretch, setStretch] = useState<Stretch & Rows>(() => ({
+  const [name, setName] = useField('make-dataset.name', '');
+  const [columns, setColumns] = useField<readonly ColumnDraft[]>('make-dataset.columns', forSale?.columns ?? []);
+  const [stretch, setStretch] = useField<Stretch & Rows>('make-dataset.stretch', () => ({
     from: forSale ? typedTime(forSale.range.from, computerZone(), language) : typedDay(source.firstMs ?? Date.now()),
     to: forSale ? typedTime(forSale.range.to, computerZone(), language) : typedDay(source.lastMs ?? Date.now()),
     everyMs: forSale?.every?.ms ?? 0,

@@ -5,9 +5,9 @@
  */
 
 import { useQueryClient } from '@tanstack/react-query';
-import { useState } from 'react';
 import { type FeedPlanView, type FeedView, feedDeposits } from '../../../core/features/feeds/operations/feeds.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { DraftNotice, useDiscardForm, useField } from '../../app/drafts.tsx';
 import { feedRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -73,7 +73,7 @@ interface NewFeedProps {
 
 export function NewFeed({ sources, first, ticked }: NewFeedProps) {
   const t = useTexts('feeds');
-  const [draft, setDraft] = useState<FeedDraft>(() => ({
+  const [draft, setDraft] = useField<FeedDraft>('feed.draft', () => ({
     ...emptyFeed(first),
     columns: ticked.length > TICKED_MAX ? [] : withTitles(ticked.map(draftOf), 'machine'),
   }));
@@ -101,6 +101,7 @@ export function NewFeed({ sources, first, ticked }: NewFeedProps) {
         }
       />
       <Stack gap={8}>
+        <DraftNotice />
         <ErrorPanel error={opening.error} compact />
         <SupplyLinks source={source} />
         <Fields>
@@ -247,6 +248,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   const openNext = useNextScreen();
   const queries = useQueryClient();
   const adding = useTask('feed.add');
+  const discard = useDiscardForm();
   const keep = useKeepRunningChoice();
   const choice = plannedChoice(draft, language);
   const { advice, plan, error, planned } = planning;
@@ -260,6 +262,7 @@ function Start({ draft, change, planning }: Editing & { readonly planning: Sugge
   const ranged = withRanges(columns, advice?.suggested ?? [], language);
   const open = async ({ name }: FeedView) => {
     keep.save();
+    discard();
     await queries.invalidateQueries({ queryKey: ['feed.list'] });
     openNext(feedRoute(name));
   };

@@ -2,11 +2,12 @@
  * The fields for a feed's working hours, which say when its machine runs (shifts, days off and time zone), and the dialog that changes
  * them.
  */
-import { useState } from 'react';
+
 import { readDaysOff, readShifts } from '../../../core/dataset/typed/hours.ts';
 import { readZone } from '../../../core/dataset/typed/zones.ts';
 import { type FeedView, readersOfHours } from '../../../core/features/feeds/operations/feeds.ts';
 import { call } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Stack, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
@@ -44,7 +45,7 @@ export function ChangeHours({ feed, onClose }: { readonly feed: FeedView; readon
   const ofListings = useTexts('listings');
   const language = useLanguage();
   const localize = useLocalizedText();
-  const [draft, setDraft] = useState(() => hoursDraftOf(feed.cadence.hours, language));
+  const [draft, setDraft] = useField('hours.draft', () => hoursDraftOf(feed.cadence.hours, language));
   const hours = parseHoursDraft(draft);
   const isChanged = hours !== undefined && JSON.stringify(hours) !== JSON.stringify(feed.cadence.hours);
   const save = () => call('feed.change', { name: feed.name, hours });

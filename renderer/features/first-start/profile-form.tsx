@@ -8,6 +8,7 @@ import { createContext, type SubmitEvent, useContext, useState } from 'react';
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
 import type { NetworkInvitationView, RequestOf } from '../../../electron/ipc-contract.ts';
 import { call, useAction, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { usePendingLinks } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
@@ -33,9 +34,9 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   const { lock, keychain } = useApp();
   const begin = useAction('lock.begin');
   const [withPassphrase, setWithPassphrase] = useState(!keychain.available);
-  const [name, setName] = useState('');
-  const [realName, setRealName] = useState(opened?.invitee ?? '');
-  const [contact, setContact] = useState('');
+  const [name, setName] = useField('profile.name', '');
+  const [realName, setRealName] = useField('profile.realName', opened?.invitee ?? '');
+  const [contact, setContact] = useField('profile.contact', '');
   const { links, invitations } = usePendingLinks();
   // With an invitation to somebody else's fleet, the user is a customer.
   const isMaker = useContext(IsMaker) && !(opened && 'template' in opened);

@@ -2,6 +2,7 @@
 
 import { useState } from 'react';
 import { useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Notice, Stack, TaskProgress } from '../../ui/index.ts';
@@ -18,7 +19,7 @@ export function RunNetwork({ onDone }: { readonly onDone: (to?: string) => void 
   const founding = useTask('ownNetwork.create');
   const restart = useRestartChoice();
   const [error, setError] = useState<Error | null>(null);
-  const [draft, setDraft] = useState<NetworkDraft>({
+  const [draft, setDraft] = useField<NetworkDraft>('network.draft', {
     name: '',
     users: 'others',
     host: '',

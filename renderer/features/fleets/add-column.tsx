@@ -2,9 +2,10 @@
  * Two dialogs that add columns to a fleet's table, which collects the readings of many similar machines. One adds a column for further
  * readings. The other adds the check columns, which say whether the data met the fleet's template, and why not.
  */
-import { useState } from 'react';
+
 import { type ColumnKind, guessKind } from '../../../core/features/feeds/rules/template-draft.ts';
 import type { AddedColumn, FleetView } from '../../../core/features/fleets/operations/fleets.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Checkbox, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
@@ -21,10 +22,10 @@ export function AddColumnDialog({ fleet, onClose }: Props) {
   const ofEditor = useTexts('new-fleet');
   const saving = useSaving(fleet);
   const { every } = fleet.template.cadence;
-  const [title, setTitle] = useState('');
-  const [unit, setUnit] = useState('');
-  const [chosenKind, setKind] = useState<ColumnKind>();
-  const [wantsExtremes, setWantsExtremes] = useState(false);
+  const [title, setTitle] = useField('column.title', '');
+  const [unit, setUnit] = useField('column.unit', '');
+  const [chosenKind, setKind] = useField<ColumnKind | undefined>('column.chosenKind', undefined);
+  const [wantsExtremes, setWantsExtremes] = useField('column.wantsExtremes', false);
   const kind = chosenKind ?? guessKind(title, unit);
   const offersExtremes = kind === 'measurement' && every !== null;
   const addColumn: AddedColumn = { title, unit: kind === 'text' ? '' : unit, kind, withExtremes: offersExtremes && wantsExtremes };

@@ -2,8 +2,10 @@
  * Form fields with which a buyer chooses a feed, when creating a fleet of machines or adding a machine to one.
  * The buyer can paste the feed's link, select an existing subscription, or choose a file.
  */
-import { type ReactNode, useState } from 'react';
+
+import type { ReactNode } from 'react';
 import { useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Select, TextField, usePersonName } from '../../ui/index.ts';
 
@@ -23,9 +25,9 @@ export function useFeedChoice(label: string, file: OtherWay, editor?: OtherWay) 
   const ofListings = useTexts('listings');
   const nameOf = usePersonName();
   const subscriptions = useCall('subscription.list', { withoutFleets: true });
-  const [way, setWay] = useState<Way>(editor ? 'editor' : 'link');
-  const [link, setLink] = useState('');
-  const [listingId, setListingId] = useState<string | null>(null);
+  const [way, setWay] = useField<Way>('feed-choice.way', editor ? 'editor' : 'link');
+  const [link, setLink] = useField('feed-choice.link', '');
+  const [listingId, setListingId] = useField<string | null>('feed-choice.listingId', null);
   const feeds = new Map(subscriptions.data?.map((each) => [each.listingId, each]));
   const subscribed = [...feeds].map(([id, { title, owner }]) => ({ id, label: title, detail: nameOf(owner, 'owner') }));
   const ways = [

@@ -2,9 +2,11 @@
  * The "Fleets" screen. It lists a maker's own fleets, and the fleets to which a customer sends its machines' readings (its supplies).
  * The route selects the detail pane: a fleet, or one of its machines.
  */
+
 import { Redirect, useLocation, useRoute } from 'wouter';
 import { roundsToZero } from '../../../core/base/coins.ts';
 import { useCall } from '../../api/client.ts';
+import { DraftForm } from '../../app/drafts.tsx';
 import { fleetRoute, newFleetRoute, supplyRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useTexts } from '../../app/texts.ts';
 import { textOfPart } from '../../model/route-part.ts';
@@ -27,7 +29,12 @@ export default function Fleets() {
   const machine = textOfPart(params?.machine);
   const isOwn = params?.side === 'own';
   const supplies = useSupplies(REFRESH_MS).all;
-  if (path === newFleetRoute) return <NewFleet />;
+  if (path === newFleetRoute)
+    return (
+      <DraftForm>
+        <NewFleet />
+      </DraftForm>
+    );
   const supply = isOwn ? undefined : supplies.find(({ supplyId, fleet }) => name === supplyId || name === fleet);
   const selected = isOwn && name !== null ? fleetRoute(name) : supply && supplyRoute(supply.supplyId);
   const close = () => navigate(selected !== undefined && machine !== null ? selected : '/fleets');

@@ -1,10 +1,11 @@
 /** The dialog that changes the limits for alarms. A machine's limits default to its fleet's, and a fleet's to its template's ranges. */
-import { useState } from 'react';
+
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { LimitView } from '../../../core/features/alarms/operations/alarms.ts';
 import type { FleetMachineView, FleetView } from '../../../core/features/fleets/operations/fleets.ts';
 import { call } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
@@ -22,7 +23,7 @@ interface LimitsProps {
 export function LimitsDialog({ fleet, machine, onClose }: LimitsProps) {
   const t = useTexts('fleet-machines');
   const language = useLanguage();
-  const [edits, setEdits] = useState<ReadonlyMap<string, TypedBounds | null>>(new Map());
+  const [edits, setEdits] = useField<ReadonlyMap<string, TypedBounds | null>>('limits.edits', new Map());
   const edit = (column: string, typed: TypedBounds | null) => setEdits(new Map(edits).set(column, typed));
   const scope = machine === undefined ? 'fleet' : 'machine';
   const defaultOf = (column: string) => {

@@ -2,12 +2,14 @@
  * The page on which a maker creates a fleet, one table that collects the readings of many similar machines.
  * The table's columns come from the column editor, a template file or an existing feed. The maker also chooses where the table is stored.
  */
+
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type Template, templateText } from '../../../core/features/feeds/rules/template.ts';
 import { draftDefaults, templateOfDraft } from '../../../core/features/feeds/rules/template-draft.ts';
 import { fleetOnChain } from '../../../core/features/fleets/operations/fleets.ts';
 import { useTask } from '../../api/client.ts';
+import { DraftNotice, useDiscardForm, useField } from '../../app/drafts.tsx';
 import { fleetRoute } from '../../app/item-routes.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
@@ -41,7 +43,8 @@ function FleetForm() {
   const localize = useLocalizedText();
   const openNext = useNextScreen();
   const task = useTask('fleet.create');
-  const [name, setName] = useState('');
+  const discard = useDiscardForm();
+  const [name, setName] = useField('fleet.name', '');
   const [isSubmitted, setSubmitted] = useState(false);
   const editor = useEditor(name, isSubmitted);
   const file = useFileChoice();
@@ -53,7 +56,9 @@ function FleetForm() {
     mutationFn: async () => {
       const shape = draft === null ? chosen : { template: templateText(templateOfDraft(draft)) };
       const fleet = await task.run({ name, ...shape, compact: false, ...destination.request });
-      if (fleet !== null) openNext(fleetRoute(fleet.name));
+      if (fleet === null) return;
+      discard();
+      openNext(fleetRoute(fleet.name));
     },
   });
   const isComplete = name.trim() !== '' && (draft ?? chosen) !== null && destination.isComplete;
@@ -65,6 +70,7 @@ function FleetForm() {
   const nameProblem = isSubmitted && name.trim() === '' ? t('missing') : null;
   return (
     <>
+      <DraftNotice />
       <Card>
         <Stack gap={4}>
           <TextField
@@ -106,9 +112,9 @@ function FleetForm() {
 function useEditor(name: string, isSubmitted: boolean) {
   const t = useTexts('new-fleet');
   const mark = decimalMarkOf(useLanguage());
-  const [typed, setTyped] = useState(() => withBlankRow([]));
-  const [periodSeconds, setPeriodSeconds] = useState<number>(draftDefaults.periodSeconds);
-  const [rowMs, setRowMs] = useState<number | null>(draftDefaults.rowMs);
+  const [typed, setTyped] = useField('fleet.typed', () => withBlankRow([]));
+  const [periodSeconds, setPeriodSeconds] = useField<number>('fleet.periodSeconds', draftDefaults.periodSeconds);
+  const [rowMs, setRowMs] = useField<number | null>('fleet.rowMs', draftDefaults.rowMs);
   const columns = typed.filter((column) => !isBlank(column)).map((column) => draftColumn(column, mark));
   const field = (
     <>
@@ -126,7 +132,7 @@ function useEditor(name: string, isSubmitted: boolean) {
 
 function useFileChoice() {
   const t = useTexts('fleets');
-  const [template, setTemplate] = useState<Template | null>(null);
+  const [template, setTemplate] = useField<Template | null>('fleet.template', null);
   const reading = useTemplateFile(setTemplate, true);
   const field = (
     <>

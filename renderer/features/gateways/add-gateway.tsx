@@ -2,11 +2,13 @@
  * The dialog that adds a gateway, an unattended computer that runs sources and feeds for this profile. The user enters its name and its
  * coins, and the main process then asks for a folder and a passphrase. Finally, the dialog shows the commands to run on the gateway.
  */
+
 import { useState } from 'react';
 import { delegateName } from '../../../core/platform/operations/delegates.ts';
 import { gatewaySteps } from '../../../core/platform/operations/gateway-steps.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
 import { Button, Copyable, Dialog, ErrorPanel, Notice, Row, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
@@ -25,9 +27,9 @@ export function AddGateway({ supply, onClose }: GatewayProps) {
   const adding = useTask('profile.addGateway');
   const delegates = useCall('delegate.list', {}).data ?? [];
   const usesCoins = useUsesCoins();
-  const [typedName, setName] = useState('');
+  const [typedName, setName] = useField('gateway.typedName', '');
   // Free data needs no coins, because the network gives each gateway an allowance.
-  const [typedCoins, setCoins] = useState(usesCoins ? '20' : '0');
+  const [typedCoins, setCoins] = useField('gateway.typedCoins', usesCoins ? '20' : '0');
   const [saved, setSaved] = useState<Saved | null>(null);
   const { wei, advice } = useTypedCoins(typedCoins);
   if (saved !== null) return <NextSteps saved={saved} supply={supply} onClose={onClose} />;

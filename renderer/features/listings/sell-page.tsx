@@ -1,10 +1,12 @@
 /** The page on which an owner sells a dataset. Beside the form, it shows the listing as a buyer will see it. */
-import { type ReactNode, useState } from 'react';
+
+import type { ReactNode } from 'react';
 import { previewLevels } from '../../../core/dataset/table/preview-shape.ts';
 import type { OwnListingView } from '../../../core/features/listings/operations/listings.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { type Task, useCall, useTask } from '../../api/client.ts';
+import { DraftForm, DraftNotice, OutsideDraftForm, useDiscardForm, useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
@@ -43,7 +45,9 @@ export function SellPage({ datasetId }: { readonly datasetId: string }) {
         title={t(listed === null ? 'sell.title' : 'sell.change')}
         back={{ to: `/datasets/${datasetId}`, label: found.data?.name ?? ofDatasets('detail') }}
       />
-      <Query result={result}>{() => <Query result={found}>{form}</Query>}</Query>
+      <DraftForm>
+        <Query result={result}>{() => <Query result={found}>{form}</Query>}</Query>
+      </DraftForm>
     </Page>
   );
 }
@@ -65,7 +69,7 @@ function usePlannedPreview({ datasetId }: DatasetView, { preview }: SaleDraft) {
 
 function SaleForm(sale: Sale) {
   const language = useLanguage();
-  const [draft, setDraft] = useState(() => saleDraftOf(suggestedTitle(sale.dataset), sale.suggested, sale.listed, language));
+  const [draft, setDraft] = useField('sale.draft', () => saleDraftOf(suggestedTitle(sale.dataset), sale.suggested, sale.listed, language));
   const isOffline = useIsOffline();
   const adding = useTask(isOffline ? 'queue.listing' : 'listing.add');
   const selling = useKeepSelling(sale.dataset);
@@ -101,6 +105,7 @@ function SaleFields({ dataset, suggested, listed, draft, change, consent }: Sale
   const level = draft.preview ?? 'none';
   return (
     <Stack gap={4}>
+      <DraftNotice />
       <SoldData
         dataset={dataset}
         file={suggested.original}
@@ -137,7 +142,9 @@ function SaleFields({ dataset, suggested, listed, draft, change, consent }: Sale
         maxLength={TITLE_LENGTH_MAX}
       />
       <DescriptionField value={draft.description} onChange={(description) => change({ description })} />
-      <DatasetTerms datasetId={dataset.datasetId} />
+      <OutsideDraftForm>
+        <DatasetTerms datasetId={dataset.datasetId} />
+      </OutsideDraftForm>
       <Disclosure title={t('promises.own')}>
         <PromiseFields
           words={draft.conditions}
@@ -206,6 +213,7 @@ function Publish({
 }: Drafted & { readonly keepsSelling: boolean; readonly adding: Task<'listing.add' | 'queue.listing'> }) {
   const t = useTexts('listings');
   const openNext = useNextScreen();
+  const discard = useDiscardForm();
   const planned = usePlannedPreview(dataset, draft);
   const sale = buildListingRequest(draft, useLanguage());
   const { datasetId } = dataset;
@@ -216,7 +224,10 @@ function Publish({
   const publish = () =>
     typeof sale !== 'string' &&
     adding.run({ datasetId, ...sale, keepsSelling, ...(isQueuing && { replaces }) }).then(
-      () => openNext(`/datasets/${datasetId}/sale`, { replace: true }),
+      () => {
+        discard();
+        openNext(`/datasets/${datasetId}/sale`, { replace: true });
+      },
       () => undefined, // TaskProgress shows the error
     );
   return (

@@ -2,10 +2,12 @@
  * The first step of "Connect a machine". The user enters the address of an OPC UA server or MQTT broker, chooses how to log in, and tests
  * the connection. The form has no password field, because the main process asks for passwords in a separate window.
  */
+
 import { useEffect, useRef, useState } from 'react';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, FileChoice, KeyValueList, ProgressBar, Row, Select, Stack, TextField } from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
@@ -109,7 +111,8 @@ function useTest(form: Form, { source, connecting: { connection, connect }, onCo
       },
     );
   };
-  const hasBegun = useRef(source === undefined);
+  // A draft can hold a half-typed address, which only the user may try.
+  const hasBegun = useRef(source === undefined || JSON.stringify(form) !== JSON.stringify(formOf(source)));
   useEffect(() => {
     if (!hasBegun.current) test();
     hasBegun.current = true;
@@ -120,7 +123,7 @@ function useTest(form: Form, { source, connecting: { connection, connect }, onCo
 export function AddressStep(props: StepProps) {
   const { source, connecting } = props;
   const t = useTexts('machines');
-  const [form, setForm] = useState(() => formOf(source));
+  const [form, setForm] = useField('machine.form', () => formOf(source));
   const change = (changed: Partial<Form>) => setForm((before) => ({ ...before, ...changed }));
   const { test, isComplete, result } = useTest(form, props);
   const { isRunning, error } = connecting;

@@ -2,9 +2,11 @@
  * The page "Connect a machine", which creates a source in two steps. The user first enters and tests the machine's address and login, and
  * then selects the values to collect. The same page edits these settings, and the trusted certificate, for an existing source.
  */
+
 import { useState } from 'react';
 import type { MachineItemView } from '../../../core/features/sources/operations/machines.ts';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
+import { DraftNotice, useDiscardForm, useField } from '../../app/drafts.tsx';
 import { sourceRoute } from '../../app/item-routes.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Notice, Page, PageHeader } from '../../ui/index.ts';
@@ -25,10 +27,11 @@ export function ConnectMachine({ source, onStored }: PageProps) {
   const ofFeeds = useTexts('feeds');
   const ofRepairs = useTexts('repairs');
   const connecting = useConnection();
+  const discard = useDiscardForm();
   const { connection } = connecting;
   const [isPicking, setPicking] = useState(false);
   // The selected values survive a new connection test. For a new source, they apply only to the address at which they were selected.
-  const [ticked, setTicked] = useState<{ readonly address: string | undefined; readonly picks: Picks }>(() => ({
+  const [ticked, setTicked] = useField<{ readonly address: string | undefined; readonly picks: Picks }>('machine.ticked', () => ({
     address: source?.address,
     picks: new Map(source?.machine?.picks.map((id) => [id, storedPick(id)])),
   }));
@@ -40,6 +43,7 @@ export function ConnectMachine({ source, onStored }: PageProps) {
         lead={t(isPicking ? (source === undefined ? 'lead.values' : 'lead.change') : 'lead')}
         back={source === undefined ? { to: '/feeds', label: ofFeeds('title') } : { to: sourceRoute(source.name), label: source.name }}
       />
+      <DraftNotice />
       {source?.machine?.clientId && <Notice kind="warning">{ofRepairs('paused')}</Notice>}
       <div hidden={isPicking}>
         <AddressStep source={source} connecting={connecting} onConnected={() => setPicking(true)} />
@@ -52,12 +56,13 @@ export function ConnectMachine({ source, onStored }: PageProps) {
           picks={picks}
           onPicks={(next) => setTicked({ address: connection.address, picks: next })}
           onBack={() => setPicking(false)}
-          onStored={(name) =>
+          onStored={(name) => {
+            discard();
             onStored(
               name,
               [...picks.values()].flatMap(({ series }) => series ?? []),
-            )
-          }
+            );
+          }}
         />
       )}
     </Page>

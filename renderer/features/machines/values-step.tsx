@@ -10,6 +10,7 @@ import { DAY_MS } from '../../../core/base/durations.ts';
 import type { ConnectionView } from '../../../core/features/sources/operations/machines.ts';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
 import { call } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import { Badge, Button, ErrorPanel, ProgressBar, Row, Select, Stack, Text, TextField } from '../../ui/index.ts';
@@ -37,9 +38,9 @@ export function ValuesStep({ source, connection, connecting, picks, onPicks, onB
   const queries = useQueryClient();
   const keep = useKeepRunningChoice();
   const { connectionId, address, kind } = connection;
-  const [name, setName] = useState(source?.name ?? '');
+  const [name, setName] = useField('machine.name', source?.name ?? '');
   const [timeField, setTimeField] = useState(source?.machine?.timeField ?? FOUND);
-  const [pastMs, setPastMs] = useState(0);
+  const [pastMs, setPastMs] = useField('machine.pastMs', 0);
   const [listedFields, setListedFields] = useState<readonly string[]>([]);
   const timeFields = [...[...picks.values()].flatMap((item) => item.timeFields), ...listedFields];
   // Reconnects when the user chooses which field of a message holds its timestamp.

@@ -2,11 +2,13 @@
  * The form with which a network's operator creates an invitation, a file that lets one company join without waiting for approval.
  * It asks for the company's name, its starting coins, and the number of days for which the invitation is valid.
  */
+
 import { FileDown } from 'lucide-react';
-import { type SubmitEvent, useState } from 'react';
+import type { SubmitEvent } from 'react';
 import { invitationDefaults } from '../../../core/base/defaults.ts';
 import { ADMISSION_DAYS_MAX, INVITEE_LENGTH_MAX, statedName } from '../../../core/platform/rules/membership/admission.ts';
 import { type Action, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, NumberField, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins, weiMax } from './typed-coins.ts';
@@ -14,9 +16,9 @@ import { useTypedCoins, weiMax } from './typed-coins.ts';
 export function InvitationForm({ networkId, inviting }: { readonly networkId: string; readonly inviting: Action<'ownNetwork.invite'> }) {
   const t = useTexts('members');
   const paysCoins = useCall('ownNetwork.admitsWithCoins', { networkId });
-  const [name, setName] = useState('');
-  const [typedCoins, setTypedCoins] = useState('0');
-  const [days, setDays] = useState(invitationDefaults.days);
+  const [name, setName] = useField('invitation.name', '');
+  const [typedCoins, setTypedCoins] = useField('invitation.typedCoins', '0');
+  const [days, setDays] = useField('invitation.days', invitationDefaults.days);
   const { wei, meaning, advice } = useTypedCoins(typedCoins);
   const invitee = statedName.safeParse(name).data;
   const hasAmount = wei !== null && wei <= weiMax;

@@ -1,6 +1,8 @@
 /** Selects one of the buyer's request screens by route: the list with its detail pane, or the form for a new request. */
+
 import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
+import { DraftForm } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';
 import { NewRequest } from './new-request.tsx';
@@ -19,7 +21,12 @@ export default function MyRequests() {
   const [, offered] = useRoute('/requirements/offers/:offerId');
   const offerId = offered?.offerId ?? null;
   const offer = useCall('offer.get', { offerId: offerId ?? '0' }, { enabled: offerId !== null });
-  if (isNew) return <NewRequest key={from.id ?? from.source} source={from.source ?? ''} id={from.id ?? ''} />;
+  if (isNew)
+    return (
+      <DraftForm key={from.id ?? from.source}>
+        <NewRequest source={from.source ?? ''} id={from.id ?? ''} />
+      </DraftForm>
+    );
   const requestId = params?.requestId ?? offer.data?.requestId ?? null;
   const close = () => navigate('/requirements');
   return (

@@ -2,6 +2,7 @@
  * The page on which a buyer writes and publishes a request for data.
  * While the buyer types, it previews the conditions, checks that they can be met, and shows the cost. Publishing needs a confirmation.
  */
+
 import { type ReactNode, useState } from 'react';
 import type { Checks } from '../../../core/proofs/conditions/coverage.ts';
 import { hasTests, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
@@ -10,6 +11,7 @@ import type { LocalizedText } from '../../../electron/language.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { SAMPLES_MAX } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
+import { DraftNotice, useDiscardForm, useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
@@ -48,10 +50,10 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const language = useLanguage();
   const mark = decimalMarkOf(language);
   const localize = useLocalizedText();
-  const [draft, setDraft] = useState<RequestDraft>(first?.draft ?? emptyDraft);
-  const [start, setStart] = useState(first);
+  const [draft, setDraft] = useField<RequestDraft>('request.draft', first?.draft ?? emptyDraft);
+  const [start, setStart] = useField('request.start', first);
   const isGuided = first?.source === 'sample';
-  const [samples, setSamples] = useState<readonly FileView[]>([]);
+  const [samples, setSamples] = useField<readonly FileView[]>('request.samples', []);
   const addSamples = (files: readonly FileView[]) =>
     setSamples([...new Map([...samples, ...files].map((file) => [file.path, file])).values()].slice(-SAMPLES_MAX));
   const begin = (chosen: Start, example?: FileView) => {
@@ -102,6 +104,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       />
       <div className={styles.columns}>
         <Stack gap={6}>
+          <DraftNotice />
           {!isGuided && <StartFrom start={start} onStart={begin} />}
           {/* The preview stays in view only for one column without quality tests. A longer preview would cover the fields. */}
           <div className={reading.sketch.slots.length === 1 && !hasTests(reading.sketch) ? styles.preview : undefined}>
@@ -182,8 +185,10 @@ function usePublication() {
   const t = useTexts('my-requests');
   const openNext = useNextScreen();
   const task = useTask('requirement.publish');
+  const discard = useDiscardForm();
   const publish = async (request: PublishRequest): Promise<void> => {
     const { requestId, publishedInBlock } = await task.run(request);
+    discard();
     // While the network is offline, the app queues the request and sends it later.
     // Report success only if the request is already in a block.
     if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });

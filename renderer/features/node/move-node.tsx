@@ -2,9 +2,11 @@
  * The button and dialog with which an operator changes the host name, the ports or the certificate of the company's node.
  * If several companies run the network, the change is a proposal that needs their approval.
  */
+
 import { useState } from 'react';
 import type { NodeStatusView } from '../../../core/network/operations/node-status.ts';
 import { call } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, Text, TextField } from '../../ui/index.ts';
 import { HostWarning } from './host-warning.tsx';
@@ -32,9 +34,9 @@ function MoveDialog({ networkId, seen, isAlone, onClose }: MoveProps & { readonl
   const t = useTexts('node');
   const { protocol, hostname } = new URL(seen.address);
   const isLocal = protocol === 'http:';
-  const [host, setHost] = useState(isLocal ? '' : hostname);
+  const [host, setHost] = useField('move-node.host', isLocal ? '' : hostname);
   const [newCertificate, setNewCertificate] = useState(false);
-  const [typed, setTyped] = useState({ port: String(seen.port), validatorPort: String(seen.validatorPort) });
+  const [typed, setTyped] = useField('move-node.typed', { port: String(seen.port), validatorPort: String(seen.validatorPort) });
   const ports = host.trim() === '' ? null : parsePorts(typed);
   return (
     <PlanDialog

@@ -14,6 +14,7 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { PassingPartView } from '../../../core/trade/operations/parts.ts';
 import type { DryRunView, MatchView, RequirementDescriptionView, RequirementView } from '../../../core/trade/operations/requests.ts';
 import { errorViewOf, useCall, useTask } from '../../api/client.ts';
+import { useDraft } from '../../app/drafts.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -172,7 +173,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   const { requestId } = asked.requirement;
   // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
-  const [draft, setDraft] = useState(emptyPartDraft);
+  const [draft, setDraft] = useDraft(`part ${requestId} ${dataset.datasetId}`, emptyPartDraft);
   const [isChanging, setChanging] = useState(false);
   const tried = { requestId, datasetId: dataset.datasetId, columns: chosen ?? match.columns };
   const columns = tried.columns.filter((column) => column !== null);

@@ -2,12 +2,14 @@
  * The button and dialog with which an owner extracts chosen columns and a time range from a dataset.
  * The extract, called a part, is saved as a dataset of its own.
  */
+
 import { Scissors } from 'lucide-react';
 import { useState } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, TaskProgress, TextField, toast } from '../../ui/index.ts';
@@ -40,7 +42,7 @@ interface NewPartProps {
 export function NewPart({ dataset, forSale, onClose }: NewPartProps) {
   const t = useTexts('parts');
   const openNext = useNextScreen();
-  const [name, setName] = useState('');
+  const [name, setName] = useField('part.name', '');
   const cutting = useTask('dataset.cut');
   const fixed = fixedColumns(dataset);
   const make = (cut: CutChoice) =>

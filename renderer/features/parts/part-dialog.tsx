@@ -3,10 +3,12 @@
  * The part is either saved as a new dataset or used for an offer.
  * The form's values (the draft) are converted to a cut, the description from which the backend makes the part and a live preview of it.
  */
-import { type ReactNode, useState } from 'react';
+
+import type { ReactNode } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { errorViewOf, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, Dialog, formatCount, Section, Text, useSettled } from '../../ui/index.ts';
 import { ColumnPicker } from './column-picker.tsx';
@@ -43,7 +45,7 @@ export function PartDialog(props: PartDialogProps) {
   const ui = useTexts('ui');
   const language = useLanguage();
   const localize = useLocalizedText();
-  const [draft, setDraft] = useState(first);
+  const [draft, setDraft] = useField('part.draft', first);
   const change = (part: Partial<PartDraft>) => setDraft({ ...draft, ...part });
   const fixed = fixedColumns(dataset, asked?.columns);
   const reading = readPart(draft, zoneOfDataset(dataset), fixed);

@@ -2,12 +2,14 @@
  * The settings section for the profile's membership in its network. A member applies to the operator, and after approval enrols (registers)
  * the pseudonyms under which it trades. The section shows the state of the application, and each pseudonym with its balance and expiry.
  */
+
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { visibleText } from '../../../core/base/visible-text.ts';
 import type { IdentityView } from '../../../core/platform/operations/identity.ts';
 import { enrolmentBatchMax } from '../../../core/platform/rules/membership/enrolment.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -187,8 +189,8 @@ function ApplyDialog({ unsent, onClose }: { readonly unsent: IdentityView['unsen
   const t = useTexts('settings');
   const profile = useProfile();
   const apply = useTask('identity.apply');
-  const [realName, setRealName] = useState(unsent?.realName ?? '');
-  const [contact, setContact] = useState(unsent?.contact ?? '');
+  const [realName, setRealName] = useField('application.realName', unsent?.realName ?? '');
+  const [contact, setContact] = useField('application.contact', unsent?.contact ?? '');
   const roles = profile?.roles ?? [];
   const send = () => {
     // The error is in `apply.error`, which the dialog shows.

@@ -2,6 +2,7 @@
  * The button and dialog in which a network's operator edits the letterhead of the monthly statements for members: the operator's postal
  * address, a member's postal address, and a closing text.
  */
+
 import { PenLine } from 'lucide-react';
 import { useState } from 'react';
 import {
@@ -11,6 +12,7 @@ import {
   type SettlementLineView,
 } from '../../../core/platform/operations/statements.ts';
 import { useAction, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, Query, Row, Stack, TextField } from '../../ui/index.ts';
 
@@ -47,9 +49,9 @@ interface FormProps extends LetterheadProps {
 function LetterheadForm({ networkId, member, stored, onSaved }: FormProps) {
   const t = useTexts('settlement');
   const saving = useAction('ownNetwork.setLetterhead');
-  const [issuer, setIssuer] = useState(stored.issuer);
-  const [closing, setClosing] = useState(stored.closing);
-  const [recipient, setRecipient] = useState(member ? stored.recipients[member.applicationId] || member.name : '');
+  const [issuer, setIssuer] = useField('letterhead.issuer', stored.issuer);
+  const [closing, setClosing] = useField('letterhead.closing', stored.closing);
+  const [recipient, setRecipient] = useField('letterhead.recipient', member ? stored.recipients[member.applicationId] || member.name : '');
   const save = () => {
     const recipients = member ? { [member.applicationId]: recipient } : {};
     saving.run({ networkId, issuer, closing, recipients }).then(onSaved, () => undefined); // the panel shows the error

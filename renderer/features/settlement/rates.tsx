@@ -2,12 +2,14 @@
  * The button and dialog in which an operator sets what the network's coin is worth in a real currency. Each rate applies from a given day,
  * and the monthly statements use these rates. The dialog also lists the existing rates, which can be removed.
  */
+
 import { Banknote, Trash2 } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import { dayOf, dayText, type Rate, type RateChange, type Rates, rateAt, rateFrom } from '../../../core/platform/rules/accounting/rates.ts';
 import { call, isProposed, useCall } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { typedDate } from '../../model/figures.ts';
 import {
@@ -125,9 +127,12 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
   const language = useLanguage();
   const change = useRateChange(networkId);
   const today = dayOf(Date.now() / 1000);
-  const [typed, setTyped] = useState('');
-  const [chosen, setCurrency] = useState('EUR');
-  const [typedDay, setDay] = useState(typedDate(rates === null ? `${today.slice(0, 8)}01` : dayOf(Date.now() / 1000 + 86_400), language));
+  const [typed, setTyped] = useField('rate.typed', '');
+  const [chosen, setCurrency] = useField('rate.chosen', 'EUR');
+  const [typedDay, setDay] = useField(
+    'rate.typedDay',
+    typedDate(rates === null ? `${today.slice(0, 8)}01` : dayOf(Date.now() / 1000 + 86_400), language),
+  );
   const [saving, setSaving] = useState<Error | boolean>(false);
   const currency = rates?.currency ?? chosen;
   const number = readNumber(typed, decimalMarkOf(language));

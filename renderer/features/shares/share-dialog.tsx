@@ -14,6 +14,7 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { english } from '../../../electron/language.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
 import { agreesToUnsealed, errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { UsesCoins, useLanguage, useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
@@ -120,9 +121,9 @@ interface SourceProps extends Opened {
 
 export function ShareSource({ name, columns: shown = [], rhythm, ...opened }: SourceProps) {
   const t = useTexts('shares');
-  const [columns, setColumns] = useState(shown);
-  const [periodSeconds, setPeriodSeconds] = useState(rhythm?.periodSeconds ?? feedSuggestions.periodSeconds);
-  const [rows, setRows] = useState<Rows>({ everyMs: rhythm?.every?.ms ?? 0, take: rhythm?.every?.take ?? 'mean' });
+  const [columns, setColumns] = useField('share.columns', shown);
+  const [periodSeconds, setPeriodSeconds] = useField('share.periodSeconds', rhythm?.periodSeconds ?? feedSuggestions.periodSeconds);
+  const [rows, setRows] = useField<Rows>('share.rows', { everyMs: rhythm?.every?.ms ?? 0, take: rhythm?.every?.take ?? 'mean' });
   const hasIntervals = rows.everyMs > 0;
   const every = hasIntervals ? { ms: rows.everyMs, take: rows.take } : undefined;
   const series = columns.map((column) => columnChoiceOf(column, hasIntervals));
@@ -159,11 +160,11 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
   const adding = useTask('share.add');
   const queuing = useAction('queue.share');
   const isOffline = useIsOffline();
-  const [partner, setPartner] = useState('');
+  const [partner, setPartner] = useField('share.partner', '');
   const sender = useSenderField();
   const admission = useAdmission('shares');
   const usesCoins = useUsesCoins();
-  const [draft, setDraft] = useState(() => shareDraftOf(range, zone, language));
+  const [draft, setDraft] = useField('share.draft', () => shareDraftOf(range, zone, language));
   const limits = parseShareLimits(draft, zone, language);
   const [unsealed, setUnsealed] = useState(false);
   const { plan, error, planned } = usePlan(limits && { ...subject, ...limits, ...(unsealed && { unsealed }) });

@@ -8,6 +8,7 @@ import { FolderOpen } from 'lucide-react';
 import { useState } from 'react';
 import { isCsvPath, KEEP_DAYS_MAX } from '../../../core/platform/operations/destination.ts';
 import { call } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import {
   Button,
@@ -148,8 +149,8 @@ export function DestinationDialog({ holder, onClose }: HolderProps & { readonly 
 export function useDestinationChoice(current: Pick<TableHolder, 'into' | 'bucket'>, kinds: readonly Kind[]) {
   const t = useTexts('subscriptions');
   const { into } = current;
-  const [kind, setKind] = useState<Kind>(current.bucket === null ? 'table' : 'bucket');
-  const [bucket, setBucket] = useState(() => bucketOf(current));
+  const [kind, setKind] = useField<Kind>('destination.kind', current.bucket === null ? 'table' : 'bucket');
+  const [bucket, setBucket] = useField('destination.bucket', () => bucketOf(current));
   const [compacts, setCompacts] = useState(true);
   const isBucket = kind === 'bucket';
   const fields = (

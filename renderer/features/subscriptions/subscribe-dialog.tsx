@@ -10,6 +10,7 @@ import type { CadenceView } from '../../../core/features/listings/operations/lis
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/features/subscriptions/operations/subscriptions.ts';
 import { sampleNetworkName } from '../../../electron/views.ts';
 import { call, errorViewOf, useCall, useTask } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
@@ -65,9 +66,9 @@ function useLimits({ entry, cadence, earlier, earliestMs }: SubscribeProps) {
   const { nextMs = null, untilMs: endMs = null, budgetLeft = '0' } = earlier ?? {};
   const [nowMs] = useState(Date.now);
   const usual = isSample ? ({ start: 'hour', days: 1 } as const) : ({ start: 'now', days: 30 } as const);
-  const [start, setStart] = useState<Start>(nextMs === null ? usual.start : 'next');
-  const [until, setUntil] = useState(typedDay(endMs === null ? nowMs + usual.days * DAY_MS : endMs - 1));
-  const [typedBudget, setBudget] = useState(budgetLeft === '0' ? undefined : typedCoins(budgetLeft, language));
+  const [start, setStart] = useField<Start>('subscribe.start', nextMs === null ? usual.start : 'next');
+  const [until, setUntil] = useField('subscribe.until', typedDay(endMs === null ? nowMs + usual.days * DAY_MS : endMs - 1));
+  const [typedBudget, setBudget] = useField('subscribe.typedBudget', budgetLeft === '0' ? undefined : typedCoins(budgetLeft, language));
   const fromMs = Math.max(cadence.firstMs, earliestMs ?? 0, start === 'next' ? (nextMs ?? nowMs) : nowMs - starts[start]);
   const untilMs = endOf(until);
   const periods = untilMs === null ? 0 : periodsBetween(cadence, fromMs, untilMs);

@@ -312,6 +312,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'file.sample': {},
   'clock.show': {},
   'clock.confirm': {},
+  'draft.list': { profileId: null },
+  'draft.save': { profileId: null, key: 'a', text: null },
   'file.watched': { name: 'a.csv' },
   'file.readNetwork': { file },
   'file.testNetwork': { file },
