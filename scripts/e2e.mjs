@@ -4,7 +4,7 @@
  * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
  * That user can write only to a temporary folder.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { cp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
@@ -43,7 +43,7 @@ const isolation = [
 ];
 
 /** These files start first, so that none of them runs alone at the end. */
-const slowFiles = /\/(?:feeds|growing-network|imports|kills|lock|operator|overlays|owner|screens|three-companies|two-installations)\./;
+const slowFiles = /\/(?:feeds|growing-network|imports|kills|lock|operator|owner|three-companies|two-installations)\./;
 
 /** Sets up the sample once for all files of a run. */
 const sampleProgram = 'test/e2e/kit/sample-app.ts';
@@ -56,7 +56,7 @@ export async function runEndToEnd(args) {
 /** Runs end-to-end tests like {@link runEndToEnd}, but resolves to their results. A `quiet` run does not list the tests that pass. */
 export async function countEndToEnd(args, { quiet = false } = {}) {
   const { files, workers, pictures, options } = parseArguments(args);
-  await makeFixture('The keys for quick proofs', ['test/kit/runner/quick-proofs.ts']);
+  if (!files.every(isRecorded)) await makeQuickKeys();
   // The input of the ceremony takes minutes to compute, and the test user's own cache lasts only one run.
   if (files.some((file) => file.includes('growing-network')))
     await makeFixture('The phase 1 file', [
@@ -68,7 +68,7 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
     if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');
     const variables = {
       VOUCHSAFE_E2E_PICTURES: String(pictures),
-      VOUCHSAFE_E2E_QUICK_CACHE: await usableCache(path.join(buildFolder, 'quick-proofs'), path.join(folder, 'quick-proofs')),
+      VOUCHSAFE_E2E_QUICK_CACHE: await quickCache(folder),
     };
     const runStart = new Date().toISOString();
     // A single file is quicker without a copy of the sample.
@@ -81,48 +81,78 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
     const testResults = [];
     let worstCode = 0;
 
-    async function runFile(file, worker) {
-      const report = path.join(folder, `${encodeURIComponent(file)}.json`);
+    async function runGroup(group, worker) {
+      const report = path.join(folder, `${encodeURIComponent(group[0])}.json`);
       const vitest = [
         'node_modules/vitest/vitest.mjs',
         'run',
-        file,
+        ...group,
         '--configLoader=native',
         '--project=e2e',
+        '--no-isolate',
         // The test user cannot write to root's module cache.
         `--fsModuleCachePath=${path.join(folder, `vitest-${worker}`)}`,
         quiet ? '--reporter=minimal' : '--reporter=verbose',
         '--reporter=json',
         `--outputFile.json=${report}`,
       ];
-      const keyrings = variables.VOUCHSAFE_E2E_SAMPLE && usesSample(file) ? path.join(folder, 'sample', 'keyrings') : undefined;
+      const keyrings = variables.VOUCHSAFE_E2E_SAMPLE && group.some(usesSample) ? path.join(folder, 'sample', 'keyrings') : undefined;
       const { code, ...times } = await timed((onStart) =>
         runNode([...vitest, ...options], { isolated, worker, variables, keyrings, onStart }),
       );
       worstCode = Math.max(worstCode, code);
-      const result = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults[0] : undefined;
-      testResults.push(result ?? { name: file, assertionResults: [] });
+      const reported = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
+      const results = group.map(
+        (file) => reported.find(({ name }) => name.endsWith(file.replace(/:\d+$/, ''))) ?? { name: file, assertionResults: [] },
+      );
+      testResults.push(...results);
       if (code > 128) return; // an interrupted file has no verdict
-      const tests = result?.assertionResults ?? [];
-      const passed = code === 0 && tests.length > 0 && tests.every(({ status }) => status === 'passed');
-      if (quiet) console.log(`${file}: ${passed ? 'passed' : 'failed'}`);
-      const testsMs = tests.reduce((sum, { duration }) => sum + (duration ?? 0), 0);
-      recordResult({ run: runStart, file, passed, ...times, setUpSeconds: Math.round(1000 * times.seconds - testsMs) / 1000 });
+      for (const result of describeRun(group, results, code, times)) {
+        if (quiet) console.log(`${result.file}: ${result.passed ? 'passed' : 'failed'}`);
+        recordResult({ run: runStart, ...result });
+      }
     }
 
+    // Recorded screens share one process and its window. Every other file has its own.
+    const groups = [files.filter(isRecorded), ...files.filter((file) => !isRecorded(file)).map((file) => [file])].filter(
+      (group) => group.length > 0,
+    );
     await Promise.all(
       Array.from({ length: isolated ? workers : 1 }, async (_, worker) => {
         // A code above 128 means a signal, such as Ctrl+C.
-        while (files.length > 0 && worstCode <= 128) await runFile(files.shift(), worker);
+        while (groups.length > 0 && worstCode <= 128) await runGroup(groups.shift(), worker);
       }),
     );
-    for (const name of files) testResults.push({ name, assertionResults: [], message: 'the run ended before this file' });
+    for (const name of groups.flat()) testResults.push({ name, assertionResults: [], message: 'the run ended before this file' });
     const screenshots = path.join(folder, 'screenshots');
     if (existsSync(screenshots)) await cp(screenshots, path.join(buildFolder, 'screenshots'), { recursive: true });
     const report = path.join(folder, 'report.json');
     writeFileSync(report, JSON.stringify({ testResults }));
     return countReport('window tests', worstCode, report, args);
   });
+}
+
+/** Returns each file's verdict and times. Files that shared a process get its times in proportion to the duration of their tests. */
+function describeRun(files, results, code, { seconds, processorSeconds }) {
+  const durations = results.map(({ assertionResults }) => assertionResults.reduce((sum, { duration }) => sum + (duration ?? 0), 0) / 1000);
+  const testSeconds = durations.reduce((sum, duration) => sum + duration);
+  const rounded = (value) => Math.round(1000 * value) / 1000;
+  // An error outside the tests belongs to no file, so it fails them all.
+  const isExplained = code === 0 || results.some(({ status }) => status === 'failed');
+  return results.map(({ status, assertionResults: tests }, index) => {
+    const share = testSeconds === 0 ? 1 / files.length : durations[index] / testSeconds;
+    return {
+      file: files[index],
+      passed: isExplained && status === 'passed' && tests.length > 0 && tests.every((test) => test.status === 'passed'),
+      seconds: rounded(share * seconds),
+      processorSeconds: processorSeconds && rounded(share * processorSeconds),
+      setUpSeconds: rounded(share * (seconds - testSeconds)),
+    };
+  });
+}
+
+function isRecorded(file) {
+  return file.includes('test/e2e/screens/');
 }
 
 function usesSample(file) {
@@ -151,6 +181,15 @@ function parseArguments(args) {
   };
 }
 
+export function makeQuickKeys() {
+  return makeFixture('The keys for quick proofs', ['test/kit/runner/quick-proofs.ts']);
+}
+
+/** Returns the value of VOUCHSAFE_E2E_QUICK_CACHE for the session in `folder`. */
+export function quickCache(folder) {
+  return usableCache(path.join(buildFolder, 'quick-proofs'), path.join(folder, 'quick-proofs'));
+}
+
 async function makeFixture(name, args) {
   if ((await runElectronNode(args, { stdio: ['ignore', 'ignore', 'inherit'] })) !== 0)
     throw new SetUpError(`${name} could not be made.`, 'No test was run.', 'See the message above.');
@@ -161,11 +200,12 @@ async function usableCache(cache, copy) {
   if (!isRoot) return cache;
   const folder = path.join(copy, 'vouchsafe');
   for (const part of ['keys', 'tests']) copyReadable(path.join(cache, 'vouchsafe', part), path.join(folder, part));
+  mkdirSync(path.join(folder, 'keys'), { recursive: true });
   await run('chown', [testUser, copy, folder, path.join(folder, 'keys')]);
   return copy;
 }
 
-async function canIsolate(folder) {
+export async function canIsolate(folder) {
   if (process.platform !== 'linux') return false;
   const probe = [`HOME=${folder}`, ...isolation, 'true'];
   const { code } = await (isRoot ? asTestUser(['env', ...probe]) : run('env', probe, { stdio: 'ignore' }));

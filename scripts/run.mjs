@@ -54,6 +54,14 @@ async function completeArchive() {
 
 const headlessSteps = [...commandLineSteps, 'circuits'];
 const allSteps = [...headlessSteps, 'quality', 'services', 'windows'];
+/** Recorded screens need only the windows. */
+const screenSteps = ['contracts', 'windows'];
+
+function selectsOnlyScreens(args) {
+  const firstOption = args.findIndex((word) => word.startsWith('-'));
+  const filters = firstOption < 0 ? args : args.slice(0, firstOption);
+  return filters.length > 0 && filters.every((filter) => filter.includes('screens/'));
+}
 
 const commands = {
   // The app opens before the circuits are built (start.mjs).
@@ -77,7 +85,8 @@ const commands = {
   test: script((filters) => (filters.length === 0 ? headlessSteps : commandLineSteps), './test.mjs', 'runTests'),
   'test:integration': script(headlessSteps, './test.mjs', 'runIntegrationTests'),
   'test:long': script(headlessSteps, './test.mjs', 'runLongTests'),
-  e2e: script(allSteps, './e2e.mjs', 'runEndToEnd'),
+  e2e: script((args) => (selectsOnlyScreens(args) ? screenSteps : allSteps), './e2e.mjs', 'runEndToEnd'),
+  record: script(allSteps, './record.mjs', 'recordResponses'),
   pictures: script(allSteps, './pictures.mjs', 'makePictures'),
   // `packageApp` checks Electron's version first, and then runs the build steps itself.
   package: script([], './package/package-app.mjs', 'packageApp'),
@@ -86,7 +95,19 @@ const commands = {
 };
 
 /** These commands write to the checkout even if it is set up. */
-const writingCommands = ['dev', 'test', 'test:integration', 'test:long', 'e2e', 'check:all', 'pictures', 'bench', 'precompile', 'package'];
+const writingCommands = [
+  'dev',
+  'test',
+  'test:integration',
+  'test:long',
+  'e2e',
+  'check:all',
+  'record',
+  'pictures',
+  'bench',
+  'precompile',
+  'package',
+];
 
 /** These commands take `--node PROGRAM`. */
 const headlessCommands = ['demo', 'test', 'test:integration', 'test:long', 'simulate', 'crash', 'soak'];

@@ -32,8 +32,8 @@ export function trackDebounces(): void {
 }
 
 /** Waits for three idle frames in a row, because React, an observer of sizes and a chart can each react one frame late. */
-export function settled(page: Page): Promise<void> {
-  return page.evaluate(async () => {
+export function settled(page: Page, { withRefreshes = false } = {}): Promise<void> {
+  return page.evaluate(async (countsRefreshes) => {
     /** The app does not export its query cache, so this takes it from the provider. The secret window has none. */
     function queries() {
       const root = Object.entries(document.getElementById('root') ?? {}).find(([key]) => key.startsWith('__reactContainer'));
@@ -45,9 +45,9 @@ export function settled(page: Page): Promise<void> {
     function pendingWork(): string | undefined {
       const all = queries();
       if (all === undefined) return 'the query cache';
-      // A refresh does not count, because some screens poll all the time. `app.get` has the settings and the active profile.
+      // By default, a refresh does not count, because some screens poll all the time. `app.get` has the settings and the active profile.
       const loading = all.find(
-        (query) => query.state.fetchStatus === 'fetching' && (!query.isFetched() || query.queryKey[0] === 'app.get'),
+        (query) => query.state.fetchStatus === 'fetching' && (countsRefreshes || !query.isFetched() || query.queryKey[0] === 'app.get'),
       );
       if (loading !== undefined) return loading.queryHash;
       if ((Reflect.get(window, 'debounces') as Set<number>).size > 0) return 'a short timer';
@@ -63,5 +63,5 @@ export function settled(page: Page): Promise<void> {
       if (work !== undefined && performance.now() > deadline) throw new Error(`timed out waiting for ${work}`);
       idleFrames = work === undefined ? idleFrames + 1 : 0;
     }
-  });
+  }, withRefreshes);
 }
