@@ -50,10 +50,17 @@ export class Responder {
       await onAppChanged();
       return this.app;
     };
+    const drafts = new Map<string | null, Record<string, string>>();
     this.responses = {
       'app.get': () => this.app,
       'app.settings': (changes) => change({ settings: Object.assign({}, this.app.settings, changes) }),
       'app.copy': {},
+      'draft.list': ({ profileId }) => drafts.get(profileId) ?? {},
+      'draft.save': ({ profileId, key, text }) => {
+        const { [key]: _, ...others } = drafts.get(profileId) ?? {};
+        drafts.set(profileId, text === null ? others : { ...others, [key]: text });
+        return {};
+      },
       'profile.switch': ({ profileId }) => change({ activeProfile: profileId }),
       'file.dropped': ({ path }) => fileNamed(basename(path)),
     };
