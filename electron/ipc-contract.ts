@@ -295,6 +295,8 @@ export const contract = {
   'profile.trySample': main.task(nothing, z.strictObject({ owner: localId, consumer: localId })),
   /** Gives the sample's buyer, who must be the active profile, a fleet of simulated machines. Safe to repeat. */
   'profile.addSampleFleet': main.task(nothing, done),
+  /** Puts a simulated machine's feed and the sample dataset on sale in the sample's network. Safe to repeat. */
+  'profile.startSampleMachine': main.task(nothing, done, { cancellable: false }),
   'backup.save': main.task(nothing, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
   /** Restores a profile or a network, depending on the file's content. */
   'backup.restore': main.task(

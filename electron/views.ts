@@ -69,6 +69,8 @@ export const profileView = z.strictObject({
    * Null until the profile has a delegate.
    */
   delegate: address.nullable(),
+  /** Set for the sample's owner until the user has started the sample machine. */
+  canStartSampleMachine: z.literal(true).exactOptional(),
 });
 export type ProfileView = z.infer<typeof profileView>;
 /** The name of the network that "Try with sample data" makes. */

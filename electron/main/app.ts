@@ -46,7 +46,6 @@ import { Copies } from './profiles/copies.ts';
 import { Delegates } from './profiles/delegates.ts';
 import { Profiles } from './profiles/profiles.ts';
 import { forgetUnfinishedSample } from './profiles/sample.ts';
-import { sampleMarket } from './profiles/sample-market.ts';
 import { Collecting } from './services/running-work.ts';
 import { createEventDispatcher } from './services/service-events.ts';
 import { utilityProcesses } from './services/service-forks.ts';
@@ -312,7 +311,6 @@ function createWindowCalls(parts: AppComponents, languageChanged: () => void): W
       });
       return url;
     },
-    onCall: sampleMarket(parts),
     fileOf: (token) => files.get(token),
     askWhereToSave: (defaultPath) => dialogs.askWhereToSave(defaultPath),
     askForFolder: () => dialogs.askForFolder(),

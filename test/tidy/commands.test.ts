@@ -18,7 +18,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'share end': ['share.end'],
   'share accept': ['invitation.consent', 'link.openFile', 'link.networkFile', 'link.accept', 'link.handOver'],
   'share leave': ['invitation.remove'],
-  demo: ['profile.trySample', 'profile.addSampleFleet'],
+  demo: ['profile.trySample', 'profile.addSampleFleet', 'profile.startSampleMachine'],
   'passphrase change': ['lock.changePassphrase'],
   diagnostics: ['app.diagnostics'],
   'clock show': ['clock.show'],

@@ -76,8 +76,6 @@ export interface RoutingPorts {
   askForFolder(): Promise<string | null>;
   /** Asks for a webhook's URL in the secret window. Returns null if the user cancels. */
   askWebhookUrl?(): Promise<string | null>;
-  /** Called for each valid call, unless the call is refused because the app is locked. */
-  onCall?(name: ChannelName): void;
   log(line: string): void;
 }
 
@@ -134,7 +132,6 @@ export class CallRouting {
   async #route(name: ChannelName, request: Record<string, unknown>): Promise<unknown> {
     const { whileLocked, atFirstStart, cancellable } = contract[name];
     if (!whileLocked && !(atFirstStart && this.#ports.isFirstStart?.())) this.#ports.requireUnlocked();
-    this.#ports.onCall?.(name);
     const work = async (context: CallContext) => {
       const handle = () => this.#handle(name, request, context);
       const response = contract[name].response.safeParse(await (this.#ports.withOutlets?.(name, request, handle) ?? handle()));

@@ -48,6 +48,7 @@ import { addGateway, type GatewayPorts } from '../profiles/gateways.ts';
 import { type Profiles, proverId } from '../profiles/profiles.ts';
 import { trySample } from '../profiles/sample.ts';
 import { addSampleFleet } from '../profiles/sample-fleet.ts';
+import { startSampleMachine } from '../profiles/sample-market.ts';
 import type { Collecting } from '../services/running-work.ts';
 import { formatLogLine, type ServiceLogs } from '../services/service-logs.ts';
 import { askOnce } from '../services/short-lived-service.ts';
@@ -270,6 +271,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
     'profile.rehearsePhrase': async () => ({ correct: await profiles.rehearsePhrase() }),
     'profile.trySample': (_, context) => trySample({ services, installation, networks, profiles, appFolders }, context),
     'profile.addSampleFleet': (_, context) => addSampleFleet(parts, context),
+    'profile.startSampleMachine': (_, context) => startSampleMachine(parts, context),
     'backup.save': (_, context) => backups.save(context),
     'backup.restore': ({ file }, context) => backups.restore(files.get(file).path, context),
   };
@@ -403,7 +405,10 @@ async function buildAppView({ installation, lock, networks, collecting, updates,
     hasSandbox: !app.commandLine.hasSwitch('no-sandbox'),
     lock: lock.state,
     keychain: { mode: keychain.mode, backend, available },
-    profiles: known.map(({ lastBackupAtMs: _, sampleMachine: __, ...profile }) => profile),
+    profiles: known.map(({ lastBackupAtMs: _, sampleMachine, ...profile }) => ({
+      ...profile,
+      ...(sampleMachine === 'wanted' && { canStartSampleMachine: true }),
+    })),
     activeProfile,
     networks: networks.views(),
     hasValidators: installation.state.validators.length > 0,

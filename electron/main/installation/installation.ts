@@ -21,13 +21,13 @@ const keychainRecord = z.discriminatedUnion('mode', [
 ]);
 export type KeychainRecord = z.infer<typeof keychainRecord>;
 
-const profileRecord = profileView.extend({
+const profileRecord = profileView.omit({ canStartSampleMachine: true }).extend({
   lastBackupAtMs: z.int().nullable(),
   /** Older installation files lack this field and the next two. */
   watchesFolder: z.boolean().default(false),
   delegate: profileView.shape.delegate.default(null),
   /**
-   * Set only for the owner's profile of "Try with sample data". Its sample listing and machine are created only when the user first looks
+   * Set only for the owner's profile of "Try with sample data". Its sample listing and machine are created only when the user asks
    * for them. The value is `wanted` until then, and `made` afterwards.
    */
   sampleMachine: z.enum(['wanted', 'made']).nullable().default(null),

@@ -1,15 +1,14 @@
 /**
  * Fills the catalogue of the network that "Try with sample data" creates.
  * The dataset of the sample's owner, Ada, gets a price, and her simulated machine gets a feed.
- * This happens when the user first opens the catalogue or the feeds, so it slows neither the set-up nor the first trade.
+ * This happens only at the user's request, because nothing may go on sale by itself.
  */
+import { createQueue } from '../../../core/base/task-queue.ts';
 import type { ResponseOf } from '../../../core/platform/operations/table.ts';
-import type { ChannelName } from '../../ipc-contract.ts';
 import { sampleData } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { Installation } from '../installation/installation.ts';
 import type { Services } from '../services/supervisor.ts';
-import type { Tasks } from '../services/tasks.ts';
 import type { MainWindow } from '../windows/windows.ts';
 import type { Delegates } from './delegates.ts';
 import type { Profiles } from './profiles.ts';
@@ -20,31 +19,23 @@ interface SampleMarketPorts {
   readonly installation: Installation;
   readonly profiles: Profiles;
   readonly delegates: Delegates;
-  readonly tasks: Tasks;
   readonly window: MainWindow;
 }
 
 const datasetPrice = (sampleData.coins * 10n ** 18n).toString();
 /** 0.1 coins. */
 const periodPrice = 10n ** 17n;
-/** A failed set-up is repeated no sooner than this, because the window repeats its calls often. */
-const retryMs = 60_000;
 
-/** Returns a listener for the window's calls. It starts filling the catalogue at the first call that lists the catalogue or the sources. */
-export function sampleMarket(ports: SampleMarketPorts): (name: ChannelName) => void {
-  const { installation, tasks } = ports;
-  const notBeforeMs = new Map<string, number>();
-  return (name) => {
-    if (name !== 'listing.search' && name !== 'source.list') return;
-    const { profiles, activeProfile } = installation.state;
-    const network = profiles.find(({ id }) => id === activeProfile)?.networkId;
-    const owner = profiles.find(({ sampleMachine, networkId }) => sampleMachine === 'wanted' && networkId === network)?.id;
-    if (owner === undefined || Date.now() < (notBeforeMs.get(owner) ?? 0)) return;
-    notBeforeMs.set(owner, Number.POSITIVE_INFINITY);
-    tasks
-      .run({ kind: 'sample.market', subject: '', about: null, cancellable: false }, (run) => fill(ports, owner, run))
-      .catch(() => notBeforeMs.set(owner, Date.now() + retryMs)); // the task shows the error
-  };
+const mutex = createQueue();
+
+/** Fills the catalogue of the active profile's network. Does nothing outside the sample, or if the catalogue was filled before. */
+export function startSampleMachine(ports: SampleMarketPorts, context: CallContext): Promise<void> {
+  const { installation, profiles } = ports;
+  const network = installation.profile(profiles.activeId()).networkId;
+  return mutex(async () => {
+    const owner = installation.state.profiles.find(({ sampleMachine, networkId }) => sampleMachine === 'wanted' && networkId === network);
+    if (owner !== undefined) await fill(ports, owner.id, context);
+  });
 }
 
 /** Sets up the sample feed and the sample listing. It is safe to call this again after a failure. */

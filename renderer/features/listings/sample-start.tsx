@@ -1,10 +1,17 @@
-/** A progress bar that appears while the network of "Try with sample data" is still creating its example listing and feed. */
-import { useCall } from '../../api/client.ts';
+/** Offers to fill the catalogue of "Try with sample data" with an example feed and listing, and shows the progress of that. */
+import { call, useCall } from '../../api/client.ts';
+import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { ProgressBar } from '../../ui/index.ts';
+import { Button, Notice, ProgressBar, toastError } from '../../ui/index.ts';
 
 export function SampleStart() {
   const t = useTexts('listings');
-  const isStarting = useCall('app.tasks', {}).data?.some(({ kind, state }) => kind === 'sample.market' && state === 'running');
-  return isStarting === true && <ProgressBar label={t('sampleStarts')} value={null} />;
+  const profile = useProfile();
+  const owner = useApp().profiles.find(({ networkId, canStartSampleMachine }) => canStartSampleMachine && networkId === profile?.networkId);
+  // The user may have started the task on another screen, so its state comes from the list of tasks.
+  const isStarting = useCall('app.tasks', {}).data?.some(({ kind, state }) => kind === 'profile.startSampleMachine' && state === 'running');
+  if (owner === undefined) return null;
+  if (isStarting) return <ProgressBar label={t('sampleStarts')} value={null} />;
+  const start = () => void call('profile.startSampleMachine', {}).catch(toastError);
+  return <Notice action={<Button onPress={start}>{t('sampleStart')}</Button>}>{t('sampleStart.text', { name: owner.name })}</Notice>;
 }

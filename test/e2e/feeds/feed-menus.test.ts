@@ -198,11 +198,10 @@ test('a source can be removed only after its feed has ended', async () => {
 test('a subscriber changes the budget and the end, and stops the subscription', async () => {
   const { window } = running;
   const isSample = ({ name }: { readonly name: string }) => name.startsWith('Sample machine');
-  const feeds = await waitFor(
-    'the sample feed',
-    () => ask(window, 'feed.list', {}),
-    (all) => all.some(isSample),
-  );
+  // The earlier tests have opened the feeds, which must not start the sample machine.
+  expect((await ask(window, 'feed.list', {})).filter(isSample)).toEqual([]);
+  await ask(window, 'profile.startSampleMachine', {});
+  const feeds = await ask(window, 'feed.list', {});
   await hands.become('Carl');
   // It begins in an hour, so nothing is bought during the test.
   const time = { fromMs: Date.now() + HOUR_MS, untilMs: Date.now() + 24 * HOUR_MS };

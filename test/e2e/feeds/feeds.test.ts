@@ -79,6 +79,7 @@ test('a newcomer subscribes to the sample machine, and its deliveries fill a fol
   expect(await pidsOf(app, 'delegate')).toEqual([]);
   const begun = performance.now();
   await hands.open('Catalogue');
+  await hands.press('Start the sample machine');
   await window.getByRole('row', { name: /Sample machine \(replay\)/ }).click(patient);
   await hands.press('Subscribe');
   await hands.agree('Subscribe');

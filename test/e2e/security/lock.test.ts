@@ -297,6 +297,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'profile.rehearsePhrase': {},
   'profile.trySample': {},
   'profile.addSampleFleet': {},
+  'profile.startSampleMachine': {},
   'backup.save': {},
   'backup.restore': { file },
   'ownNetwork.saveBackup': { networkId },
