@@ -8,6 +8,7 @@ import type { ChannelName } from '../../electron/ipc-contract.ts';
 import { english } from '../../electron/language.ts';
 import { call, errorViewOf, isOutage, type Task, useRunning } from '../api/client.ts';
 import { hasText, useLocalizedText, useTexts } from '../app/texts.ts';
+import { progressLabel } from '../model/progress-label.ts';
 import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
@@ -276,7 +277,7 @@ export function TaskProgress<Name extends ChannelName>({
     <div className={styles.task}>
       <div className={styles.taskBar}>
         <ProgressBar
-          label={title === undefined ? step : `${title}: ${step}`}
+          label={progressLabel(title, step)}
           value={progress?.fraction ?? null}
           detail={progress?.detail === undefined ? undefined : localize(progress.detail)}
         />
