@@ -16,6 +16,7 @@ import {
   type ExportedTable,
   type ExportFormat,
   exportedNames,
+  isSameName,
   nameForPeople,
   nameWithCode,
   titleNamesUnit,
@@ -120,7 +121,7 @@ async function convertAsRequested(table: Table, position: number, requested: Req
   if (requested.doubt !== null) return { ...kept, notes: [say`"${own}" is not converted and keeps its name. ${requested.doubt}`] };
   const column = { ...recorded, title: requested.title, unit: requested.unit };
   const name = nameForPeople(column);
-  const renamed = name === own ? [] : [say`"${name}" is the owner's column "${own}".`];
+  const renamed = isSameName(name, own) ? [] : [say`"${name}" is the owner's column "${own}".`];
   if (isSameUnit(requested.unit, recorded.unit)) return { ...kept, column, notes: renamed };
   const change = await unitChange(recorded, requested.unit, table.integers(position));
   if (change === null)

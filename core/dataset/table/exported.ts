@@ -119,3 +119,9 @@ export function toLocalTime(integer: bigint, decimals: number, zone: Zone | null
   const offset = zone === null || Math.abs(seconds) > ZONE_SECONDS_MAX ? 0 : Math.round(zone.offsetAt(seconds) / 60);
   return { local: integer + BigInt(offset * 60) * second, offset };
 }
+
+/** Whether two names differ at most in their letter case, which is not worth a note. A unit's case counts, as in mW and MW. */
+export function isSameName(one: string, other: string): boolean {
+  const comparable = (name: string) => name.replace(/^[^([]*/, (title) => title.toLowerCase());
+  return comparable(one) === comparable(other);
+}

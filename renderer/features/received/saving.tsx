@@ -5,7 +5,7 @@
 import { FileDown, FolderOpen } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import type { LocalizedText } from '../../../core/base/sentence.ts';
-import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
+import { type ExportFormat, exportFormats, isSameName } from '../../../core/dataset/table/exported.ts';
 import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
@@ -27,6 +27,7 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
   const renamed = origin.data?.renamed ?? [];
   const [wantsRequested, setWantsRequested] = useState(true);
   const asRequested = wantsRequested && renamed.length > 0;
+  const changes = renamed.filter(({ from, to }) => !isSameName(from, to));
   const saving = useTask('received.save');
   const exporting = useTask('received.export');
   const { save, result } = useSaved([saving, exporting], exporting.value?.notes);
@@ -53,8 +54,8 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
   );
   const status = (
     <>
-      {renamed.length > 0 && (
-        <Checkbox isSelected={wantsRequested} onChange={setWantsRequested} help={renamed.map((names) => t('renamed', names)).join(' ')}>
+      {changes.length > 0 && (
+        <Checkbox isSelected={wantsRequested} onChange={setWantsRequested} help={changes.map((names) => t('renamed', names)).join(' ')}>
           {t('asRequested')}
         </Checkbox>
       )}

@@ -281,7 +281,7 @@ test(
       await window.getByRole('dialog').getByText(text).waitFor();
     await check('rounded-buy');
     await hands.agree('Buy');
-    await sees('Temp [°F] becomes Room (°C).', PATIENCE_MS);
+    await sees('“Temp [°F]” becomes “Room (°C)”.', PATIENCE_MS);
     const saveCsv = async () => {
       await willSaveTo(app, path);
       await hands.press('Save…');

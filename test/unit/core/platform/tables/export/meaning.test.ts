@@ -60,6 +60,13 @@ describe('the names of the columns', () => {
 });
 
 describe('an export as requested', () => {
+  test('gives a column the requested letter case without a note, but names a change of the unit’s case', async () => {
+    const sameName = await requested([number('Other', '', 0, 1n), number('Power', 'W', 0, 1n)], 'power', 'W');
+    expect([sameName.rows[0], sameName.notes]).toEqual([['Other', 'power (W)'], []]);
+    const otherUnit = await requested([number('Other', '', 0, 1n), number('Power', 'MW', 0, 1n)], 'Power', 'mW');
+    expect(otherUnit.notes[0]).toBe('"Power (mW)" is the owner\'s column "Power (MW)".');
+  });
+
   test('converts the requested column, states how, and leaves the other columns alone', async () => {
     const { rows, notes, fields } = await requested(
       [number('Other', '[degF]', 0, 1n, 2n, 3n), number('Temp [°F]', '[degF]', 1, 713n, null, -400n)],
