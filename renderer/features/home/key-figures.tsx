@@ -6,6 +6,7 @@ import { monthOf as utcMonthOf } from '../../../core/platform/rules/accounting/s
 import { monthOf } from '../../../core/trade/operations/offer-states.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useIsSample } from '../../app/trader.ts';
 import { Amount, type Figure, Figures, Stack, Text, Total } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { monthName } from '../settlement/statement.ts';
@@ -43,6 +44,7 @@ function useDebts(nowSeconds: number, enabled: boolean): (Figure & { readonly is
 /** An unknown figure appears as a dash, never as 0. */
 export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const t = useTexts('home');
+  const isSample = useIsSample();
   const { world, isLoading, error } = useUnderWay();
   const { open, mine, identity, nowSeconds } = world;
   const sold = useTradeFigures('owner', roles, nowSeconds);
@@ -72,7 +74,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
       <Figures label={t('figures')} items={[coins, ...debts, ...figures]} />
       {debts.some(({ isDebt }) => isDebt) && (
         <Text size="small" tone="quiet">
-          {t('figure.pays.why')}
+          {t(isSample ? 'figure.pays.sample' : 'figure.pays.why')}
         </Text>
       )}
     </Stack>

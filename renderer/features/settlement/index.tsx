@@ -8,7 +8,7 @@ import { type ReactNode, useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { SettlementLineView } from '../../../core/platform/operations/statements.ts';
 import { settlementSheet, totalsSheet } from '../../../core/program/operations/statement-sheets.ts';
-import type { OwnNetworkView } from '../../../electron/views.ts';
+import { type OwnNetworkView, sampleNetworkName } from '../../../electron/views.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
@@ -44,6 +44,8 @@ export default function Settlement() {
   return <WhileRunning network={network}>{(running) => <Months key={running.id} network={running} choice={choice} />}</WhileRunning>;
 }
 
+const leadKey = ({ name }: NetworkProps['network']) => (name === sampleNetworkName ? 'lead.sample' : 'lead');
+
 function Months({ network, choice }: NetworkProps) {
   const t = useTexts('settlement');
   const months = useCall('ownNetwork.settlement', { networkId: network.id }, { everyMs: 15_000 });
@@ -55,7 +57,7 @@ function Months({ network, choice }: NetworkProps) {
     <Page>
       <PageHeader
         title={t('title')}
-        lead={t('lead')}
+        lead={t(leadKey(network))}
         actions={
           <Row wrap>
             {choice}
@@ -98,7 +100,7 @@ function Statement({ network, choice, all, shown }: NetworkProps & { readonly al
   const header = (
     <ListHeader
       title={t('title')}
-      lead={shown.isOver ? t('lead') : `${t('lead')} ${t('running')}`}
+      lead={shown.isOver ? t(leadKey(network)) : `${t(leadKey(network))} ${t('running')}`}
       action={
         open === undefined && (
           <Row wrap>
