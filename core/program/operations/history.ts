@@ -48,8 +48,10 @@ export const activityView = eventView.extend({
   kind: activityKind,
   /** The event's name. If the event ends an offer, the outcome follows, as in `Ended.paid`. */
   step: line(100),
-  /** Set if the event publishes or closes a request that orders a listing. */
-  order: z.enum(['purchase', 'subscription']).exactOptional(),
+  /** Set if the event publishes or closes a request that orders a listing, or the data of a share. */
+  order: z.enum(['purchase', 'subscription', 'share']).exactOptional(),
+  /** The title of the ordered listing, if this home knows it. A share's request is public, so it does not have the title. */
+  listingTitle: line(120).exactOptional(),
   /** Set if the event belongs to a free trade. */
   isFree: z.literal(true).exactOptional(),
   /** Set if the event belongs to a trade that delivers a channel's key, and no readings. */

@@ -13,7 +13,8 @@ export interface ActivityEntry {
 export function activityEntries(activity: readonly ActivityView[]): ActivityEntry[] {
   const entries: { key: string; newest: ActivityView; events: ActivityView[] }[] = [];
   const trades = new Map<string, (typeof entries)[number]>();
-  for (const event of activity) {
+  const closings = closingsOfBoughtOrders(activity);
+  for (const event of activity.filter((each) => !closings.includes(each))) {
     const { offerId, datasetId, requestId } = event;
     const subject = offerId ?? (event.event === 'DataRecorded' ? datasetId : event.event === 'Published' ? requestId : null);
     const entry = trades.get(subject ?? '') ?? {
@@ -27,7 +28,21 @@ export function activityEntries(activity: readonly ActivityView[]): ActivityEntr
     // Their older events then join the entry of the first offer that followed them.
     if (offerId !== null) for (const id of [offerId, datasetId, requestId]) if (id !== null) trades.set(id, entry);
   }
+  for (const closing of closings) {
+    const events = trades.get(closing.requestId ?? '')?.events;
+    events?.push(closing);
+    events?.sort((left, right) => right.blockNumber - left.blockNumber);
+  }
   return entries;
+}
+
+/** The order of a dataset closes by itself after the purchase. That is a step of the trade, and must not hide the delivery. */
+function closingsOfBoughtOrders(activity: readonly ActivityView[]): ActivityView[] {
+  const bought = new Set(activity.filter(({ event, listingId }) => event === 'Bought' && !listingId).map(({ offerId }) => offerId));
+  const fulfilled = new Set(
+    activity.filter(({ event, offerId }) => event === 'Offered' && bought.has(offerId)).map((each) => each.requestId),
+  );
+  return activity.filter(({ event, order, requestId }) => event === 'Closed' && order !== undefined && fulfilled.has(requestId));
 }
 
 /**

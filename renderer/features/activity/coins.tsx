@@ -51,9 +51,9 @@ export function useEventDescription(): (event: ActivityView) => readonly [subjec
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
   const supplies = useSupplies().all;
-  return ({ words, datasetName, other, moved, isFree, listingId, periodFromMs }) => [
+  return ({ words, datasetName, other, moved, isFree, listingId, listingTitle, periodFromMs }) => [
     [
-      suppliedMachineName(supplies, listingId) ?? (words && titleOf(words)),
+      suppliedMachineName(supplies, listingId) ?? listingTitle ?? (words && titleOf(words)),
       periodFromMs !== undefined && t('period', { time: formatTime(periodFromMs, language) }),
       datasetName,
       other && nameOf(other.address, other.role),

@@ -79,7 +79,7 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
     ...(origin && { help: t(origin.price === '0' ? 'atPayment_free' : 'atPayment', { note: confirmationOf(origin.confirmed) }) }),
   };
   const ofTrade = origin && [
-    { label: t('requestId'), value: titleOf(origin.words) },
+    { label: t('requestId'), value: received.listingTitle ?? titleOf(origin.words) },
     { label: t('price'), value: <Price wei={origin.price} at={offer && rateDayOf(offer)} /> },
     { label: t('period'), value: <Period period={origin.extent.period} />, ...(origin.isAsStated ? { help: t('asStated') } : {}) },
     { label: t('proved'), value: <ConditionRows words={{ ...origin.words, keywords: [], named: false }} />, help: t('notGenuine') },

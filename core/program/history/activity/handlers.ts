@@ -8,8 +8,11 @@ import { type Hex, utf8 } from '../../../base/bytes.ts';
 import { isFree } from '../../../base/coins.ts';
 import { once } from '../../../base/once.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
+import { listingDocument, newestListing } from '../../../features/listings/listing-records.ts';
+import { orderDocument } from '../../../features/listings/orders/record.ts';
 import { searchedNames } from '../../../features/listings/partners/searched-names.ts';
-import { orderIn } from '../../../features/listings/rules/order.ts';
+import { type Order, orderIn } from '../../../features/listings/rules/order.ts';
+import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
 import { orStoredIndex, readWithAge } from '../../../platform/member/home/stored-index.ts';
 import { ownAddresses } from '../../../platform/member/membership/delegates/records.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
@@ -40,7 +43,7 @@ const eventsByKind: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly str
   identity: ['Enrolled', 'Revoked'],
 };
 
-type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'>;
+type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'> & Pick<ActivityView, 'listingTitle'>;
 
 async function eventFilter({ openHome }: MemberContext, { kind, offerId, datasetId }: RequestOf<'activity.list'>): Promise<EventFilter> {
   const ownSubjects = () => (datasetId === undefined ? ownAddresses(openHome) : tradedIdsOf(openHome, datasetId as Hex));
@@ -74,6 +77,7 @@ async function activityList(member: MemberContext, query: RequestOf<'activity.li
     fields,
     words,
     datasetName,
+    listingTitle,
     other,
     moved,
     isFree: free,
@@ -83,7 +87,7 @@ async function activityList(member: MemberContext, query: RequestOf<'activity.li
     matches(
       search,
       (isKeyTrade && labels[`${step}.key`]) || (free && labels[`${step}.free`]) || labels[order ? `${step}.${order}` : step],
-      ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
+      ...[step, transactionHash, String(blockNumber), ...Object.values(fields), datasetName, listingTitle, ...requestTexts('', words)],
       ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
     );
 
@@ -115,7 +119,7 @@ async function activityView(member: MemberContext, event: EventView, older: read
   const isOlder = contract === 'sharingMarket';
 
   if (offerId !== null) {
-    const trade = isOlder ? older.find((each) => each.offerId === offerId) : await tradeOf(member, offerId);
+    const trade: Trade | undefined = isOlder ? older.find((each) => each.offerId === offerId) : await tradeOf(member, offerId);
     if (trade === undefined) return view;
     const moved = coinMovement(event, trade);
     const role = trade.side === 'owner' ? 'consumer' : 'owner';
@@ -123,6 +127,7 @@ async function activityView(member: MemberContext, event: EventView, older: read
       ...view,
       ...(isFree(trade.price) && { isFree: true }),
       ...(!isOlder && (await describeFeedTrade(member, offerId))),
+      ...(trade.listingTitle && { listingTitle: trade.listingTitle }),
       words: trade.words,
       other: { address: trade[role], role },
       moved: moved ? { ...moved, wei: String(moved.wei) } : null,
@@ -133,13 +138,29 @@ async function activityView(member: MemberContext, event: EventView, older: read
     if (isOlder) return { ...view, words: older.find((each) => each.requestId === requestId)?.words ?? null };
     const known = await loadPublishedRequest(member, requestId as Hex);
     const order = known && orderIn(known.request.words);
-    return { ...view, words: known?.requirement ?? null, ...(order && { order: order.subscription ? 'subscription' : 'purchase' }) };
+    const title = await orderedTitle(member, known?.request.words);
+    return { ...view, ...title, words: known?.requirement ?? null, ...(order && { order: orderKind(order) }) };
   }
 
   if (datasetId === null) return view;
   const name = await datasetNameOf(member.openHome, datasetId as Hex);
   if (name !== undefined) return { ...view, datasetName: clipped(name, 200) };
   return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
+}
+
+function orderKind({ share, subscription }: Order): NonNullable<ActivityView['order']> {
+  if (share !== undefined) return 'share';
+  return subscription === undefined ? 'purchase' : 'subscription';
+}
+
+/** Looks up the listing that a request orders, among the member's own listings, orders and subscriptions. */
+async function orderedTitle({ openHome }: MemberContext, requestWords = ''): Promise<Pick<ActivityView, 'listingTitle'>> {
+  const listingId = orderIn(requestWords)?.listing;
+  if (listingId === undefined) return {};
+  const own = await openHome.record(listingDocument(listingId));
+  const ordered = [...(await openHome.records(orderDocument)), ...(await openHome.records(subscriptionDocument))];
+  const listing = own ? newestListing(own) : ordered.find((each) => each.listing.listingId === listingId)?.listing;
+  return listing === undefined ? {} : { listingTitle: clipped(listing.title, 120) };
 }
 
 /** Says what a trade of a feed delivers: a period, or the key of a channel. */
@@ -159,13 +180,15 @@ async function tradeOf(member: MemberContext, offerId: string): Promise<Trade | 
   const offer = await pricedOffer(member.openHome, BigInt(offerId));
   const own = await ownAddresses(member.openHome);
   if (offer === null || !(own.includes(offer.owner) || own.includes(offer.buyer))) return undefined;
+  const known = await loadPublishedRequest(member, offer.requestId);
   return {
+    ...(await orderedTitle(member, known?.request.words)),
     side: own.includes(offer.owner) ? 'owner' : 'consumer',
     owner: offer.owner,
     consumer: offer.buyer,
     price: String(offer.price),
     deposit: String(depositOf(offer)),
-    words: (await loadPublishedRequest(member, offer.requestId))?.requirement ?? null,
+    words: known?.requirement ?? null,
   };
 }
 

@@ -48,6 +48,24 @@ describe('activity', () => {
     expect(new Set(entries.map(({ key }) => key)).size).toBe(entries.length);
   });
 
+  test.each(['purchase', 'share'] as const)('shows a delivered %s as its delivery, and a cancelled one as closed', (order) => {
+    const steps = [
+      event('Published', 1, { requestId: '0xa', order }),
+      event('Offered', 2, { offerId: '7', requestId: '0xa' }),
+      event('Bought', 3, { offerId: '7' }),
+      event('Ended', 4, { offerId: '7' }),
+      event('Closed', 5, { requestId: '0xa', order }),
+      event('Offered', 6, { offerId: '8', requestId: '0xb' }),
+      event('Closed', 7, { requestId: '0xb', order }),
+    ];
+    const entries = activityEntries(steps.reverse());
+    expect(entries.map(({ newest, events }) => [newest.event, events.map(({ blockNumber }) => blockNumber)])).toEqual([
+      ['Closed', [7]],
+      ['Offered', [6]],
+      ['Ended', [5, 4, 3, 2, 1]],
+    ]);
+  });
+
   test('recognizes an address in any letter case, but only in event fields that hold an account', () => {
     const spelt = `0x${'aB'.repeat(20)}`;
     expect(accountIn('owner', spelt)).toBe(`0x${'ab'.repeat(20)}`);
