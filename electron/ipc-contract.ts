@@ -132,7 +132,8 @@ export type ClaimedSeal = z.infer<typeof claimedSeal>;
 const draftOwner = z.strictObject({ profileId: localId.nullable() });
 const linkRef = z.strictObject({ id: localId });
 const invitedMachine = operations['fleet.add'].request.omit({ listing: true }).extend({ file: fileToken });
-const evidenceFiles = z.strictObject({ file: fileToken, network: fileToken, acceptLarge: z.boolean().exactOptional() });
+/** Without `network`, the evidence is checked against the network file of the active profile. */
+const evidenceFiles = z.strictObject({ file: fileToken, network: fileToken.optional(), acceptLarge: z.boolean().exactOptional() });
 const name = shortName;
 const networkRef = z.strictObject({ networkId: localId });
 const validatorRef = z.strictObject({ validatorId: localId });

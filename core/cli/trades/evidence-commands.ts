@@ -17,7 +17,8 @@ export function evidenceCommand(): Command {
     .command('verify')
     .description('check an evidence file; needs no home and no connection')
     .argument('<file>', 'the evidence')
-    .requiredOption('--network <file>', "your own copy of the network file, from the network's operator")
+    .option('--network <file>', "your own copy of the network file, from the network's operator")
+    .option('--home <folder>', 'without --network, use the network file of this home; needs no passphrase')
     .option('--save-data <file>', 'write the included table as .csv, .xlsx or .parquet, if all checks pass')
     .option('--yes', 'check a very large table without being asked; a script is never asked')
     .action(async (file, options) => (await import('./evidence-verify-action.ts')).verify(file, options));

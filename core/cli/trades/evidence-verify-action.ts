@@ -3,7 +3,7 @@
  * only the user's own copy of the signed network file. It prints the trade, the checks that passed, and what the file does not prove. The
  * exit status is 2 if some facts must still be looked up on an external chain.
  */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { isAppError } from '../../base/app-error.ts';
 import { formatCoins, isFree } from '../../base/coins.ts';
 import { english, say } from '../../base/sentence.ts';
@@ -13,13 +13,15 @@ import { exportFormatOf } from '../../platform/tables/export/export-table.ts';
 import { describeConditions } from '../../program/evidence/rules/report.ts';
 import { type Verification, verifyEvidence } from '../../program/evidence/verify.ts';
 import type { EvidenceView } from '../../program/operations/evidence.ts';
+import { argumentInvalid } from '../input/arguments.ts';
 import { announce } from '../input/questions.ts';
 import { invocation } from '../invocation.ts';
 import { addResult, alignedRows, formatSeconds, print, printFields, printToTerminal, setExitCode, warn } from '../output/output.ts';
 import { abortingOnStop } from '../stop-signals.ts';
 
 interface VerifyOptions {
-  readonly network: string;
+  readonly network?: string;
+  readonly home?: string;
   readonly saveData?: string;
   readonly yes?: boolean;
 }
@@ -27,7 +29,7 @@ interface VerifyOptions {
 export async function verify(file: string, options: VerifyOptions): Promise<void> {
   const savedData = options.saveData ?? null;
   const saveData = savedData === null ? undefined : { path: resolve(savedData), format: exportFormatOf(savedData, false), replaces: false };
-  const networkFile = await textFile(options.network, say`the network file`);
+  const networkFile = await textFile(networkPath(options), say`the network file`);
   printToTerminal('Verifying ...');
   const view = await verifyAfterAsking({ path: file, networkFile, saveData, acceptLarge: options.yes });
   addResult('evidence verify', { ...view, savedData });
@@ -38,6 +40,12 @@ export async function verify(file: string, options: VerifyOptions): Promise<void
   if (savedData !== null) print(`Saved the table as ${savedData}. Its times are in UTC.`);
   print(`${view.verdict === 'verified' ? 'The evidence is valid.' : 'The evidence is only partly verified.'} ${english(view.summary)}`);
   if (view.verdict === 'needs-chain') setExitCode(2);
+}
+
+function networkPath({ network, home }: VerifyOptions): string {
+  if (network !== undefined) return network;
+  if (home !== undefined) return join(home, 'network.json');
+  throw argumentInvalid('name the network file with --network, or your home in that network with --home');
 }
 
 /** Asks a user at a terminal before it checks a very large table. A script gets a warning, and the check continues. */

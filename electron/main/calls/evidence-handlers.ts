@@ -2,8 +2,11 @@
  * Handles the window's calls that verify an evidence file, with which an auditor checks a trade offline.
  * The file is untrusted, so the separate data process reads it. Verifying needs no profile and no key.
  */
+import { join } from 'node:path';
 import type { EvidenceView } from '../../../core/program/operations/evidence.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
+import type { UserFolders } from '../folders.ts';
+import { readNetworkText } from '../networks/network-files.ts';
 import type { Profiles } from '../profiles/profiles.ts';
 import type { Services } from '../services/supervisor.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
@@ -11,6 +14,7 @@ import type { CallContext, MainHandlers } from './call-routing.ts';
 import type { ChosenFiles } from './file-tokens.ts';
 
 interface EvidenceParts {
+  readonly appFolders: UserFolders;
   readonly files: ChosenFiles;
   readonly dialogs: Dialogs;
   readonly services: Services;
@@ -18,9 +22,11 @@ interface EvidenceParts {
   readonly networkText: (token: string) => Promise<string>;
 }
 
-export function evidenceHandlers({ files, dialogs, services, profiles, networkText }: EvidenceParts): MainHandlers {
+export function evidenceHandlers({ files, dialogs, services, profiles, networkText, appFolders }: EvidenceParts): MainHandlers {
+  const ownNetworkText = () => readNetworkText(join(appFolders.profile(profiles.activeId()), 'network.json'));
   async function verify({ file, network, acceptLarge }: RequestOf<'evidence.verify'>, context: CallContext, saveData?: object) {
-    const request = { path: files.get(file).path, networkFile: await networkText(network), saveData, acceptLarge };
+    const networkFile = await (network === undefined ? ownNetworkText() : networkText(network));
+    const request = { path: files.get(file).path, networkFile, saveData, acceptLarge };
     return services.call<EvidenceView>(await profiles.dataService(), 'evidence.verify', request, context);
   }
   return {

@@ -1,13 +1,13 @@
 /**
  * The dialog in which an auditor verifies a trade offline. The user chooses the trade's evidence file, and the signed file of the network
- * in which the trade took place. If the evidence includes the data, the user can save it as a table.
+ * in which the trade took place, unless that is the user's own network. If the evidence includes the data, the user can save it as a table.
  */
 import { FileDown } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
-import { errorViewOf, useTask } from '../../api/client.ts';
+import { errorViewOf, useCall, useTask } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Stack, TaskProgress } from '../../ui/index.ts';
+import { Button, Dialog, FileChoice, KeyValueList, Menu, Notice, Row, Stack, TaskProgress } from '../../ui/index.ts';
 import { useFormatItems } from '../received/saving.tsx';
 import { VerifiedTrade } from './verified-trade.tsx';
 
@@ -19,7 +19,10 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
   const [network, setNetwork] = useState<FileView>();
   const verifying = useTask('evidence.verify');
   const exporting = useTask('evidence.export');
-  const chosen = file && network && { file: file.token, network: network.token };
+  // The query fails without a profile, and the user must then choose a file.
+  const ownNetwork = useCall('network.file', {}).data;
+  const networkName = network?.name ?? (ownNetwork && t('networkFile.own', { name: ownNetwork.name }));
+  const chosen = file && networkName !== undefined ? { file: file.token, network: network?.token } : undefined;
   const refusal = verifying.error && errorViewOf(verifying.error);
   const large = refusal?.code === 'EVIDENCE_TABLE_LARGE' && !verifying.running ? refusal : undefined;
   const result = verifying.value;
@@ -44,11 +47,14 @@ export default function VerifyDialog({ onClose }: { readonly onClose: () => void
     {
       label: t('networkFile'),
       value: canChoose ? (
-        <FileChoice kind="network" label={t('networkFile.choose')} file={network} onChange={choose(setNetwork)} />
+        <Row wrap>
+          {networkName}
+          <FileChoice kind="network" label={t('networkFile.choose')} file={undefined} onChange={choose(setNetwork)} />
+        </Row>
       ) : (
-        network?.name
+        networkName
       ),
-      help: t('networkFile.help'),
+      help: t(ownNetwork && !network ? 'networkFile.own-help' : 'networkFile.help'),
     },
   ];
   const footer =

@@ -307,12 +307,9 @@ test("the subscriber saves a delivery's evidence with the data, which its delega
   await hands.press('Done');
   await window.keyboard.press('Escape');
 
-  const networkPath = join(folder, 'network.json');
-  await willSaveTo(running.app, networkPath);
-  await ask(window, 'ownNetwork.saveFile', { networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });
+  // A member needs no network file.
   const file = await chooseFile(running.app, window, 'evidence', path);
-  const network = await chooseFile(running.app, window, 'network', networkPath);
-  const result = await ask(window, 'evidence.verify', { file: file.token, network: network.token });
+  const result = await ask(window, 'evidence.verify', { file: file.token });
   expect(result).toMatchObject({ outcome: 'paid', rows: expect.any(Number) });
 });
 

@@ -190,6 +190,13 @@ test('shows a refund, and that the readings were left to the check on delivery',
   expect(notProved.join()).toContain('check the readings on delivery');
 });
 
+test('a member verifies with its home’s network file, unless it names another file', async () => {
+  const inHome = ['evidence', 'verify', at('paid.zip'), '--home', ada.home];
+  expect(await jsonCli({})(...inHome)).toMatchObject({ verdict: 'verified', offerId: paid });
+  expect((await errorOf(...inHome, '--network', at('missing.json'))).what).toContain('missing.json');
+  expect(await errorOf('evidence', 'verify', at('paid.zip'))).toMatchObject({ code: 'ARGUMENT_INVALID' });
+});
+
 test('a stranger verifies the trade without asking the network, and saves the table', async () => {
   const calls: string[] = [];
   net.setLies((call, ask) => {
