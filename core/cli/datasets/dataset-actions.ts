@@ -14,7 +14,7 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
-import { findKept, keptLines } from './kept-parts.ts';
+import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 import type { UnsealedOptions } from './unsealed-option.ts';
 
@@ -26,13 +26,14 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   });
   const { datasetId, name, state, publishing, owner, rows, part, hasOriginal, recordedInBlock: block } = dataset;
   // An older `vouchsafe run` that still holds the home does not send these fields.
-  const { overallState = state, overallOffers = dataset.offers, offerParts = [] } = dataset;
+  const { overallState = state, overallOffers = dataset.offers, offerParts = [], versions = [] } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
   addResult('dataset show', {
     ...dataset,
     overallState,
     overallOffers,
     offerParts,
+    versions,
     removedReadings: removed,
     file,
     partOf: part?.sourceId,
@@ -51,6 +52,8 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     offers: overallOffers,
   });
   print(...offerParts.map((partId) => `part for an offer: ${partId}`));
+  if (versions.some(({ number }) => number > 1))
+    print(...versions.map((each) => `version ${each.number}: ${each.datasetId}, ${formatMs(each.createdAtMs)}, ${each.rows} rows`));
   printColumns(dataset);
   print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));
   if (removed.length > 0)
@@ -193,10 +196,10 @@ export async function save(text: string, file: string, options: HomeOptions): Pr
 export async function remove(text: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
   const kept = await withMember(options, async (call) => {
-    await call('dataset.remove', { datasetId });
-    return findKept(call, datasetId);
+    const versions = await call('dataset.remove', { datasetId });
+    return { ...versions, ...(await findKept(call, datasetId)) };
   });
   addResult('dataset discard', { datasetId, removed: true, ...kept });
-  print('The dataset was removed from this home.', ...keptLines(kept));
+  print('The dataset was removed from this home.', ...keptVersionLines(kept), ...keptLines(kept));
   if (kept.keptParts.length > 0) print(`To delete a part and take back its offers, run: ${command('dataset delete PART', options.home)}`);
 }

@@ -12,6 +12,7 @@ import { acceptUnsealedOption } from './unsealed-option.ts';
 const datasetActions = () => import('./dataset-actions.ts');
 const deletionActions = () => import('./deletion-actions.ts');
 const importActions = () => import('./import-actions.ts');
+const updateActions = () => import('./update-actions.ts');
 const watchActions = () => import('./watch-actions.ts');
 
 /** Adds the options that control how a file is parsed. */
@@ -92,6 +93,19 @@ function addInspect(dataset: Command): void {
     .action(async (files, options) => (await importActions()).inspect(files, options));
 }
 
+/** Adds a command that makes a new version of a dataset. */
+function updateCommand(dataset: Command, mode: 'add' | 'replace', description: string): Command {
+  return readAs(homeCommand(dataset, mode, description))
+    .argument('<dataset>', 'id of any version of the dataset; the new version follows the newest')
+    .argument('<files...>', 'the new files, as for `dataset import`')
+    .option('--dry-run', 'show what would be added and changed, and import nothing')
+    .option('--columns <names...>', 'import only these columns and the time column')
+    .option('--rename <column=name...>', 'give a column or sensor another name')
+    .option('--preset <name>', "take the settings from a preset, instead of those of the dataset's last import")
+    .option('--new-settings', "ignore the settings of the dataset's last import")
+    .action(async (datasetId, files, options) => (await updateActions()).update(mode, datasetId, files, options));
+}
+
 function addCut(dataset: Command): void {
   homeCommand(dataset, 'cut', 'copy chosen columns and rows into a new dataset (a part), which does not include the original file')
     .argument('<dataset>', 'id of the dataset')
@@ -135,6 +149,13 @@ export function datasetCommand(): Command {
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
+  updateCommand(dataset, 'add', 'make a new version of a dataset from its original files and further ones').option(
+    '--accept-changes',
+    'add the files even if that changes, removes or overlaps earlier readings',
+  );
+  updateCommand(dataset, 'replace', 'make a new version of a dataset that holds only the corrected files')
+    .option('--original', 'store the original file too (default: as in the version before)')
+    .option('--no-original', 'store only the table of readings');
   addCut(dataset);
   homeCommand(
     dataset,
@@ -204,11 +225,15 @@ export function datasetCommand(): Command {
 }
 
 function addTidyingCommands(dataset: Command): void {
-  homeCommand(dataset, 'delete', 'delete a dataset permanently from this home and from the storage nodes, and take back its offers')
+  homeCommand(
+    dataset,
+    'delete',
+    'delete a dataset permanently from this home and from the storage nodes, and take back its offers; its other versions stay',
+  )
     .argument('<dataset>', 'id of the dataset')
     .option('--with-parts', 'also delete the parts that were cut from it')
     .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
-  homeCommand(dataset, 'rename', 'give a dataset another name in this home')
+  homeCommand(dataset, 'rename', 'give a dataset and all its versions another name in this home')
     .argument('<dataset>', 'id of the dataset')
     .argument('<name>', 'the new name')
     .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));

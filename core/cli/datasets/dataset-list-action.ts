@@ -25,8 +25,10 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   // After a crash, a dataset that is being deleted may still be stored.
   const deletedIds = new Set(deletions.map(({ datasetId }) => datasetId));
   const all = stored.filter((dataset) => dataset.archived === archived && !deletedIds.has(dataset.datasetId));
-  const entries = all.map(({ misreadUnits, part, ...dataset }) => ({
+  const entries = all.map(({ misreadUnits, part, version, ...dataset }) => ({
     ...dataset,
+    version: version?.number,
+    firstVersion: version?.firstId,
     partOf: part?.sourceId,
     misreadUnits: misreadUnits.length > 0 ? misreadUnits : undefined,
   }));
@@ -34,7 +36,8 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
 
   for (const dataset of all) {
     const seal = dataset.sealed ? '  (sealed for a share)' : '';
-    print(`${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${seal}`);
+    const version = dataset.version ? `  (version ${dataset.version.number})` : '';
+    print(`${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${version}${seal}`);
     warnOfMisreadUnits(home, dataset);
   }
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));

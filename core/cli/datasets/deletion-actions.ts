@@ -5,7 +5,7 @@ import { id32 } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
 import { nodeLines, repeatLine } from './deletion-text.ts';
-import { findKept, keptLines } from './kept-parts.ts';
+import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
@@ -49,6 +49,7 @@ export async function deleteDataset(text: string, options: HomeOptions & { reado
     print(...keptLines(kept));
     print(`To delete them too, run: ${command(`dataset delete ${datasetId} --with-parts`, options.home)}`);
   }
+  print(...keptVersionLines(deletion));
   for (const each of all.filter(({ state }) => state === 'deleting')) print(repeatLine(each, options.home));
   const blockingError = all.find((each) => each.obstacle !== null)?.obstacle;
   if (blockingError) throw errorOf(blockingError);

@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import { english } from '../../base/sentence.ts';
 import { type ImportOptions, withExpectedUnits, withExplicit, withOptions } from '../../dataset/import/options.ts';
-import { optionsOfPreset } from '../../dataset/import/preset.ts';
+import { optionsOfPreset, type Preset } from '../../dataset/import/preset.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
@@ -14,7 +14,7 @@ import type { ResponseOf } from '../../platform/operations/table.ts';
 import { type InputFile, type Inputs, listInputs } from '../../platform/tables/import/input-file.ts';
 import { inspectTable } from '../../platform/tables/import/inspect.ts';
 import { isPresetName } from '../../trade/datasets/import-presets.ts';
-import type { ImportRequest } from '../../trade/operations/datasets.ts';
+import type { ImportRequest, SimilarDataset } from '../../trade/operations/datasets.ts';
 import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
@@ -69,12 +69,12 @@ function withFlags(saved: ImportOptions, flags: ImportFlags): ImportOptions {
   return withExplicit(withOptions(saved, typed), typed);
 }
 
-interface ImportCommandOptions extends HomeOptions, ImportFlags {
+export interface ImportCommandOptions extends HomeOptions, ImportFlags {
   readonly preset?: string;
   readonly savePreset?: string;
   readonly columns?: readonly string[];
   readonly for?: string;
-  readonly original: boolean;
+  readonly original?: boolean;
   readonly name?: string;
   readonly pseudonym: string;
   readonly scale?: readonly string[];
@@ -85,33 +85,60 @@ interface ImportCommandOptions extends HomeOptions, ImportFlags {
 /** Imports one or more files into a single dataset. */
 export async function importFiles(paths: readonly string[], options: ImportCommandOptions): Promise<void> {
   const dataset = await withMember(options, (call) =>
-    withFiles(
-      paths,
-      async (files, signal, cleanUpOnStop) =>
-        call('dataset.import', await buildImportRequest(call, files, options), {
-          signal,
-          onProgress({ fraction }) {
-            // The import only reads during the first half of its progress, and writes the dataset in the second.
-            // From then on, an interruption must clean up.
-            if (fraction !== null && fraction >= 0.5) cleanUpOnStop();
-          },
-        }),
-      options.home,
+    withImportFiles(paths, options.home, async (files, caller) =>
+      call('dataset.import', await buildImportRequest(call, files, options), caller),
     ),
   );
-  const { datasetId, report } = dataset;
+  const { datasetId, report, similar = [] } = dataset;
   printNew(dataset);
-  if (report.beyond.length > 0)
-    warn(
-      'Buyers of this dataset also get the original file, which holds more than the table:',
-      ...report.beyond.map((description) => `  ${english(description)}`),
-      'To prevent that, import the file with --no-original, or make your offers with --only-asked.',
-    );
+  warnOfOriginal(report);
+  if (similar[0] !== undefined) warn(...similarLines(similar[0], datasetId, options.home));
   if (report.questions.length + report.losses.length > 0)
     print(
       `Check the lines above that begin with ? or !. If one is wrong, import the file again with other options, and remove this dataset with: ${command(`dataset discard ${datasetId}`, options.home)}`,
     );
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+/** Prepares the files of an import. `work` gets the options for its call, with which a stop signal cancels the import. */
+export function withImportFiles<Result>(
+  paths: readonly string[],
+  home: string,
+  work: (files: readonly (string | InputFile)[], caller: Parameters<Call>[2]) => Promise<Result>,
+): Promise<Result> {
+  return withFiles(
+    paths,
+    (files, signal, cleanUpOnStop) =>
+      work(files, {
+        signal,
+        onProgress({ fraction }) {
+          // The import only reads during the first half of its progress, and writes the dataset in the second.
+          // From then on, an interruption must clean up.
+          if (fraction !== null && fraction >= 0.5) cleanUpOnStop();
+        },
+      }),
+    home,
+  );
+}
+
+export function warnOfOriginal({ beyond }: ResponseOf<'dataset.import'>['report']): void {
+  if (beyond.length === 0) return;
+  warn(
+    'Buyers of this dataset also get the original file, which holds more than the table:',
+    ...beyond.map((description) => `  ${english(description)}`),
+    'To prevent that, import the file with --no-original, or make your offers with --only-asked.',
+  );
+}
+
+function similarLines({ datasetId, name, reason, hasOriginal }: SimilarDataset, newId: string, home: string): string[] {
+  const discard = `To remove the new dataset, run: ${command(`dataset discard ${newId}`, home)}`;
+  if (reason === 'file') return [`This file is there already, in the dataset "${name}" (${datasetId}).`, discard];
+  return [
+    `The dataset "${name}" has the same ${reason}. The file can become a new version of it instead.`,
+    ...(hasOriginal ? [`To add its readings, run: ${command(`dataset add ${datasetId} FILE`, home)}`] : []),
+    `If it is a correction, run: ${command(`dataset replace ${datasetId} FILE`, home)}`,
+    discard,
+  ];
 }
 
 /** Prints a dataset that was imported or cut. */
@@ -124,14 +151,17 @@ export function printNew(dataset: ResponseOf<'dataset.import'>): void {
   printMessage(...readingLines({ ...report, losses: [] }));
 }
 
-async function buildImportRequest(
+/** `stored` holds the settings of a dataset's last import, which apply unless the user names a preset. */
+export async function buildImportRequest(
   call: Call,
   files: readonly (string | InputFile)[],
   options: ImportCommandOptions,
+  stored?: Preset,
 ): Promise<ImportRequest> {
   const { savePreset } = options;
   if (savePreset !== undefined && !isPresetName(savePreset)) throw argumentInvalid('the name of a preset must have 1 to 200 characters');
-  const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, parseImportOptions(options));
+  const presets = stored === undefined || options.preset !== undefined ? await call('preset.list', {}) : [];
+  const { chosen = stored, suggested } = await findPreset(presets, files, options.preset, parseImportOptions(options));
   if (suggested !== undefined) printMessage(presetHint(suggested));
   const importOptions = withFlags(optionsOfPreset(chosen), options);
 

@@ -1,7 +1,8 @@
-/** `dataset delete` and `dataset discard` keep a dataset's parts. This file reports them, and each way in which they can still be obtained. */
+/** `dataset delete` and `dataset discard` keep a dataset's parts and other versions. This file reports them, and how the parts are sold. */
 
 import { isAppError } from '../../base/app-error.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
+import type { ResponseOf } from '../../platform/operations/table.ts';
 import type { DatasetTrades } from '../../trade/operations/datasets.ts';
 import { warn } from '../output/output.ts';
 
@@ -34,6 +35,12 @@ export async function findKept(call: Call, datasetId: string): Promise<Kept> {
     kept.keptOffers.push(...offers);
   }
   return kept;
+}
+
+export function keptVersionLines({ keptVersions = [] }: ResponseOf<'dataset.remove'>): string[] {
+  if (keptVersions.length === 0) return [];
+  const lines = keptVersions.map(({ datasetId, number }) => `  ${datasetId}  version ${number}`);
+  return ['These versions of it are kept, with their offers, listings and shares:', ...lines];
 }
 
 export function keptLines({ keptParts, keptOffers }: Kept): string[] {

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import { changesShape } from '../../dataset/table/changes.ts';
 import { alarmView, limitView } from '../../features/alarms/operations/alarms.ts';
 import { feedPeriodView, feedPlanView, feedView } from '../../features/feeds/operations/feeds.ts';
 import { fleetMachineView, fleetSummaryView, fleetView } from '../../features/fleets/operations/fleets.ts';
@@ -68,7 +69,15 @@ import { checkResult, protectionStep, protectionView } from '../../program/opera
 import { reconciliationView, unpaidView } from '../../program/operations/reconciliation.ts';
 import { testChecks } from '../../proofs/conditions/requirement.ts';
 import { catalogueEntryView, pastRequestView, pastTradesView } from '../../trade/operations/catalogue.ts';
-import { columnView, datasetView, importReport, presetView, watchedFolderView } from '../../trade/operations/datasets.ts';
+import {
+  columnView,
+  datasetView,
+  importReport,
+  keptVersions,
+  presetView,
+  similarDataset,
+  watchedFolderView,
+} from '../../trade/operations/datasets.ts';
 import { deletionView, nodeDeletionView } from '../../trade/operations/deletions.ts';
 import { statedView } from '../../trade/operations/offers.ts';
 import { previewOperations, previewView } from '../../trade/operations/previews.ts';
@@ -183,6 +192,10 @@ const questions = list(pick(importReport.shape.questions.unwrap().element, 'abou
 const reading = { decisions: messages, questions, losses: messages };
 const importedColumns = list(pick(importReport.shape.columns.element, 'title', 'kind', 'unit', 'rounded'));
 const imported = { datasetId, rows, report: flat(object({ columns: importedColumns, ...reading })) };
+const updated = object(
+  { ...imported, datasetId: datasetId.nullable(), version: int.nullable(), changes: changesShape },
+  '`datasetId` and `version` are those of the new version, and null with `--dry-run`. `readings` counts cells, and `overlapping` those of the added ones that are within the earlier period.',
+);
 const inspectedColumns = list({ name, unit: textOrNull, kind: text, missing: int, min: textOrNull, max: textOrNull, sum: textOrNull });
 const inspectedTime = object({ columns: texts, first: time.nullable(), last: time.nullable(), duplicates: int, order: text }).nullable();
 const dataset = pick(
@@ -204,8 +217,9 @@ const deletionProgress = {
   nodes: list({ ...nodeDeletionView.shape, error: flat(object({ what: named('reason', localizedText) }).nullable()) }),
 };
 const deletion = { ...pick(deletionView, 'datasetId', 'state', 'name'), ...deletionProgress };
-const kept = { keptParts: list({ datasetId, name }), keptOffers: list({ offerId, datasetId, buyer: textOrNull }) };
-const keptNote = '`keptOffers` lists the offers of the kept parts that can still be bought.';
+const kept = { keptParts: list({ datasetId, name }), keptOffers: list({ offerId, datasetId, buyer: textOrNull }), keptVersions };
+const keptNote =
+  '`keptOffers` lists the offers of the kept parts that can still be bought. `keptVersions` appears if the dataset has other versions.';
 const watchedFolder = renamed(watchedFolderView.shape.folder.unwrap(), { path: 'folder', quietSeconds: 'waitSeconds', error: 'obstacle' });
 const watchedFile = pick(watchedFolderView.shape.files.element, 'name', 'state', 'datasetId', 'repeats');
 const watched = object(
@@ -632,7 +646,12 @@ const declarations = {
     { rows, columns: inspectedColumns, time: inspectedTime, series: z.unknown(), ...reading, preset: textOrNull.optional() },
     '`kind` is `time`, `number`, `category` (few different texts) or `text`. `min`, `max` and `sum` are exact decimals in the unit of the file. `first` and `last` have a zone only if the file or `--zone` gives one. `duplicates` counts rows that repeat an earlier time. `series` lists the sensors of a table with one row per sensor and time. `preset` appears with `--home`.',
   ),
-  'dataset import': object(imported),
+  'dataset import': object(
+    { ...imported, similar: list(pick(similarDataset, 'datasetId', 'name', 'reason')).optional() },
+    '`similar` lists other datasets that have the same file, the same name or the same columns.',
+  ),
+  'dataset add': updated,
+  'dataset replace': updated,
   'dataset cut': object(
     { ...imported, name, partOf: datasetId, isNew: flag },
     '`partOf` is the id of the source. `isNew` is false if the same cut was made before.',
@@ -659,11 +678,12 @@ const declarations = {
       name,
       ...optional(deletionProgress),
       partOf: datasetId.optional(),
+      ...optional({ version: int, firstVersion: datasetId }),
       misreadUnits: list({ title: text, recorded: text, inFile: text }).optional(),
       archived: flag.optional(),
       sealed: flag.optional(),
     },
-    'A part is listed after the dataset from which it was cut, whose id is `partOf`. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/versions.md) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {
@@ -672,7 +692,7 @@ const declarations = {
       file: object(original),
       columns: list(column),
       partOf: datasetId.optional(),
-      ...pick(datasetView, 'overallState', 'overallOffers', 'offerParts'),
+      ...pick(datasetView, 'overallState', 'overallOffers', 'offerParts', 'versions'),
       ...renamed(datasetView, { recordedInBlock: 'block', misreadUnits: 'warnings' }),
       removedReadings: messages,
       obstacle: errorView.nullable(),

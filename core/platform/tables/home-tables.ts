@@ -7,7 +7,7 @@
 
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -22,10 +22,11 @@ import { optionsForPreset } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import { asWritten, type ImportOptions, withExpectedUnits } from '../../dataset/import/options.ts';
 import type { Reading } from '../../dataset/import/recipe.ts';
-import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
+import { fileChanged, noColumn, unreadable } from '../../dataset/import/refusals.ts';
 import { fillTable, type TableDestination, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { blocksOf, type MadeTable } from '../../dataset/readings/table-of-readings.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
+import { type ComparedVersions, compareVersions } from '../../dataset/table/changes.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
 import { cutView } from '../../dataset/table/cut.ts';
@@ -56,15 +57,17 @@ import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type Exported, type ExportFile, type ExportTarget, exportJoined, exportTable, type JoinedOffer } from './export/export-table.ts';
 import { confirmGapsIn, type EarlierImport, removedReadingsIn } from './gap-check.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeFiles } from './home-folders.ts';
-import { type HashedFiles, hashedFiles } from './import/file-hashes.ts';
-import { type Inputs, loadInputs, originalOf } from './import/input-file.ts';
+import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes.ts';
+import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
 import { type Notation, notationOf, notationShape, requireNotation } from './import/notation.ts';
+import { withStoredInputs } from './import/stored-inputs.ts';
 import { type KeyedFolder, readNote, storedFile, writeInDataset, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
 import { type CutContents, countEmptyCells, cutContentsOf, cutFactsOf, withPart, writeCut } from './table-cut.ts';
+import type { TableFile } from './table-file.ts';
 import {
   committedOriginal,
   holdsTable,
@@ -140,12 +143,22 @@ interface ImportSource extends HashedFiles, Pick<CutPlan, 'period'> {
 }
 
 /** How an import has read its files. It is plain data, because the import may run in another process. */
-export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 'losses'> {
+export interface ImportReport extends Pick<Reading, 'header' | 'decisions' | 'questions' | 'losses'> {
   /** The names of the chosen columns or series, or null if all were imported. */
   readonly chosen: readonly string[] | null;
   /** The owner's options, in the form that a preset keeps for later files. */
   readonly answers: ImportOptions;
   readonly source: ImportSource;
+}
+
+export type ImportedTable = TableDocument & { readonly report: ImportReport };
+export type ImportedVersion = ImportedTable & ComparedVersions;
+
+/** What a file is recognised by. `hashes` has several entries for a folder. */
+export interface FileIdentity {
+  readonly name: string;
+  readonly hashes: readonly Hex[];
+  readonly header: readonly string[];
 }
 
 export type PlainTables = Pick<HomeTables, Exclude<keyof HomeTables, 'hash'>>;
@@ -178,7 +191,7 @@ export class HomeTables extends HomeFolders {
     datasetId: Hex,
     { units, fileName, picked, columns: names, answers = {}, accepted, like, original: keepsFile = true }: ImportChoices,
     { signal, onProgress }: TransferOptions,
-  ): Promise<TableDocument & { readonly report: ImportReport }> {
+  ): Promise<ImportedTable> {
     // We read the files twice: first to detect their format, then to import their cells.
     let isInspected = false;
     const listed = await loadInputs(source, signal);
@@ -211,9 +224,9 @@ export class HomeTables extends HomeFolders {
     const document = await writeTableFolder(folder, fill, keepsFile ? named : null, signal);
     await confirmUnitsIn(folder);
     await writeNote(folder, notationName, JSON.stringify({ header: reading.header, ...notationOf(reading.recipe) }));
-    const { decisions, questions, losses } = reading;
+    const { header, decisions, questions, losses } = reading;
     const pickedIds = found.filter((_, index) => picked?.includes(index) !== false).map(({ id }) => id);
-    const report = { decisions, questions, losses, chosen: pickedIds.length < found.length ? pickedIds : (names ?? null) };
+    const report = { header, decisions, questions, losses, chosen: pickedIds.length < found.length ? pickedIds : (names ?? null) };
     const origin = {
       ...(await hashedFiles(files, document.original ?? named, signal)),
       reading: readingKey(answers),
@@ -222,6 +235,46 @@ export class HomeTables extends HomeFolders {
       ...(outliers.length > 0 && { outliers }),
     };
     return { ...document, report: { ...report, answers: namesForLater(reading, optionsForPreset(reading, answers)), source: origin } };
+  }
+
+  /** Imports the next version of the dataset `earlierId` like {@link importTable}, and compares the two tables. */
+  async importVersion(
+    source: Inputs,
+    datasetId: Hex,
+    earlierId: Hex,
+    mode: 'add' | 'replace',
+    choices: ImportChoices,
+    options: TransferOptions,
+  ): Promise<ImportedVersion> {
+    const { signal } = options;
+    const earlier = this.ownFiles(earlierId);
+    const importFiles = (inputs: Inputs) => this.importTable(inputs, datasetId, choices, options);
+    const importWithStored = async () => {
+      const original = { ...(await storedFile(earlier, 'original')), name: (await readTableDocument(earlier)).original?.name ?? '' };
+      return withStoredInputs({ original, added: source, folder: `${this.ownFolder(datasetId)}.inputs` }, importFiles, signal);
+    };
+    const imported = await (mode === 'add' ? importWithStored() : importFiles(source));
+    const compareWith = (before: TableFile) => withTable(this.importedFiles(datasetId), (after) => compareVersions(before, after), signal);
+    return { ...imported, ...(await withTable(earlier, compareWith, signal)) };
+  }
+
+  /** Deletes the temporary folder of an import that is not to be completed. */
+  discardImport(datasetId: Hex): Promise<void> {
+    return removeFiles(this.home, this.importedFiles(datasetId).path, null);
+  }
+
+  /** Identifies a file before it is imported. What cannot be read is left empty, because the file's inspection reports the error. */
+  async identify(path: string, { signal }: TransferOptions): Promise<FileIdentity> {
+    const name = basename(path);
+    const hashes: Hex[] = [];
+    try {
+      for (const file of (await listInputs(path)).files) hashes.push(await hashOfInput(file, signal));
+      return { name, hashes, header: await readHeader(path, undefined, signal) };
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!isAppError(unreadable(path, error))) throw error;
+      return { name, hashes, header: [] };
+    }
   }
 
   /** Writes a table from memory into a temporary folder. `finishImport` completes it. */

@@ -6,6 +6,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
 import { requireAgreementFor } from '../../features/shares/consent/exposure.ts';
+import { viewOfError } from '../../platform/hosting/link.ts';
 import { type Handlers, type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
@@ -13,13 +14,17 @@ import { matches, type Page, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
 import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from '../../trade/datasets/datasets.ts';
-import { importDataset } from '../../trade/datasets/import.ts';
+import { importDataset, previewImport } from '../../trade/datasets/import.ts';
+import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
 import { knownParts, lineages, partsOf } from '../../trade/datasets/lineage.ts';
 import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
 import { makePart, planPart } from '../../trade/datasets/parts.ts';
 import { confirmGaps, removedReadings, saveOriginalFile } from '../../trade/datasets/removed-readings.ts';
 import { nameAdoptedPart } from '../../trade/datasets/rename-and-archive.ts';
+import { similarFinder } from '../../trade/datasets/similar.ts';
 import { copyWithUnits } from '../../trade/datasets/unit-copy.ts';
+import { requireNewest, updateRefusal } from '../../trade/datasets/updates.ts';
+import { keptVersionsOf } from '../../trade/datasets/versions.ts';
 import { datasetView, describeDatasetById } from '../../trade/datasets/views.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { type DatasetView, resumesAutomatically } from '../../trade/operations/datasets.ts';
@@ -28,6 +33,7 @@ import { contentsView, lossesOf } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
 import { underSources } from '../../trade/rules/datasets/lineage.ts';
+import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { datasetTrades } from '../history/trades/dataset-trades.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
 import { storedHandlers } from './stored-datasets.ts';
@@ -55,14 +61,22 @@ export function datasetHandlers(
     'dataset.import': async (request, { signal, onProgress }) => {
       const published = request.requestId === undefined ? undefined : await requirePublishedRequest(openHome, request.requestId as Hex);
       const watch = { signal, onTransfer: progressOf('import', onProgress) };
-      const { work, report } = await importDataset(openHome, request, watch, published?.requirement);
+      const { work, ...imported } = await importDataset(openHome, request, watch, published?.requirement);
       try {
         for (const file of [request.path, ...(request.morePaths ?? [])])
           if (typeof file === 'string') await watched.note(file, work.datasetId, signal);
       } finally {
         member.changed('datasets');
       }
-      return { ...(await datasetView(member, work)), report };
+      return { ...(await datasetView(member, work)), ...imported };
+    },
+    'dataset.previewUpdate': (request, { signal, onProgress }) =>
+      previewImport(openHome, request, { signal, onTransfer: progressOf('read', onProgress) }),
+    'dataset.importSettings': ({ datasetId }) => describeImportSettings(member, datasetId as Hex),
+    'dataset.similar': async ({ path, morePaths = [] }, { signal }) => {
+      const tables = await openHome.tables;
+      const files = await mapConcurrently([path, ...morePaths], READS_AT_ONCE, (each) => tables.identify(each, { signal }));
+      return files.map(await similarFinder(openHome));
     },
     'dataset.cut': (request, caller) => cutDataset(member, request, caller),
     'dataset.contents': async ({ datasetId, cut }, { signal }) => {
@@ -90,9 +104,10 @@ export function datasetHandlers(
     },
     'dataset.save': (request, { signal }) => saveOriginalFile(openHome, request, { signal }),
     'dataset.remove': async ({ datasetId }) => {
+      const kept = await keptVersionsOf(openHome, [datasetId as Hex]);
       await removeDataset(openHome, datasetId as Hex, () => member.agenda.remove(jobOf(datasetId as Hex)));
       member.changed('datasets', 'outbox');
-      return {};
+      return kept;
     },
     'preset.remove': async (request) => {
       await stored['preset.remove'](request);
@@ -145,6 +160,18 @@ async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dat
     name: (await datasetNameOf(openHome, datasetId as Hex)) ?? name,
   });
   return { total: newestFirst.length, stopped: await mapConcurrently(stopped, READS_AT_ONCE, withName) };
+}
+
+async function describeImportSettings({ openHome }: MemberContext, anyVersionId: Hex): Promise<ResponseOf<'dataset.importSettings'>> {
+  const work = await requireNewest(openHome, anyVersionId);
+  const { datasetId, name } = work;
+  const stored = await openHome.documents.load(importSettingsDocument(datasetId));
+  const refusalOf = async (mode: UpdateMode) => {
+    const refusal = await updateRefusal(openHome, work, mode);
+    return refusal && viewOfError(refusal);
+  };
+  const refusals = { add: await refusalOf('add'), replace: await refusalOf('replace') };
+  return { datasetId, settings: stored === undefined ? null : { name, ...stored.settings }, refusals };
 }
 
 async function cutDataset(member: MemberContext, request: RequestOf<'dataset.cut'>, caller: Caller): Promise<ResponseOf<'dataset.cut'>> {

@@ -1,6 +1,6 @@
 /**
  * Handles the operations with which an owner renames, archives or deletes a dataset, and with which a buyer deletes received data.
- * A dataset can be deleted together with its parts, the datasets that were cut from it.
+ * A dataset can be deleted together with its parts, the datasets that were cut from it. The app also deletes all its versions.
  * Each deletion of a dataset runs as a job on the agenda, the member's queue of background work.
  */
 
@@ -16,13 +16,21 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { isServed, KEPT_SECONDS } from '../../platform/rules/market/market.ts';
 import { copyRecordOf } from '../../trade/datasets/copy-records.ts';
 import { datasets, requireDataset } from '../../trade/datasets/datasets.ts';
-import { type Deletion, describeDeletion, listDeletions, loadDeletion, mergeOfferParts } from '../../trade/datasets/deletion-records.ts';
+import {
+  allDeletions,
+  type Deletion,
+  describeDeletion,
+  listDeletions,
+  loadDeletion,
+  type MergedParts,
+  mergeOfferParts,
+} from '../../trade/datasets/deletion-records.ts';
 import { knownParts, partsOf } from '../../trade/datasets/lineage.ts';
 import { offerPartsOf } from '../../trade/datasets/offer-parts.ts';
 import { betweenCuts } from '../../trade/datasets/parts.ts';
 import { archiveDataset, renameDataset } from '../../trade/datasets/rename-and-archive.ts';
+import { histories, keptVersionsOf, otherVersionsOf } from '../../trade/datasets/versions.ts';
 import type { DeletionView, deletionOperations } from '../../trade/operations/deletions.ts';
-import type { Parts } from '../../trade/rules/datasets/lineage.ts';
 import { version1Of } from '../../trade/version-1/index.ts';
 import { requireOfferView } from '../history/trades/offer-views.ts';
 import { beginDeletion } from '../policies/owner-steps.ts';
@@ -65,24 +73,53 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
   };
 }
 
-/** Returns the parts that the caller sees as one with their dataset. A command shows each part on its own. */
-async function mergedParts(openHome: LocalHome, isCommand: boolean | undefined): Promise<Parts> {
-  return isCommand ? new Map() : knownParts(openHome);
+/** Returns what the caller sees as one dataset: in the app, a dataset's versions and its offer parts. A command shows each on its own. */
+async function mergedParts(openHome: LocalHome, isCommand: boolean | undefined): Promise<MergedParts> {
+  if (isCommand) return new Map();
+  const merged: MergedParts = new Map(await knownParts(openHome));
+  const historyOf = await histories(openHome);
+  const byHistory = Map.groupBy(await allDeletions(openHome), ({ datasetId }) => historyOf(datasetId).firstId);
+  // The deletions of a history are shown as the one that has begun last.
+  for (const deletions of byHistory.values()) {
+    const [last, ...others] = deletions.toSorted((left, right) => right.askedAtMs - left.askedAtMs) as [Deletion, ...Deletion[]];
+    for (const { datasetId } of others) merged.set(datasetId, { sourceId: last.datasetId, forOffer: true });
+  }
+  return merged;
+}
+
+/** Returns the versions whose deletion begins, or is retried. The given one comes first. A command takes only that one. */
+async function deletedVersions(openHome: LocalHome, datasetId: Hex, { isCommand }: Caller): Promise<Hex[]> {
+  if (isCommand) return [datasetId];
+  if (!(await isDeleted(openHome, datasetId))) return [datasetId, ...(await otherVersionsOf(openHome, datasetId))];
+  // A retry asks for no confirmation, so it must not delete a version that a command has kept.
+  const retried = new Set([datasetId]);
+  for (const { datasetId: id } of (await histories(openHome))(datasetId).all) if (await isDeleted(openHome, id)) retried.add(id);
+  return [...retried];
+}
+
+async function isDeleted({ documents }: LocalHome, datasetId: Hex): Promise<boolean> {
+  return (await loadDeletion(documents, datasetId)) !== undefined;
 }
 
 /** Returns the parts whose deletion begins, or is retried, together with that of their dataset. */
-async function deletedParts(openHome: LocalHome, request: RequestOf<'dataset.delete'>, { isCommand }: Caller): Promise<Hex[]> {
-  const datasetId = request.datasetId as Hex;
+async function deletedParts(openHome: LocalHome, datasetId: Hex, withParts: boolean | undefined, { isCommand }: Caller): Promise<Hex[]> {
   const existing = await partsOf(openHome, datasetId);
-  if (request.withParts) return existing;
+  if (withParts) return existing;
   if (isCommand) return [];
-  const isDeleted = async (id: Hex) => (await loadDeletion(openHome.documents, id)) !== undefined;
   const offerParts = await offerPartsOf(openHome, datasetId);
-  if (!(await isDeleted(datasetId))) return offerParts.filter((id) => existing.includes(id));
+  if (!(await isDeleted(openHome, datasetId))) return offerParts.filter((id) => existing.includes(id));
   // A retry asks for no confirmation, so it must not delete a part that the first deletion has kept.
   const retried: Hex[] = [];
-  for (const id of offerParts) if (await isDeleted(id)) retried.push(id);
+  for (const id of offerParts) if (await isDeleted(openHome, id)) retried.push(id);
   return retried;
+}
+
+/** Lists all that a request deletes: each version, followed by its parts. The requested dataset comes first. */
+async function deletedDatasets(openHome: LocalHome, request: RequestOf<'dataset.delete'>, caller: Caller): Promise<Hex[]> {
+  const ids: Hex[] = [];
+  for (const versionId of await deletedVersions(openHome, request.datasetId as Hex, caller))
+    ids.push(versionId, ...(await deletedParts(openHome, versionId, request.withParts, caller)));
+  return ids;
 }
 
 /** Previews a deletion: the dataset's parts, the number of open offers, and how long the storage nodes must keep the data for buyers. */
@@ -91,11 +128,11 @@ async function planDeletion(
   request: RequestOf<'deletion.plan'>,
   caller: Caller,
 ): Promise<ResponseOf<'deletion.plan'>> {
-  const datasetId = request.datasetId as Hex;
-  const deletedIds = [datasetId, ...(await deletedParts(openHome, request, caller))];
-  const partIds = new Set(await partsOf(openHome, datasetId));
+  const deletedIds = await deletedDatasets(openHome, request, caller);
+  const versionIds = await deletedVersions(openHome, request.datasetId as Hex, caller);
+  const partIds = new Set((await Promise.all(versionIds.map((id) => partsOf(openHome, id)))).flat());
   if (!caller.isCommand)
-    for (const id of [datasetId, ...partIds]) for (const partId of await offerPartsOf(openHome, id)) partIds.delete(partId);
+    for (const id of [...versionIds, ...partIds]) for (const partId of await offerPartsOf(openHome, id)) partIds.delete(partId);
   const works = (await datasets(openHome)).filter((work) => partIds.has(work.datasetId));
   const parts = works.map((work) => ({ datasetId: work.datasetId, name: work.name }));
 
@@ -119,11 +156,11 @@ async function deleteDataset(
   const { openHome, agenda } = member;
   const datasetId = request.datasetId as Hex;
   // All decisions are saved before any slow step, so an interruption loses none of them.
-  const partIds = await betweenCuts(openHome, async () => {
-    if ((await loadDeletion(openHome.documents, datasetId)) === undefined) await requireDataset(openHome, datasetId);
-    const ids = await deletedParts(openHome, request, caller);
-    // The dataset comes last, so after a crash it is still listed, and no part of it is left behind unnoticed.
-    for (const id of [...ids, datasetId]) await beginDeletion(openHome, id);
+  const deletedIds = await betweenCuts(openHome, async () => {
+    if (!(await isDeleted(openHome, datasetId))) await requireDataset(openHome, datasetId);
+    const ids = await deletedDatasets(openHome, request, caller);
+    // The dataset comes last, so after a crash it is still listed, and no part or version of it is left behind unnoticed.
+    for (const id of ids.toReversed()) await beginDeletion(openHome, id);
     return ids;
   });
 
@@ -137,7 +174,7 @@ async function deleteDataset(
     return describeDeletion((await loadDeletion(openHome.documents, id)) as Deletion, blockingError);
   };
   // The deletions run side by side, so a slow storage node does not delay taking back the offers of a part.
-  const views = await mapConcurrently([datasetId, ...partIds], DELETIONS_AT_ONCE, runDeletion);
+  const views = await mapConcurrently(deletedIds, DELETIONS_AT_ONCE, runDeletion);
   const [view, ...parts] = mergeOfferParts(views, await mergedParts(openHome, caller.isCommand));
-  return { ...(view as DeletionView), parts };
+  return { ...(view as DeletionView), datasetId, parts, ...(await keptVersionsOf(openHome, deletedIds)) };
 }

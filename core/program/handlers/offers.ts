@@ -37,9 +37,9 @@ export function offerHandlers(member: MemberContext) {
         await openHome.trade.timeSeconds();
         await removeCopies(openHome, signal);
       }
-      return tradesByVersion2(openHome) ? unlessAborted(openRequests(member, query), signal) : { items: [], total: 0, open: 0 };
+      return tradesByVersion2(openHome) ? unlessAborted(openRequests(member, query, isCommand), signal) : { items: [], total: 0, open: 0 };
     },
-    'requirement.matches': (query, { signal }) => unlessAborted(requestMatches(member, query), signal),
+    'requirement.matches': (query, { isCommand, signal }) => unlessAborted(requestMatches(member, query, isCommand), signal),
     'requirement.wanted': async ({ datasetIds }, { isCommand, signal }) => {
       if (isCommand) {
         for (const datasetId of datasetIds) await requireDataset(openHome, datasetId as Hex);

@@ -6,13 +6,14 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
-import type { Documents } from '../../platform/rules/documents/documents.ts';
+import { type Documents, loadAll } from '../../platform/rules/documents/documents.ts';
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { misreadUnitsIn } from '../../platform/tables/unit-check.ts';
 import { importPresets, removePreset } from '../../trade/datasets/import-presets.ts';
 import { furthestState, type StoredDataset } from '../../trade/operations/datasets.ts';
 import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, offerPartFinder, underSources } from '../../trade/rules/datasets/lineage.ts';
+import { historyFinder, versionDocument } from '../../trade/rules/datasets/versions.ts';
 
 export function storedHandlers(folders: HomeFolders, documents: Documents, datasets: () => Promise<readonly DatasetWork[]>) {
   return {
@@ -24,13 +25,17 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const part = (await documents.load(lineageDocument(datasetId)))?.part;
         if (part) parts.set(datasetId, part);
       }
+      const historyOf = historyFinder(await loadAll(documents, versionDocument), []);
       const offerPartsOf = offerPartFinder(parts);
       for (const { item, depth } of underSources([...works.values()], (datasetId) => parts.get(datasetId)?.sourceId)) {
         const { datasetId, state, name, archived } = item;
         const sourceId = parts.get(datasetId)?.sourceId;
         const overallState = furthestState([state, ...offerPartsOf(datasetId).flatMap((id) => works.get(id)?.state ?? [])]);
         const misreadUnits = await misreadUnitsIn(folders.ownFiles(datasetId));
-        const marks = { ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
+        const { firstId, all: versions } = historyOf(datasetId);
+        const number = versions.find((each) => each.datasetId === datasetId)?.number ?? 1;
+        const version = versions.length > 1 && { version: { number, firstId } };
+        const marks = { ...version, ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
         all.push({ datasetId, state, overallState, name, misreadUnits, ...marks, ...(sourceId && { part: { sourceId, depth } }) });
       }
       return all;

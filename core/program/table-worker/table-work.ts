@@ -35,6 +35,7 @@ import type { TableWorker } from '../../platform/tables/home-tables.ts';
 import { notationShape } from '../../platform/tables/import/notation.ts';
 import { parseRequirement, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import { updateMode } from '../../trade/rules/datasets/versions.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
 /** A 32-byte value for which the data process gets no folder key, unlike `id` below. */
@@ -126,6 +127,9 @@ interface TableWork<Given extends readonly unknown[]> {
 /** The methods by name. `takes` has one schema for each argument. The methods are documented where they are implemented. */
 export const tableWork: { readonly [Name in TableWorkName]: TableWork<ArgumentsOf<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
+  importVersion: { takes: [inputs, id, id, updateMode, choices], writes: (_, datasetId) => datasetId },
+  discardImport: { takes: [id], writes: (datasetId) => datasetId },
+  identify: { takes: [path] },
   writeTable: { takes: [id, madeTable], writes: (datasetId) => datasetId },
   finishImport: { takes: [hash], writes: (datasetId) => datasetId },
   remove: { takes: [hash], writes: (datasetId) => datasetId },

@@ -26,6 +26,7 @@ import { overlapFinder } from '../../trade/datasets/overlaps.ts';
 import { type FileDataset, fileDatasets, saveSharedRows } from '../../trade/datasets/shared-rows.ts';
 import { importTable } from '../../trade/datasets/tables.ts';
 import { inheritTerms } from '../../trade/datasets/terms-of-use.ts';
+import { otherVersionsOf } from '../../trade/datasets/versions.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../trade/rules/datasets/dataset-record.ts';
 import { requireNoDeletedRows } from './deleted-rows.ts';
 
@@ -143,7 +144,9 @@ async function removingIfCancelled<Result>(
 
 async function adopt(openHome: LocalHome, file: FolderFile, datasetId: Hex, signal: AbortSignal): Promise<string | undefined> {
   const { made, others } = await findDatasetAndOthers(openHome, datasetId);
-  await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));
+  // A new version has the terms of the version before.
+  if ((await otherVersionsOf(openHome, datasetId)).length === 0)
+    await inheritTerms(openHome, datasetId, predecessorsOf(made, file, others));
   const earlier =
     (await findContainedDatasets(file, others, signal)).contained[0] ??
     (await repeatedBy(openHome, made, newestWithSameName(file, others), signal));

@@ -12,7 +12,6 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { type Documents, documentFamily, hexIdsIn, type RecordReader } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { type DeletionView, mergeDeletions, nodeDeletionView } from '../operations/deletions.ts';
-import type { Parts } from '../rules/datasets/lineage.ts';
 
 const deletionSchema = z.strictObject({
   version: z.literal(1),
@@ -79,12 +78,15 @@ export async function allDeletions(home: RecordReader, unfinishedOnly = false): 
   return unfinishedOnly ? unfinished : [...unfinished, ...(await load('deleted')).filter(({ datasetId }) => !ids.has(datasetId))];
 }
 
+/** If `forOffer` is set, the deletion with the key as its id is shown as one with the deletion of `sourceId`. */
+export type MergedParts = Map<Hex, { readonly sourceId: Hex; readonly forOffer: boolean }>;
+
 /** Lists the deletions. Those of `parts` that the program has cut are merged into the deletion of their dataset. */
 export async function listDeletions(
   home: RecordReader,
   query: RequestOf<'deletion.list'>,
   blockingErrorOf: (datasetId: Hex) => DeletionView['obstacle'] = () => null,
-  parts: Parts = new Map(),
+  parts: MergedParts = new Map(),
 ): Promise<ResponseOf<'deletion.list'>> {
   const all = (await allDeletions(home, query.unfinished && parts.size === 0))
     .filter(({ ofFeed }) => !ofFeed)
@@ -98,7 +100,7 @@ export async function listDeletions(
 }
 
 /** Merges the deletion of each part that the program has cut into that of its dataset, if `deletions` has both. */
-export function mergeOfferParts(deletions: readonly DeletionView[], parts: Parts): DeletionView[] {
+export function mergeOfferParts(deletions: readonly DeletionView[], parts: MergedParts): DeletionView[] {
   const byId = new Map(deletions.map((deletion) => [deletion.datasetId, deletion]));
   const shownAs = (deletion: DeletionView): DeletionView => {
     const part = parts.get(deletion.datasetId as Hex);

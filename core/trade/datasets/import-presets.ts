@@ -9,7 +9,7 @@ import { type Documents, singleDocument } from '../../platform/rules/documents/d
 
 const presetName = z.string().min(1).max(200);
 
-const presetSchema = z.strictObject({
+export const presetSchema = z.strictObject({
   name: presetName,
   header: z.array(z.string()),
   answers: importOptionsSchema,

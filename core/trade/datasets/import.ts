@@ -1,19 +1,27 @@
 /**
- * Imports the files that an owner has chosen, in the app or with a command, as one new dataset. The result includes a report of how the
- * files were read and what was lost. On request, the import's settings are saved as a preset, for later files with the same columns.
+ * Imports the files that an owner has chosen, in the app or with a command, as a new dataset or as a new version of one. The result
+ * includes a report of how the files were read and what was lost. On request, the import's settings are saved as a preset, for later files
+ * with the same columns.
  */
 
 import { beyondSentences, withoutOriginal } from '../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../dataset/import/doubts.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
-import type { ResponseOf } from '../../platform/operations/table.ts';
+import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import type { Watch } from '../../platform/rules/workflows/watch.ts';
+import type { ImportChoices, ImportedTable } from '../../platform/tables/home-tables.ts';
+import type { Inputs } from '../../platform/tables/import/input-file.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import type { ImportRequest } from '../operations/datasets.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { importPresets, savePreset } from './import-presets.ts';
+import { unitsForLater } from './import-settings.ts';
+import { similarFinder } from './similar.ts';
 import { importWithReport } from './tables.ts';
+import { previewUpdate, updateDataset } from './updates.ts';
+
+type ImportResponse = Pick<ResponseOf<'dataset.import'>, 'report' | 'changes' | 'similar'>;
 
 /**
  * Imports the files, and works offline.
@@ -25,36 +33,65 @@ export async function importDataset(
   request: ImportRequest,
   watch: Watch,
   requirement?: Requirement,
-): Promise<{ readonly work: DatasetWork; readonly report: ResponseOf<'dataset.import'>['report'] }> {
-  const { path, morePaths = [], name, columns, answers = {}, original = true, pseudonymIndex } = request;
-  const files = [path, ...morePaths];
-  const units = expectedUnits(request, requirement);
-  const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, original, ...chosenColumns(columns) };
-  const { work, report } = await importWithReport(openHome, files, choice, watch);
+): Promise<ImportResponse & { readonly work: DatasetWork }> {
+  const { name, pseudonymIndex, update } = request;
+  const files = filesOf(request);
+  const choices = choicesOf(request, requirement);
+  const updated = update && (await updateDataset(openHome, { files, choices, update }, watch));
+  const imported = updated ?? (await importWithReport(openHome, files, { ...choices, ...(name && { name }), pseudonymIndex }, watch));
+  const { work, report } = imported;
 
-  const tables = await openHome.tables;
   if (request.savePreset !== undefined) {
     const { name, accepted } = request.savePreset;
     const earlier = (await importPresets(openHome.documents)).find((preset) => preset.name === name);
     await savePreset(openHome.documents, {
       name,
-      header: await tables.header(files, answers, {}),
+      header: await (await openHome.tables).header(files, request.answers ?? {}, {}),
       answers: report.answers,
-      units: Object.fromEntries([...units, ...Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit])]),
+      units: unitsForLater(choices),
       columns: report.chosen,
       accepted: accepted ?? [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
     });
   }
 
-  const questions = report.questions.map(({ topic: _, ...question }) => question);
-  const losses = report.losses.map(({ topic: _, ...loss }) => loss);
-  const decisions = original ? report.decisions : report.decisions.map(withoutOriginal);
-  const tableColumns = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
-  const beyond = original ? beyondSentences(report.source.beyond) : [];
-  return { work, report: { decisions, questions, losses, beyond, columns: tableColumns } };
+  if (updated !== undefined) return { work, report: describeImport(imported), changes: updated.changes };
+  const identity = { name: report.source.file.name, hashes: report.source.files, header: report.header };
+  return { work, report: describeImport(imported), similar: (await similarFinder(openHome, work.datasetId))(identity) };
 }
 
-function expectedUnits({ units = {} }: ImportRequest, requirement?: Requirement): ReadonlyMap<string, string> {
+/** Works out what a new version would add and change, and stores nothing. @throws AppError `DATASET_*` */
+export async function previewImport(
+  openHome: LocalHome,
+  request: RequestOf<'dataset.previewUpdate'>,
+  watch: Watch,
+): Promise<ResponseOf<'dataset.previewUpdate'>> {
+  const imported = await previewUpdate(openHome, { files: filesOf(request), choices: choicesOf(request), update: request.update }, watch);
+  return { changes: imported.changes, report: describeImport(imported) };
+}
+
+type FileChoices = Omit<ImportRequest, 'pseudonymIndex'>;
+
+function filesOf({ path, morePaths = [] }: FileChoices): Inputs {
+  return [path, ...morePaths];
+}
+
+function choicesOf(request: FileChoices, requirement?: Requirement): ImportChoices {
+  const { columns, answers = {}, original } = request;
+  const units = expectedUnits(request, requirement);
+  return { answers, units, ...(original !== undefined && { original }), ...chosenColumns(columns) };
+}
+
+function describeImport({ report, columns, original }: ImportedTable): ImportResponse['report'] {
+  return {
+    decisions: original ? report.decisions : report.decisions.map(withoutOriginal),
+    questions: report.questions.map(({ topic: _, ...question }) => question),
+    losses: report.losses.map(({ topic: _, ...loss }) => loss),
+    beyond: original ? beyondSentences(report.source.beyond) : [],
+    columns: columns.map(({ zone: _, ...column }) => column),
+  };
+}
+
+function expectedUnits({ units = {} }: FileChoices, requirement?: Requirement): ReadonlyMap<string, string> {
   const expected = new Map(Object.entries(units));
   for (const slot of requirement?.slots ?? []) if (slot.kind === 'number') expected.set(slot.asks, unambiguousSpelling(slot.unit));
   return expected;

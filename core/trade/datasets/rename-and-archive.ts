@@ -10,8 +10,9 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument } from '../rules/datasets/dataset-record.ts';
 import { requireDataset } from './datasets.ts';
 import { partsOf } from './lineage.ts';
+import { otherVersionsOf } from './versions.ts';
 
-/** @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
+/** Renames all versions of a dataset. @throws AppError `DATASET_NAME_INVALID`, `DATASET_BUSY`, `DATASET_UNKNOWN` */
 export async function renameDataset(member: MemberContext, datasetId: Hex, typed: string): Promise<void> {
   const name = typed.trim();
   if (name === '' || name.length > DATASET_NAME_LENGTH_MAX || visibleLine(name) !== name)
@@ -20,7 +21,7 @@ export async function renameDataset(member: MemberContext, datasetId: Hex, typed
       consequence: 'Nothing was changed.',
       remedy: 'Correct it and try again.',
     });
-  await editDatasets(member, [datasetId], (work) => ({ ...work, name }));
+  await editDatasets(member, [datasetId, ...(await otherVersionsOf(member.openHome, datasetId))], (work) => ({ ...work, name }));
 }
 
 /** Gives a part that the program has cut the name that its owner has chosen. A part that is being recorded keeps its name. */

@@ -17,7 +17,7 @@ import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
 import { advance } from '../../platform/rules/workflows/workflow.ts';
-import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
+import type { ImportChoices, ImportedTable } from '../../platform/tables/home-tables.ts';
 import type { InputFile, Inputs } from '../../platform/tables/import/input-file.ts';
 import { readingsProofs } from '../../proofs/conditions/statements.ts';
 import { datasetIdOf } from '../../proofs/identifiers.ts';
@@ -30,7 +30,9 @@ import {
 } from '../rules/datasets/dataset-record.ts';
 import { type DatasetPolicies, datasetMachine } from '../rules/datasets/dataset-workflow.ts';
 import type { Lineage } from '../rules/datasets/lineage.ts';
+import type { Footprint } from '../rules/overlap.ts';
 import { requireDataset } from './datasets.ts';
+import { importSettingsDocument, settingsOf } from './import-settings.ts';
 import { lineageOfTable, saveLineage } from './lineage.ts';
 import { type ProofChain, proveChains } from './proof-chains.ts';
 
@@ -50,15 +52,28 @@ export async function importWithReport(
   files: Inputs,
   choice: TableChoice,
   watch: Watch,
-): Promise<{ readonly work: DatasetWork; readonly report: ImportReport }> {
+): Promise<ImportedTable & { readonly work: DatasetWork }> {
   const [first] = [files].flat() as [string | InputFile];
   const fileName = typeof first === 'string' ? basename(first) : first.name;
   const { name = fileName.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(), pseudonymIndex, ...choices } = choice;
   const work = newDataset(openHome, pseudonymIndex, name);
+  const imported = await (await openHome.tables).importTable(files, work.datasetId, choices, transferOf(openHome, watch));
+  await addImported(openHome, work, choices, imported);
+  return { ...imported, work };
+}
+
+/** Adds an imported dataset with its settings. `origin` overrides fields of its lineage. */
+export async function addImported(
+  openHome: LocalHome,
+  work: DatasetWork,
+  choices: ImportChoices,
+  { report, ...table }: ImportedTable,
+  origin: Partial<Footprint> = {},
+): Promise<void> {
   const { datasetId } = work;
-  const { report, ...table } = await (await openHome.tables).importTable(files, datasetId, choices, transferOf(openHome, watch));
-  await addDataset(openHome, work, { ...lineageOfTable(datasetId, table), ...report.source });
-  return { work, report };
+  const stored = { version: 1, datasetId, files: report.source.files, settings: settingsOf(choices, report) } as const;
+  await openHome.documents.save(importSettingsDocument(datasetId), stored);
+  await addDataset(openHome, work, { ...lineageOfTable(datasetId, table), ...report.source, ...origin });
 }
 
 /** Returns the document of a new dataset, with its id and a random seed. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */

@@ -17,6 +17,7 @@ import { tableColumnView } from './column-view.ts';
 import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 import { offerPartsOf } from './offer-parts.ts';
+import { histories } from './versions.ts';
 
 interface Version1Dataset {
   /** Undefined if the dataset's files are missing. */
@@ -68,6 +69,7 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     ...(version1View && { hasOriginal: true, isOfVersion1: true }),
     ...file,
     part: await partView(member, datasetId),
+    versions: await versionViews(member, datasetId, file?.rows ?? 0),
     ...encryptionView(work),
     state: work.state,
     overallState: furthestState([work, ...offerParts].map(({ state }) => state)),
@@ -86,6 +88,18 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     offers,
     overallOffers: offers + (await countOffers(openHome, partIds)),
   };
+}
+
+async function versionViews(member: MemberContext, datasetId: Hex, ownRows: number): Promise<DatasetView['versions']> {
+  const { openHome } = member;
+  const views: DatasetView['versions'] = [];
+  for (const { datasetId: id, number, mode, rows } of (await histories(openHome))(datasetId).all) {
+    const work = await openHome.record(datasetDocument(id));
+    if (work === undefined) continue;
+    const count = rows ?? (id === datasetId ? ownRows : (await readFileMetadata(member, id))?.rows);
+    views.push({ datasetId: id, number, createdAtMs: work.createdAtMs, rows: count ?? 0, mode });
+  }
+  return views;
 }
 
 /** If the dataset is a part (was cut from another dataset), describes its source. Otherwise returns null. */

@@ -9,6 +9,7 @@
 import { z } from 'zod';
 import { visibleText } from '../../base/visible-text.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
+import { changesShape } from '../../dataset/table/changes.ts';
 import { noWindow, vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import {
@@ -22,6 +23,7 @@ import {
   line,
   localizedText,
   moreFiles,
+  morePaths,
   nothing,
   offerIdText,
   path,
@@ -29,6 +31,7 @@ import {
 } from '../../platform/operations/shapes.ts';
 import { transientErrors } from '../../platform/rules/messages/service-ports.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
+import { updateMode } from '../rules/datasets/versions.ts';
 
 /** The most decimal places that a column is shown with. */
 export const scaleMax = 18;
@@ -88,6 +91,18 @@ export function furthestState(states: readonly DatasetState[]): DatasetState {
   return datasetStateName.options.findLast((state) => states.includes(state)) ?? 'imported';
 }
 
+/** One version of a dataset. `mode` says how it was made, and is null for the first. The numbers of deleted versions are missing. */
+const versionView = z.strictObject({
+  datasetId: id32,
+  number: z.int(),
+  createdAtMs: z.int(),
+  rows: z.int(),
+  mode: updateMode.nullable(),
+});
+
+/** The other versions of a dataset that has been deleted. Absent if there are none. */
+export const keptVersions = z.array(versionView.pick({ datasetId: true, number: true })).exactOptional();
+
 export const datasetView = z.strictObject({
   datasetId: id32,
   name: line(200),
@@ -102,6 +117,8 @@ export const datasetView = z.strictObject({
   zone: line(100).nullable(),
   /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */
   part: z.strictObject({ sourceId: id32, sourceName: line(200).nullable(), depth: z.int(), forOffer: z.boolean() }).nullable(),
+  /** The existing versions of the dataset, including this one, oldest first. */
+  versions: z.array(versionView),
   /** Whether the dataset was made for a sealed (end-to-end encrypted) share. Such a dataset cannot be offered, priced or proved. */
   sealed: z.boolean(),
   rows: z.int(),
@@ -168,6 +185,8 @@ const storedDataset = datasetView.pick({ datasetId: true, state: true, name: tru
   archived: z.literal(true).exactOptional(),
   sealed: z.literal(true).exactOptional(),
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
+  /** Set if the dataset has, or has had, several versions. */
+  version: z.strictObject({ number: z.int(), firstId: id32 }).exactOptional(),
   /** Set for a part. */
   part: z.strictObject({ sourceId: id32, depth: z.int() }).exactOptional(),
 });
@@ -178,6 +197,11 @@ export type StoredDataset = z.infer<typeof listedDataset>;
 const input = z.union([path, z.strictObject({ path, key: z.templateLiteral(['0x', z.string()]).nullable(), name: z.string() })]);
 const savePreset = z.strictObject({ name: z.string().min(1).max(200), accepted: z.array(z.string()).exactOptional() });
 const typedName = line(200).trim().min(1);
+/**
+ * Makes the import a new version of a dataset. `datasetId` can name any version, and the new one always follows the newest.
+ * Adding is refused if it alters earlier readings, unless `acceptsChanges` is set.
+ */
+const update = datasetRef.extend({ mode: updateMode, acceptsChanges: z.boolean().optional() });
 const importRequest = z.strictObject({
   path: input,
   /** Further files, which are joined with the first file into one table. */
@@ -196,11 +220,18 @@ const importRequest = z.strictObject({
    * The default is those of this import.
    */
   savePreset: savePreset.optional(),
-  /** Whether the dataset keeps the file, which its buyers then get too. The default is true. */
+  /** Whether the dataset keeps the file, which its buyers then get too. The default is true, or as in the version before. */
   original: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
+  /** A new version takes its name and its pseudonym from the version before. */
+  update: update.optional(),
 });
 export type ImportRequest = z.infer<typeof importRequest>;
+/** A dataset that has the same file as a chosen file, or only the same name or the same columns. */
+export const similarDataset = datasetView
+  .pick({ datasetId: true, name: true, hasOriginal: true })
+  .extend({ reason: z.enum(['file', 'name', 'columns']) });
+export type SimilarDataset = z.infer<typeof similarDataset>;
 /** How the files were read, and which columns they gave. */
 export const importReport = z.strictObject({
   decisions: z.array(localizedText).readonly(),
@@ -220,6 +251,13 @@ export const importReport = z.strictObject({
   columns: z.array(
     z.strictObject({ title: z.string(), kind: columnView.shape.type, unit: z.string(), decimals: z.int(), rounded: z.boolean() }),
   ),
+});
+
+/** `changes` is set for a new version, and `similar` for a new dataset. */
+const importedView = datasetView.extend({
+  report: importReport,
+  changes: changesShape.exactOptional(),
+  similar: z.array(similarDataset).exactOptional(),
 });
 
 export const datasetOperations = {
@@ -256,13 +294,31 @@ export const datasetOperations = {
    * In that case its file is first imported again, as a dataset with a new id.
    */
   'dataset.current': noWindow.action(datasetRef, storedDataset),
-  'dataset.import': vault.task(importRequest, datasetView.extend({ report: importReport }), {
+  'dataset.import': vault.task(importRequest, importedView, {
     windowRequest: (request) =>
       request
-        .pick({ columns: true, answers: true, original: true, pseudonymIndex: true })
+        .pick({ columns: true, answers: true, original: true, pseudonymIndex: true, update: true })
         .extend({ file: fileToken, more: moreFiles, name: typedName, savePreset: savePreset.extend({ name: typedName }).optional() }),
     // The app has already shown how the files are read, so its response omits the report.
     windowResponse: () => z.object(datasetView.shape),
+  }),
+  /** Says what `dataset.import` would add and change with this `update`. Stores nothing. */
+  'dataset.previewUpdate': vault.task(
+    importRequest.pick({ path: true, morePaths: true, columns: true, answers: true, units: true, original: true }).extend({ update }),
+    z.strictObject({ changes: changesShape, report: importReport }),
+    { windowRequest: (request) => request.omit({ path: true, morePaths: true }).extend({ file: fileToken, more: moreFiles }) },
+  ),
+  /**
+   * Returns the newest version's id and import settings, which are null for a dataset of an earlier release.
+   * `refusals` says why it cannot get a new version.
+   */
+  'dataset.importSettings': vault.query(
+    datasetRef,
+    datasetRef.extend({ settings: presetView.nullable(), refusals: z.record(updateMode, errorView.nullable()) }),
+  ),
+  /** Lists the similar datasets for each file, the best match first. */
+  'dataset.similar': vault.query(z.strictObject({ path, morePaths }), z.array(z.array(similarDataset)), {
+    windowRequest: () => z.strictObject({ file: fileToken, more: moreFiles }),
   }),
   /**
    * Makes a copy of the dataset. In the copy, a column that had no unit gets the unit that the request asks for.
@@ -304,7 +360,7 @@ export const datasetOperations = {
     }),
     { saveAs: 'original.csv', windowRequest: (request) => request.omit({ path: true }) },
   ),
-  'dataset.remove': noWindow.action(datasetRef, done),
+  'dataset.remove': noWindow.action(datasetRef, z.strictObject({ keptVersions })),
 } as const;
 
 /** Returns the field of a dataset's view that says whether the dataset is sealed. */

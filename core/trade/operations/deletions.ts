@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { vault } from '../../platform/operations/operation.ts';
 import { pageView, searchRequest } from '../../platform/operations/page.ts';
 import { datasetRef, done, errorView, id32, line, offerRef, seconds } from '../../platform/operations/shapes.ts';
+import { keptVersions } from './datasets.ts';
 
 /** One storage node's response to the deletion of a dataset. */
 export const nodeDeletionView = z.strictObject({
@@ -51,7 +52,7 @@ export function mergeDeletions(own: DeletionView, other: DeletionView): Deletion
 
 /**
  * With `withParts`, all parts of the dataset are deleted too. Otherwise the app deletes the parts that the program has cut in order to
- * offer or sell them, and a command deletes none, because scripts rely on that.
+ * offer or sell them, and a command deletes none, because scripts rely on that. The app deletes all versions, and a command only one.
  */
 const deletionRequest = datasetRef.extend({ withParts: z.boolean().exactOptional() });
 
@@ -72,7 +73,9 @@ export const deletionOperations = {
     }),
   ),
   /** Begins or retries a deletion. `parts` lists the deleted parts. For the app, a part that the program has cut counts as its dataset. */
-  'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView) }), { cancellable: false }),
+  'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView), keptVersions }), {
+    cancellable: false,
+  }),
   /** The unfinished deletions, then the finished ones, each newest first. This query needs no network. */
   'deletion.list': vault.query(
     searchRequest.extend({ datasetId: id32.optional(), unfinished: z.boolean().exactOptional() }),

@@ -9,6 +9,7 @@ import { isOwn, type MemberContext, whileOnline } from '../../platform/member/wo
 import { matches, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
+import { histories } from '../datasets/versions.ts';
 import {
   type CheckedRequest,
   type KnownRequest,
@@ -19,6 +20,7 @@ import {
 import { copiedRequests } from '../market/requests/request-copies.ts';
 import { publishedRequestView, timeNow } from '../market/requests/views.ts';
 import { fits, type MatchView, matchingVerdicts, matchView, type OpenRequestView, requestTexts } from '../operations/requests.ts';
+import { isNewest } from '../rules/datasets/versions.ts';
 import { isPast } from '../rules/deadline.ts';
 import { type DatasetUses, loadDatasetUses } from './dataset-uses.ts';
 import { type Candidate, type DatasetMatch, Matcher } from './matcher.ts';
@@ -33,18 +35,28 @@ interface MatchContext {
   readonly now: bigint;
 }
 
+/** The datasets to match. The default is the newest version of each. To a command, every version is a dataset of its own. */
+interface Scope {
+  readonly only?: Hex | undefined;
+  readonly allVersions?: boolean;
+}
+
 /** How long a ranking is cached at most. It must expire, because the chain emits no event when an exclusive sale ends. */
 const RANKING_SECONDS = 600n;
 const openRequestsCache = memoized<Open>();
 const rankings = { all: memoized<readonly Row[]>(), ofDataset: memoized<readonly Row[]>() };
 
-export async function openRequests(member: MemberContext, query: RequestOf<'requirement.open'>): Promise<ResponseOf<'requirement.open'>> {
+export async function openRequests(
+  member: MemberContext,
+  query: RequestOf<'requirement.open'>,
+  allVersions = false,
+): Promise<ResponseOf<'requirement.open'>> {
   const { search, filter, unranked } = query;
   const now = await timeNow(member);
   const open = await requestsOpenAt(member, now);
   const rows = unranked
     ? open.map((each): Row => ({ ...each, fit: 'no', best: null, isOffered: false }))
-    : await ranking(member, open, now, query.datasetId as Hex | undefined);
+    : await ranking(member, open, now, { only: query.datasetId as Hex | undefined, allVersions });
 
   const found = rows.filter(
     ({ request, requirement, fit, isOffered }) =>
@@ -65,9 +77,10 @@ export async function openRequests(member: MemberContext, query: RequestOf<'requ
 export async function requestMatches(
   member: MemberContext,
   query: RequestOf<'requirement.matches'>,
+  allVersions = false,
 ): Promise<ResponseOf<'requirement.matches'>> {
   const known = await requirePublishedRequest(member.openHome, query.requestId as Hex);
-  const context = await matchContext(member, await timeNow(member), query.datasetId as Hex | undefined);
+  const context = await matchContext(member, await timeNow(member), { only: query.datasetId as Hex | undefined, allVersions });
   const matchOf = await Matcher.of(member).matches(known);
   const candidates = isOwn(member, known.request.buyer) ? [] : context.candidates;
   const views = candidates.map((candidate) => candidateView(candidate, matchOf(candidate), known, context));
@@ -80,7 +93,7 @@ export async function wantedCounts(member: MemberContext, datasetIds: readonly s
   const now = await timeNow(member);
   const others = (await requestsOpenAt(member, now)).filter(({ request }) => !isOwn(member, request.buyer));
   if (others.length === 0) return datasetIds.map(() => 0);
-  const { candidates, uses } = await matchContext(member, now);
+  const { candidates, uses } = await matchContext(member, now, { allVersions: true });
 
   const counts = new Map(datasetIds.map((datasetId) => [datasetId, 0]));
   const counted = candidates.filter(({ datasetId }) => counts.has(datasetId));
@@ -117,16 +130,18 @@ async function requestsOpenAt({ openHome, ownerPolicy }: MemberContext, now: big
   return Promise.all(copies.map(async (request) => ({ request, requirement: await verifiedRequirement(request) })));
 }
 
-async function matchContext(member: MemberContext, now: bigint, only?: Hex): Promise<MatchContext> {
+async function matchContext(member: MemberContext, now: bigint, { only, allVersions }: Scope = {}): Promise<MatchContext> {
   const all = await Matcher.of(member).candidates();
-  const candidates = only === undefined ? all : all.filter(({ datasetId }) => datasetId === only);
+  const historyOf = await histories(member.openHome);
+  const candidates = all.filter(({ datasetId }) => (only ? datasetId === only : allVersions || isNewest(historyOf, datasetId)));
   return { candidates, uses: await loadDatasetUses(member.openHome), now };
 }
 
 /** Sorts the requests by fit, and then by deadline. Omits requests whose description does not match their hash on the chain. */
-async function ranking(member: MemberContext, open: Open, now: bigint, only?: Hex): Promise<readonly Row[]> {
+async function ranking(member: MemberContext, open: Open, now: bigint, scope: Scope): Promise<readonly Row[]> {
   if (open.length === 0) return [];
-  const context = await matchContext(member, now, only);
+  const { only } = scope;
+  const context = await matchContext(member, now, scope);
   const inputs = [open, context.candidates, context.uses, now / RANKING_SECONDS, only];
   return rankings[only === undefined ? 'all' : 'ofDataset'](member.openHome, inputs, async () => {
     Matcher.of(member).retainOnly(new Set(open.map(({ request }) => request.requestId)));

@@ -9,9 +9,12 @@ import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 
 /** A footprint describes which readings a dataset holds, without their values. */
 export const footprintShape = z.strictObject({
-  /** The imported or restored dataset from which the readings come. Its parts and copies have the same root. */
+  /** The imported or restored dataset from which the readings come. Its parts, copies and continuations have the same root. */
   root: hexOfLength(32),
-  /** The SHA-256 of the imported files. The list is empty if they are unknown, as after a restore from the recovery phrase. */
+  /**
+   * The SHA-256 of the imported files, including those of all earlier versions.
+   * The list is empty if they are unknown, as after a restore from the recovery phrase.
+   */
   files: z.array(hexOfLength(32)).readonly(),
   /**
    * Identifies the import settings with which the files or the source were read, or null if they are unknown.
@@ -27,6 +30,14 @@ export const footprintShape = z.strictObject({
 });
 export type Footprint = z.infer<typeof footprintShape>;
 
+const CORRECTION_MARK = 'correction ';
+
+/**
+ * Returns the field `reading` for a version of a dataset that corrects the earlier ones. A correction can rename columns and shift times,
+ * so it overlaps every dataset that has one of its files. We use that field because parts and copies inherit it.
+ */
+export const correctionReading = (datasetId: Hex): string => CORRECTION_MARK + datasetId;
+
 export type Overlap = 'yes' | 'no' | 'unknown';
 
 /**
@@ -39,7 +50,8 @@ export function overlapOf(left: Footprint, right: Footprint, linkedTo: (file: He
     if (left.files.length === 0 || right.files.length === 0) return 'unknown';
     const theirs = new Set(right.files);
     if (!left.files.some((file) => [file, ...linkedTo(file)].some((each) => theirs.has(each)))) return 'no';
-    if (left.reading === null || left.reading !== right.reading) return hasOriginal ? 'yes' : 'unknown';
+    const isCorrected = [left, right].some(({ reading }) => reading?.startsWith(CORRECTION_MARK));
+    if (left.reading === null || left.reading !== right.reading) return hasOriginal || isCorrected ? 'yes' : 'unknown';
   }
   const one = left.period;
   const other = right.period;

@@ -118,6 +118,10 @@ export const memberKinds = {
   'dataset-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back', isNumerous: true },
   /** The file, columns and rows that a dataset comes from. One that is made again lacks the period and a part's source. */
   'lineage-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'made-again', afterNetwork: 'kept' },
+  /** The number of a later version of a dataset, and the id of the first version. */
+  'version-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The settings with which a dataset was imported. */
+  'import-settings-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A dataset's terms of use. Its parts inherit them. */
   'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** The previews of a dataset that have been sent to others. Later previews of the same readings take them into account. */

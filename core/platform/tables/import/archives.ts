@@ -45,6 +45,15 @@ export async function unpacked(file: InputFile, filesMax = ENTRIES_MAX): Promise
   return { files: members.map((member) => (endingOf(member.name) === 'gz' ? gunzipped(member, archive.size) : member)), skipped };
 }
 
+/** Lists all files in a ZIP archive as they are, also those that hold no data. @throws AppError `DATASET_*` */
+export async function entriesOf(file: InputFile): Promise<{ readonly name: string; pieces(): AsyncIterable<Uint8Array> }[]> {
+  const { zip, entries } = await directoryOf(await reopenedBytes(file)).catch((error: unknown) => {
+    throw decodingFailure(say`ZIP`, error);
+  });
+  if (entries.reduce((sum, { entry }) => sum + entry.uncompressedSize, 0) > UNPACKED_BYTES_MAX) throw tooMuchPacked();
+  return entries.map(({ name, entry }) => ({ name, pieces: () => entryPieces(zip, entry) }));
+}
+
 function refuseZipBomb(bytes: number, packedBytes: number): void {
   if (bytes > UNPACKED_BYTES_MAX || isZipBomb(bytes, packedBytes)) throw tooMuchPacked();
 }

@@ -57,8 +57,12 @@ export async function hashedFiles(
 ): Promise<HashedFiles> {
   const { name, size, sha256 } = 'pieces' in original ? await described(original, signal) : original;
   const files = [sha256];
-  if (inputs.length > 1) for (const input of inputs) files.push((await described(originalOf([input]), signal)).sha256);
+  if (inputs.length > 1) for (const input of inputs) files.push(await hashOfInput(input, signal));
   return { file: { name, size, sha256 }, files };
+}
+
+export async function hashOfInput(input: InputFile, signal?: AbortSignal): Promise<Hex> {
+  return (await described(originalOf([input]), signal)).sha256;
 }
 
 async function described({ name, pieces }: ReturnType<typeof originalOf>, signal?: AbortSignal): Promise<Described> {

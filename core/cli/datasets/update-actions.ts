@@ -1,0 +1,67 @@
+/** Implements `vouchsafe dataset add|replace`, which make a new version of a dataset, or only show what it would change. */
+
+import type { Changes } from '../../dataset/table/changes.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import { errorOf } from '../../platform/hosting/link.ts';
+import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
+import { withMember } from '../homes/unlock.ts';
+import { id32 } from '../input/arguments.ts';
+import { command } from '../output/command-hints.ts';
+import { addResult, formatMs, print, printFields, printMessage } from '../output/output.ts';
+import { buildImportRequest, type ImportCommandOptions, warnOfOriginal, withImportFiles } from './import-actions.ts';
+import { readingLines } from './import-flags.ts';
+
+interface UpdateOptions extends Omit<ImportCommandOptions, 'pseudonym'> {
+  readonly dryRun?: true;
+  readonly acceptChanges?: true;
+  readonly newSettings?: true;
+}
+
+export async function update(mode: UpdateMode, text: string, paths: readonly string[], options: UpdateOptions): Promise<void> {
+  const { home, dryRun, acceptChanges, newSettings } = options;
+  const { made, changes, report } = await withMember(options, async (call) => {
+    const { datasetId, settings, refusals } = await call('dataset.importSettings', { datasetId: id32(text, 'dataset') });
+    if (refusals[mode] !== null) throw errorOf(refusals[mode]);
+    if (settings === null) printMessage('This dataset has no stored import settings. If its import needed options, give them again.');
+    const stored = settings === null || newSettings ? undefined : settings;
+
+    return withImportFiles(paths, home, async (files, caller) => {
+      const importing = await buildImportRequest(call, files, { ...options, pseudonym: '0' }, stored);
+      const request = { ...importing, update: { datasetId, mode, acceptsChanges: acceptChanges } };
+      if (dryRun) return { made: undefined, ...(await call('dataset.previewUpdate', request, caller)) };
+      const dataset = await call('dataset.import', request, caller);
+      return { made: dataset, changes: dataset.changes as Changes, report: dataset.report };
+    });
+  });
+
+  const version = made?.versions.at(-1)?.number ?? null;
+  addResult(`dataset ${mode}`, { datasetId: made?.datasetId ?? null, version, rows: changes.after.rows, changes, report });
+  if (made !== undefined) print(`dataset ${made.datasetId}`);
+  printChanges(changes);
+  printMessage(...readingLines(report));
+  warnOfOriginal(report);
+  if (made === undefined) {
+    const needsFlag = mode === 'add' && changes.altersEarlier;
+    return print(`Nothing was imported. To import, repeat the command without --dry-run${needsFlag ? ', and with --accept-changes' : ''}.`);
+  }
+  print(`This is version ${version} of "${made.name}". Offers, listings and shares stay with the version for which they were made.`);
+  print(`Publish it with: ${command(`dataset publish ${made.datasetId}`, home)}`);
+}
+
+function printChanges({ before, after, readings, addedColumns, removedColumns, units }: Changes): void {
+  const periodOf = ({ period }: Changes['before']) => (period ? `${formatMs(period.firstMs)} to ${formatMs(period.lastMs)}` : 'none');
+  const unitOf = (unit: string) => (unit === '' ? 'no unit' : unitForPeople(unit));
+  printFields({
+    rows: `${after.rows}, before ${before.rows}`,
+    period: periodOf(after),
+    'period before': periodOf(before),
+    'new readings': `${readings.added}, of which ${readings.overlapping} are in the earlier period`,
+    'changed readings': readings.changed,
+    'removed readings': readings.removed,
+  });
+  print(
+    ...addedColumns.map((title) => `new column "${title}"`),
+    ...removedColumns.map((title) => `removed column "${title}"`),
+    ...units.map((change) => `column "${change.title}": ${unitOf(change.after)}, before ${unitOf(change.before)}`),
+  );
+}

@@ -1,0 +1,193 @@
+/**
+ * Counts how a new version of a table differs from the version before. Rows are matched by their times, or by their numbers if a table has
+ * no times. Columns are matched by their titles and kinds. A *reading* is a cell that is neither empty nor a time.
+ * Both tables are read one column at a time, so the comparison needs only one byte of memory for each row.
+ */
+import { z } from 'zod';
+import { type BlockTable, planCut } from './cut-plan.ts';
+import { powerOfTen } from './integers.ts';
+import { type Column, EMPTY, type Table } from './table.ts';
+
+const sizeShape = z.strictObject({ rows: z.int(), period: z.strictObject({ firstMs: z.number(), lastMs: z.number() }).nullable() });
+
+export const changesShape = z.strictObject({
+  before: sizeShape,
+  after: sizeShape,
+  addedColumns: z.array(z.string()),
+  removedColumns: z.array(z.string()),
+  units: z.array(z.strictObject({ title: z.string(), before: z.string(), after: z.string() })),
+  /** `overlapping` counts the added readings whose time is within the earlier period. */
+  readings: z.strictObject({ added: z.int(), overlapping: z.int(), changed: z.int(), removed: z.int() }),
+  /** Whether the earlier period differs in any reading or unit. */
+  altersEarlier: z.boolean(),
+});
+export type Changes = z.infer<typeof changesShape>;
+
+export interface ComparedVersions {
+  readonly changes: Changes;
+  /**
+   * Whether each earlier reading is still there, with its title and time, and the earlier period has gained none.
+   * Only then can no earlier reading have moved to another column or time.
+   */
+  readonly isContinuation: boolean;
+}
+
+/** What has happened to a row. A new row is `atEdge` if it repeats the first or last time, as the exports of adjacent periods often do. */
+const Row = { kept: 0, removed: 1, outside: 2, atEdge: 3, inside: 4 } as const;
+
+const TIME_DECIMALS = 9;
+/** These stand for a row without a time, and for the end of a table. Both are later than any time in nanoseconds. */
+const NO_TIME = 1n << 100n;
+const NO_ROW = NO_TIME + 1n;
+
+const isTime = ({ kind }: Column) => kind === 'time';
+const hasTimes = ({ columns }: Table) => columns.some(isTime);
+
+interface Counts {
+  added: number;
+  atEdge: number;
+  inside: number;
+  changed: number;
+  removed: number;
+}
+
+/** Reads a column cell by cell. It waits only between two blocks, because waiting for each cell would be many times slower. */
+class Cells {
+  readonly #blocks: AsyncIterator<ArrayLike<bigint | string>> | undefined;
+  readonly #factor: bigint;
+  #block: ArrayLike<bigint | string> = [];
+  #index = 0;
+
+  /** Numbers are scaled to `decimals`. A column that the table lacks has only empty cells. */
+  constructor(table: Table, position: number, decimals: number) {
+    const column = table.columns[position];
+    const blocks = column && (column.kind === 'text' ? table.texts(position) : table.integers(position));
+    this.#blocks = blocks?.[Symbol.asyncIterator]();
+    this.#factor = powerOfTen(decimals - (column?.decimals ?? decimals));
+  }
+
+  get needsBlock(): boolean {
+    return this.#blocks !== undefined && this.#index === this.#block.length;
+  }
+
+  async readBlock(): Promise<void> {
+    this.#block = (await this.#blocks?.next())?.value ?? [];
+    this.#index = 0;
+  }
+
+  /** Returns null for an empty cell. */
+  next(): bigint | string | null {
+    const cell = this.#block[this.#index++] ?? EMPTY;
+    if (cell === EMPTY || cell === '') return null;
+    return typeof cell === 'string' || this.#factor === 1n ? cell : cell * this.#factor;
+  }
+}
+
+export async function compareVersions(before: Table & BlockTable, after: Table & BlockTable): Promise<ComparedVersions> {
+  const rows = await matchRows(before, after);
+  const pairs = matchColumns(before.columns, after.columns);
+  const counts: Counts = { added: 0, atEdge: 0, inside: 0, changed: 0, removed: 0 };
+  const addedColumns: string[] = [];
+  const removedColumns: string[] = [];
+  const units: Changes['units'] = [];
+  for (const [earlierPosition, position] of pairs) {
+    const earlier = before.columns[earlierPosition];
+    const later = after.columns[position];
+    const { title } = (earlier ?? later) as Column;
+    if (earlier === undefined) addedColumns.push(title);
+    else if (later === undefined) removedColumns.push(title);
+    else if (earlier.unit !== later.unit) units.push({ title, before: earlier.unit, after: later.unit });
+    const decimals = Math.max(earlier?.decimals ?? 0, later?.decimals ?? 0);
+    await countReadings(rows, new Cells(before, earlierPosition, decimals), new Cells(after, position, decimals), counts);
+  }
+
+  const { added, atEdge, inside, changed, removed } = counts;
+  const isContinuation = inside + changed + removed === 0 && hasTimes(before) === hasTimes(after);
+  const changes = {
+    before: await sizeOf(before),
+    after: await sizeOf(after),
+    addedColumns,
+    removedColumns,
+    units,
+    readings: { added, overlapping: atEdge + inside, changed, removed },
+    altersEarlier: !isContinuation || atEdge + units.length > 0,
+  };
+  return { changes, isContinuation };
+}
+
+async function sizeOf(table: BlockTable): Promise<Changes['before']> {
+  return { rows: table.rows, period: (await planCut(table, {})).period };
+}
+
+/** Pairs the positions of the columns other than the time. A column that only one table has is paired with -1. */
+function matchColumns(before: readonly Column[], after: readonly Column[]): (readonly [number, number])[] {
+  const unmatched = new Map([...after.entries()].filter(([, { kind }]) => kind !== 'time'));
+  const pairs: (readonly [number, number])[] = [];
+  for (const [earlierPosition, { title, kind }] of before.entries()) {
+    if (kind === 'time') continue;
+    const [position = -1] = [...unmatched].find(([, column]) => column.title === title && column.kind === kind) ?? [];
+    unmatched.delete(position);
+    pairs.push([earlierPosition, position]);
+  }
+  return [...pairs, ...[...unmatched.keys()].map((position) => [-1, position] as const)];
+}
+
+/** Merges the rows of both tables by time, and returns a value of {@link Row} for each. A table has its rows without a time at its end. */
+async function matchRows(before: Table, after: Table): Promise<Uint8Array> {
+  const byTime = hasTimes(before) && hasTimes(after);
+  const earlier = new Cells(before, byTime ? before.columns.findIndex(isTime) : -1, TIME_DECIMALS);
+  const later = new Cells(after, byTime ? after.columns.findIndex(isTime) : -1, TIME_DECIMALS);
+  const rows = new Uint8Array(before.rows + after.rows);
+  let length = 0;
+  let earlierRow = 0;
+  let laterRow = 0;
+  let earlierTime: bigint | undefined;
+  let laterTime: bigint | undefined;
+  let firstTime: bigint | undefined;
+  let passedTime: bigint | undefined;
+
+  while (earlierRow < before.rows || laterRow < after.rows) {
+    if (earlierTime === undefined && earlier.needsBlock) await earlier.readBlock();
+    if (laterTime === undefined && later.needsBlock) await later.readBlock();
+    earlierTime ??= earlierRow < before.rows ? ((earlier.next() as bigint | null) ?? NO_TIME) : NO_ROW;
+    laterTime ??= laterRow < after.rows ? ((later.next() as bigint | null) ?? NO_TIME) : NO_ROW;
+    firstTime ??= earlierTime;
+
+    let row: number;
+    if (earlierTime <= laterTime) row = earlierTime === laterTime ? Row.kept : Row.removed;
+    else if (passedTime === undefined || laterTime === NO_TIME) row = Row.outside;
+    else if (earlierTime >= NO_TIME) row = laterTime === passedTime ? Row.atEdge : Row.outside;
+    else row = laterTime === firstTime ? Row.atEdge : Row.inside;
+    rows[length++] = row;
+
+    if (row === Row.kept || row === Row.removed) {
+      passedTime = earlierTime;
+      earlierTime = undefined;
+      earlierRow++;
+    }
+    if (row !== Row.removed) {
+      laterTime = undefined;
+      laterRow++;
+    }
+  }
+  return rows.subarray(0, length);
+}
+
+async function countReadings(rows: Uint8Array, earlier: Cells, later: Cells, counts: Counts): Promise<void> {
+  for (const row of rows) {
+    const isEarlier = row === Row.kept || row === Row.removed;
+    const isLater = row !== Row.removed;
+    if (isEarlier && earlier.needsBlock) await earlier.readBlock();
+    if (isLater && later.needsBlock) await later.readBlock();
+    const old = isEarlier ? earlier.next() : null;
+    const cell = isLater ? later.next() : null;
+    if (old === cell) continue;
+    if (cell === null) counts.removed++;
+    else if (old !== null) counts.changed++;
+    else {
+      counts.added++;
+      if (row === Row.atEdge) counts.atEdge++;
+      else if (row !== Row.outside) counts.inside++;
+    }
+  }
+}

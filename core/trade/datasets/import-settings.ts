@@ -1,0 +1,38 @@
+/** Stores the settings with which each dataset was imported, so the files of its next version are read in the same way. */
+
+import { z } from 'zod';
+import { topicsOf } from '../../dataset/import/doubts.ts';
+import type { Preset } from '../../dataset/import/preset.ts';
+import { keyOf } from '../../dataset/import/topics.ts';
+import { documentFamily } from '../../platform/rules/documents/documents.ts';
+import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
+import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
+import { presetSchema } from './import-presets.ts';
+
+const storedSchema = z.strictObject({
+  version: z.literal(1),
+  datasetId: hexOfLength(32),
+  /** The SHA-256 of the files that this dataset was read from. A version's lineage also lists those of earlier versions. */
+  files: z.array(hexOfLength(32)).readonly(),
+  settings: presetSchema.omit({ name: true }),
+});
+export const importSettingsDocument = documentFamily('import-settings-', storedSchema);
+
+/** Returns the units that an import was given, by column name, in the form that a preset keeps. */
+export function unitsForLater({ units, answers = {} }: ImportChoices): Preset['units'] {
+  return Object.fromEntries([...units, ...Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit])]);
+}
+
+export function settingsOf(choices: ImportChoices, report: ImportReport): z.input<typeof storedSchema>['settings'] {
+  const { knownSentinels = [], earlierRules = false } = choices.answers ?? {};
+  // The watched folder turns off `defaultsToUtc`, because nobody is there to ask.
+  const { defaultsToUtc: _, ...answers } = report.answers;
+  const sentinels = knownSentinels.map((value) => keyOf(['sentinel', value]));
+  return {
+    header: [...report.header],
+    answers: { ...answers, earlierRules },
+    units: unitsForLater(choices),
+    columns: report.chosen && [...report.chosen],
+    accepted: [...new Set([...sentinels, ...topicsOf(report)])],
+  };
+}

@@ -1,0 +1,163 @@
+/**
+ * Makes a new version of a dataset (docs/spec/versions.md). `add` imports the stored originals together with new files, and `replace`
+ * imports only the new files. The new version follows the newest one, and takes its name, owner and terms of use.
+ */
+
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import type { Changes } from '../../dataset/table/changes.ts';
+import type { LocalHome } from '../../platform/member/home/ports.ts';
+import { hasDocument } from '../../platform/rules/documents/documents.ts';
+import { transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
+import type { ImportChoices, ImportedVersion } from '../../platform/tables/home-tables.ts';
+import type { Inputs } from '../../platform/tables/import/input-file.ts';
+import type { ImportRequest } from '../operations/datasets.ts';
+import { type DatasetWork, datasetDocument, isPlainDataset } from '../rules/datasets/dataset-record.ts';
+import { type History, type UpdateMode, versionDocument } from '../rules/datasets/versions.ts';
+import { correctionReading, type Footprint } from '../rules/overlap.ts';
+import { requireDataset } from './datasets.ts';
+import { lineageOf, lineages } from './lineage.ts';
+import { betweenCuts } from './parts.ts';
+import { addImported, newDataset } from './tables.ts';
+import { inheritTerms } from './terms-of-use.ts';
+import { histories } from './versions.ts';
+
+type Update = NonNullable<ImportRequest['update']>;
+
+interface NextVersion {
+  readonly files: Inputs;
+  readonly choices: ImportChoices;
+  readonly update: Update;
+}
+
+/** Loads the newest version of a dataset, given the id of any of its versions. @throws AppError `DATASET_UNKNOWN`, `DATASET_DELETED` */
+export async function requireNewest(openHome: LocalHome, datasetId: Hex): Promise<DatasetWork> {
+  const { existing } = (await histories(openHome))(datasetId);
+  return requireDataset(openHome, existing.at(-1)?.datasetId ?? datasetId);
+}
+
+/** Returns why a dataset cannot get a new version in this way, or null if it can. */
+export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode: UpdateMode): Promise<AppError | null> {
+  const lineage = work.version === 2 && isPlainDataset(work) ? await lineageOf(openHome, work.datasetId) : null;
+  // The rules for exclusive sales and sealed readings connect versions through their files.
+  if (lineage === null || lineage.part !== null || lineage.files.length === 0)
+    return new AppError('DATASET_NOT_UPDATABLE', {
+      what: say`The dataset "${work.name}" cannot have versions, because it is a part, has the old data format, or its file is unknown.`,
+      consequence: 'Nothing was imported.',
+      remedy: 'Import the file as a new dataset. For a part, update the dataset from which it was cut.',
+    });
+  if (mode === 'replace' || lineage.hasOriginal) return null;
+  return new AppError('DATASET_WITHOUT_FILE', {
+    what: say`Readings cannot be added to the dataset "${work.name}", because it does not include its original file.`,
+    consequence: 'Nothing was imported.',
+    remedy: 'Replace its readings instead, and choose the earlier files together with the new one.',
+  });
+}
+
+/** Imports the next version into a temporary folder, and calls `use`. Deletes the folder unless `use` has added the dataset. */
+async function withNextVersion<Result>(
+  openHome: LocalHome,
+  { files, choices, update }: NextVersion,
+  watch: Watch,
+  use: (earlier: DatasetWork, work: DatasetWork, imported: ImportedVersion) => Promise<Result>,
+): Promise<Result> {
+  const earlier = await requireNewest(openHome, update.datasetId as Hex);
+  const refusal = await updateRefusal(openHome, earlier, update.mode);
+  if (refusal !== null) throw refusal;
+  // A column can have another position in the stored files than in the new one.
+  if (update.mode === 'add' && choices.picked !== undefined)
+    throw new AppError('REQUEST_INVALID', {
+      what: 'To add readings, the columns must be chosen by their names.',
+      consequence: 'Nothing was imported.',
+      remedy: 'Correct it and try again.',
+    });
+
+  const tables = await openHome.tables;
+  const work = newDataset(openHome, earlier.pseudonymIndex, earlier.name);
+  const { datasetId } = work;
+  const { original = (await lineageOf(openHome, earlier.datasetId)).hasOriginal } = choices;
+  try {
+    const options = transferOf(openHome, watch);
+    const imported = await tables.importVersion(files, datasetId, earlier.datasetId, update.mode, { ...choices, original }, options);
+    return await use(earlier, work, imported);
+  } finally {
+    if (!(await hasDocument(openHome.documents, datasetDocument(datasetId)))) await tables.discardImport(datasetId);
+  }
+}
+
+/** Works out what a new version would change, and stores nothing. @throws AppError `DATASET_*` */
+export function previewUpdate(openHome: LocalHome, next: NextVersion, watch: Watch): Promise<ImportedVersion> {
+  return withNextVersion(openHome, next, watch, async (_earlier, _work, imported) => imported);
+}
+
+/** Makes a new version. Works offline. @throws AppError `DATASET_*` */
+export function updateDataset(
+  openHome: LocalHome,
+  next: NextVersion,
+  watch: Watch,
+): Promise<ImportedVersion & { readonly work: DatasetWork }> {
+  const { choices, update } = next;
+  return withNextVersion(openHome, next, watch, async (earlier, draft, imported) => {
+    if (update.mode === 'add') requireSafeAddition(earlier, imported.changes, update);
+    // A deletion takes the same turn, so it cannot miss the new version.
+    return betweenCuts(openHome, async () => {
+      const { datasetId } = draft;
+      const { datasetId: newestId, name, keywords, archived } = await requireNewest(openHome, earlier.datasetId);
+      if (newestId !== earlier.datasetId)
+        throw new AppError('DATASET_BUSY', {
+          what: say`The versions of the dataset "${name}" have changed during the import.`,
+          consequence: 'Nothing was imported.',
+          remedy: 'Repeat the step.',
+        });
+
+      const history = (await histories(openHome))(newestId);
+      const number = (history.all.at(-1)?.number ?? 1) + 1;
+      const record = { version: 1, datasetId, firstId: history.firstId, number, mode: update.mode, rows: imported.rows } as const;
+      const origin = await originOf(openHome, history, datasetId, imported);
+      const work = { ...draft, name, keywords, ...(archived && { archived }) };
+      // The dataset's own document comes last, so a crash cannot leave a version without its history or its terms.
+      await inheritTerms(openHome, datasetId, [newestId]);
+      await openHome.documents.save(versionDocument(datasetId), record);
+      await addImported(openHome, work, choices, imported, origin);
+      return { ...imported, work };
+    });
+  });
+}
+
+/** @throws AppError `DATASET_READINGS_CONFLICT`, `DATASET_NOTHING_ADDED` */
+function requireSafeAddition({ name }: DatasetWork, { readings, altersEarlier }: Changes, { acceptsChanges }: Update): void {
+  const { added, overlapping, changed, removed } = readings;
+  if (altersEarlier && !acceptsChanges)
+    throw new AppError('DATASET_READINGS_CONFLICT', {
+      what: say`Adding the file would alter the readings or units that "${name}" has already. Changed readings: ${changed}. Removed readings: ${removed}. New readings in the earlier period: ${overlapping}.`,
+      consequence: 'Nothing was imported.',
+      remedy:
+        'Look at the changes, and accept them if they are right. On the command line, --dry-run shows them, and --accept-changes accepts them. If the file corrects earlier rows, add --overlap correction.',
+    });
+  if (!altersEarlier && added === 0)
+    throw new AppError('DATASET_NOTHING_ADDED', {
+      what: say`The dataset "${name}" has all readings of this file already.`,
+      consequence: 'Nothing was imported.',
+      remedy: 'Check that you have chosen the right file.',
+    });
+}
+
+/**
+ * Returns the fields of a version's lineage that connect it with all earlier versions, including the deleted ones.
+ * Its titles and times can be compared with theirs only if it continues the last of them. Otherwise it counts as a correction.
+ */
+async function originOf(
+  openHome: LocalHome,
+  { all, existing }: History,
+  datasetId: Hex,
+  { report, isContinuation }: ImportedVersion,
+): Promise<Pick<Footprint, 'root' | 'files' | 'reading'>> {
+  const known = await lineages(openHome);
+  const earlierId = existing.at(-1)?.datasetId as Hex;
+  const earlier = await lineageOf(openHome, earlierId);
+  const ofOthers = all.flatMap((version) => known.get(version.datasetId)?.files ?? []);
+  const files = [...new Set([...report.source.files, ...earlier.files, ...ofOthers])];
+  if (isContinuation && all.at(-1)?.datasetId === earlierId) return { root: earlier.root, files, reading: earlier.reading };
+  return { root: datasetId, files, reading: correctionReading(datasetId) };
+}

@@ -1,0 +1,30 @@
+/** Reads the histories of an owner's datasets (core/trade/rules/datasets/versions.ts). updates.ts makes new versions. */
+
+import type { Hex } from '../../base/bytes.ts';
+import { memoized } from '../../platform/member/home/memo.ts';
+import type { LocalHome } from '../../platform/member/home/ports.ts';
+import type { ResponseOf } from '../../platform/operations/table.ts';
+import { type HistoryOf, historyFinder, versionDocument } from '../rules/datasets/versions.ts';
+import { datasets } from './datasets.ts';
+
+const memoizedHistories = memoized<HistoryOf>();
+
+/** Returns a function that finds a dataset's history. Returns the same function until a dataset changes. */
+export async function histories(openHome: LocalHome): Promise<HistoryOf> {
+  const works = await datasets(openHome);
+  const records = await openHome.records(versionDocument);
+  return memoizedHistories(openHome, [works, records], async () => historyFinder(records, works));
+}
+
+/** Lists the other existing versions of a dataset, oldest first. */
+export async function otherVersionsOf(openHome: LocalHome, datasetId: Hex): Promise<Hex[]> {
+  const { existing } = (await histories(openHome))(datasetId);
+  return existing.map((version) => version.datasetId).filter((id) => id !== datasetId);
+}
+
+/** Returns the field of a deletion's response that names the versions that stay. */
+export async function keptVersionsOf(openHome: LocalHome, deletedIds: readonly Hex[]): Promise<ResponseOf<'dataset.remove'>> {
+  const { existing } = (await histories(openHome))(deletedIds[0] as Hex);
+  const kept = existing.filter(({ datasetId }) => !deletedIds.includes(datasetId));
+  return kept.length === 0 ? {} : { keptVersions: kept.map(({ datasetId, number }) => ({ datasetId, number })) };
+}
