@@ -53,11 +53,12 @@ function writeTime(text: string, decimalMark: string) {
 
 function writeText(text: string) {
   const safe = startsLikeFormula(text) ? ` ${text}` : text;
-  const escaped = text
-    .replaceAll(/[&<>"\t]/g, (character) => `&#${character.charCodeAt(0)};`)
-    .replaceAll(/\r\n?|\n/g, '<br style="mso-data-placement:same-cell">');
+  // As references, line breaks and repeated spaces stay in their cell. At a `<br>`, LibreOffice would begin a new row.
+  const escaped = text.replaceAll(/[&<>"\t\n\r]|(?<= ) /g, (character) => `&#${character.charCodeAt(0)};`);
+  // Excel takes the exact text from `x:str`, where it drops a leading apostrophe.
+  const exact = escaped.replace(/^'/, "''");
   return {
     plain: /["\t\n\r]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe,
-    html: `<td x:str sdnum="1033;0;@" style="mso-number-format:'\\@';white-space:pre-wrap">${escaped}</td>`,
+    html: `<td x:str="${exact}" sdnum="1033;0;@" style="mso-number-format:'\\@';white-space:pre-wrap">${escaped}</td>`,
   };
 }

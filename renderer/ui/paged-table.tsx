@@ -7,6 +7,7 @@
 import {
   type CSSProperties,
   type HTMLAttributes,
+  type MouseEvent,
   type UIEvent,
   useCallback,
   useEffect,
@@ -16,7 +17,7 @@ import {
   useState,
   type WheelEvent,
 } from 'react';
-import { useLanguage } from '../app/texts.ts';
+import { useLanguage, useTexts } from '../app/texts.ts';
 import { localDecimal, localIsoTime } from '../model/figures.ts';
 import { type Cell, isInRange, TITLE_ROW, useCellSelection } from './cell-selection.ts';
 import { classNames } from './class-names.ts';
@@ -24,6 +25,7 @@ import { type CopiedColumn, useCopyCells } from './copy-cells.ts';
 import styles from './data-table.module.css';
 import { useDistinctNames } from './distinct-names.ts';
 import { ErrorPanel } from './feedback.tsx';
+import { ContextMenu, type MenuAnchor } from './overlays.tsx';
 
 export interface PagedHeader {
   readonly label: string;
@@ -57,7 +59,9 @@ export function PagedTable({ headers, ...props }: PagedTableProps) {
 }
 
 function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
+  const t = useTexts('ui');
   const scroller = useRef<HTMLDivElement>(null);
+  const [menu, setMenu] = useState<MenuAnchor | null>(null);
   const [viewHeight, setViewHeight] = useState(480);
   const [first, setFirst] = useState(0);
   const isScrolledByCode = useRef(false);
@@ -102,14 +106,22 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
     if (area < areaMax || Math.abs(event.deltaX) > Math.abs(event.deltaY)) return;
     go(first + Math.sign(event.deltaY) * Math.max(1, Math.round(Math.abs(event.deltaY) / rowHeight)));
   };
-  const { range, active, handlers } = useCellSelection({
+  const { range, active, selectAll, handlers } = useCellSelection({
     element: scroller,
     last: { row: totalRows - 1, column: headers.length - 1 },
     firstVisibleRow: first,
     visibleRows: visible,
     scrollTo: go,
   });
-  useCopyCells({ grid: scroller, range, columns: headers.map(copiedColumn), rowAt, loadPage });
+  const copy = useCopyCells({ grid: scroller, range, columns: headers.map(copiedColumn), rowAt, loadPage });
+  const onContextMenu = (event: MouseEvent) => {
+    event.preventDefault();
+    setMenu({ element: event.currentTarget, x: event.clientX, y: event.clientY });
+  };
+  const menuItems = [
+    { id: 'copy', label: t('cells.copy'), onAction: copy },
+    { id: 'all', label: t('cells.all'), onAction: selectAll },
+  ];
   const gridId = useId();
   const idOf = ({ row, column }: Cell) => `${gridId}-${row}-${column}`;
   const isActiveDrawn = active !== null && (active.row === TITLE_ROW || (active.row >= drawnFirst && active.row < drawnEnd));
@@ -143,6 +155,7 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
         ref={scroller}
         onScroll={onScroll}
         onWheel={onWheel}
+        onContextMenu={onContextMenu}
         {...handlers}
       >
         {/* biome-ignore lint/a11y/useSemanticElements: part of a virtualized grid. */}
@@ -167,6 +180,7 @@ function Pages({ label, headers, totalRows, loadPage }: PagedTableProps) {
           })}
         </div>
       </div>
+      {menu && <ContextMenu label={label} items={menuItems} anchor={menu} onClose={() => setMenu(null)} />}
     </div>
   );
 }

@@ -6,7 +6,7 @@ import { clipboardFormats, type TypedCell } from '../../../../renderer/model/spr
 function copied(kind: TypedCell['kind'], text: string) {
   const formats = clipboardFormats([[{ kind, text }]], ',');
   const [, attributes = '', content] = /<td([^>]*)>(.*)<\/td>/s.exec(formats['text/html']) ?? [];
-  const isText = ['x:str', 'sdnum="1033;0;@"', "mso-number-format:'\\@'"].every((mark) => attributes.includes(mark));
+  const isText = [`x:str="${content}"`, 'sdnum="1033;0;@"', "mso-number-format:'\\@'"].every((mark) => attributes.includes(mark));
   return { plain: formats['text/plain'], content, isText, value: /sdval="(.*?)"/.exec(attributes)?.[1] };
 }
 
@@ -16,7 +16,8 @@ test.each([
   ['007', '007', '007'],
   ['1-2', '1-2', '1-2'],
   ['a\t=1+1', '"a\t=1+1"', 'a&#9;=1+1'],
-  ['a\r\n=1+1', '"a\r\n=1+1"', 'a<br style="mso-data-placement:same-cell">=1+1'],
+  ['a\r\n=1+1', '"a\r\n=1+1"', 'a&#13;&#10;=1+1'],
+  ['a  b', 'a  b', 'a &#32;b'],
   ['"</td>&lt;', '"""</td>&lt;"', '&#34;&#60;/td&#62;&#38;lt;'],
 ])('the text %j stays one cell of text', (text, plain, content) => {
   expect(copied('text', text)).toEqual({ plain, content, isText: true, value: undefined });
