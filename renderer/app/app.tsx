@@ -10,6 +10,7 @@ import { EvidenceVerifier } from '../features/evidence/verifier.tsx';
 import { Help } from '../features/help/help.tsx';
 import { ErrorPanel, ToastRegion } from '../ui/index.ts';
 import { Drafts } from './drafts.tsx';
+import { DropAnywhere } from './drop-anywhere.tsx';
 import { Links } from './links.tsx';
 import { LockedScreen } from './locked-screen.tsx';
 import styles from './shell.module.css';
@@ -67,27 +68,29 @@ function Content({ app }: { readonly app: AppView }) {
   // Keep the first-start screen open until the set-up has finished. `isEmpty` alone is not enough: it becomes false as soon as the set-up
   // creates a network or profile.
   const [isBeginning, setBeginning] = useState(false);
-  if (app.lock === 'locked') return <LockedScreen />;
-  if (isEmpty || isBeginning) {
-    return (
-      <Drafts>
-        <EvidenceVerifier>
-          <Suspense fallback={<Starting />}>
-            <main className={styles.alone}>
-              <FirstStart onWay={setBeginning} />
-            </main>
-          </Suspense>
-        </EvidenceVerifier>
-      </Drafts>
-    );
-  }
+  const isSettingUp = isEmpty || isBeginning;
+  const unlocked = isSettingUp ? (
+    <Suspense fallback={<Starting />}>
+      <main className={styles.alone}>
+        <FirstStart onWay={setBeginning} />
+      </main>
+    </Suspense>
+  ) : (
+    <>
+      <Shell />
+      <UnsealedQuestion key={app.activeProfile} />
+    </>
+  );
   return (
-    <Drafts>
-      <EvidenceVerifier>
-        <Shell />
-        <UnsealedQuestion key={app.activeProfile} />
-      </EvidenceVerifier>
-    </Drafts>
+    <DropAnywhere isSettingUp={isSettingUp}>
+      {app.lock === 'locked' ? (
+        <LockedScreen />
+      ) : (
+        <Drafts>
+          <EvidenceVerifier>{unlocked}</EvidenceVerifier>
+        </Drafts>
+      )}
+    </DropAnywhere>
   );
 }
 
