@@ -1,13 +1,15 @@
 /**
- * Checks a window's accessibility and layout at the window's smallest size. The light and the dark theme must pass the accessibility check
- * of axe-core. No content may overflow in English or in German (whose texts are longer), at 100 % or 200 % zoom. A variant with a problem
- * is saved as a screenshot. A screen in repeated-screens.ts gets only the first variant: light, English and 100 %.
+ * Checks a window's accessibility and layout at the window's smallest width. The light and the dark theme must pass the accessibility
+ * check of axe-core. No content may overflow in English or in German, at 100 % or 200 % zoom. German has the longer texts, so at 100 % it
+ * also gets the window's smallest height. A variant with a problem is saved as a screenshot.
+ * A screen in repeated-screens.ts gets only the first variant: light, English and 100 %.
  */
 
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { ElectronApplication, Page } from '@playwright/test';
 import type Axe from 'axe-core';
+import { smallestWindow } from '../../../electron/main/windows/window-state-file.ts';
 import { picture, type RunningApp, savePicture, wantsPictures } from './app.ts';
 import { ask } from './bridge.ts';
 import { inMain } from './in-main.ts';
@@ -16,22 +18,24 @@ import { settled } from './settled.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 type Seen = Pick<RunningApp, 'app' | 'window'>;
-const smallest = { width: 1024, height: 700 };
+type Size = Readonly<Record<'width' | 'height', number>>;
+const narrowWindow: Size = { width: smallestWindow.width, height: 700 };
 /** The default rules of axe whose results depend on the theme. */
 const colourRules = ['color-contrast', 'link-in-text-block'];
 
 /** Checks the main window's current content. Returns the problems, each labelled with `name`. */
 export async function checkWindow({ app, window }: Seen, name: string): Promise<string[]> {
   const frame = await inMain(() => app.browserWindow(window));
-  const resize = async (size: typeof smallest) => {
+  const resize = async (size: Size) => {
     await inMain(() => frame.evaluate((main, { width, height }) => main.setContentSize(width, height), size));
     // Chromium takes a pixel off a window that would fill a small screen exactly.
     await window.waitForFunction((width) => Math.abs(innerWidth - width) <= 1, size.width);
+    await window.waitForFunction((height) => innerHeight <= height + 1, size.height);
     await settled(window);
   };
   const { width, height } = await inMain(() => frame.evaluate((main) => main.getContentBounds()));
-  await resize(smallest);
-  const faults = await checkPage({ app, window }, name, window);
+  await resize(narrowWindow);
+  const faults = await checkPage({ app, window }, name, window, () => resize(smallestWindow));
   // In the smallest window, an open item hides its list, which the test may use next.
   await resize({ width, height });
   return faults;
@@ -54,7 +58,7 @@ export async function bilingualPicture({ app, window }: Seen, name: string): Pro
   }
 }
 
-async function checkPage({ app, window }: Seen, name: string, page: Page): Promise<string[]> {
+async function checkPage({ app, window }: Seen, name: string, page: Page, shorten?: () => Promise<void>): Promise<string[]> {
   const faults: string[] = [];
   const check = async (variant: string, checks: readonly ((page: Page) => Promise<string[]>)[]) => {
     const found = (await Promise.all(checks.map((each) => each(page)))).flat();
@@ -81,14 +85,14 @@ async function checkPage({ app, window }: Seen, name: string, page: Page): Promi
   await show('light', 'en');
   await check('light', [primaryButtons, ...layout, accessibilityFaults]);
   if (!isRepeatedScreen(name)) {
+    await zoom(app, page, 2);
+    await check('light-200', zoomedLayout);
     // A theme changes only colours, so the dark theme shares its variants with the second language.
     await show('dark', 'de');
-    await check('dark', [...layout, () => accessibilityFaults(page, colourRules)]);
-    await zoom(app, page, 2);
     await check('dark-200', zoomedLayout);
-    await show('light', 'en');
-    await check('light-200', zoomedLayout);
     await zoom(app, page, 1);
+    await shorten?.();
+    await check('dark', [...layout, squeezedAreas, () => accessibilityFaults(page, colourRules)]);
   }
   await show(before.theme, before.language);
   // The setting may be `system`, which the page does not show.
@@ -185,6 +189,18 @@ function overflows(window: Page): Promise<string[]> {
     }
     return faults;
   });
+}
+
+/** Returns what a short window leaves too little height for: the sidebar, and the screen's areas that scroll. */
+function squeezedAreas(window: Page): Promise<string[]> {
+  return window.evaluate(() =>
+    [...document.querySelectorAll('nav:has(+ main), main *')].flatMap((area) => {
+      const { clientHeight, scrollHeight } = area;
+      if (scrollHeight <= clientHeight + 1 || !['auto', 'scroll'].includes(getComputedStyle(area).overflowY)) return [];
+      if (area.matches('main *') && (clientHeight >= 64 || area.matches('textarea'))) return [];
+      return [`${area.outerHTML.replaceAll(/ class="[^"]*"/g, '').slice(0, 140)} shows only ${clientHeight} px of its ${scrollHeight} px`];
+    }),
+  );
 }
 
 /** Returns the elements that stay behind when their area scrolls. If such an element gets the focus, the browser scrolls the wrong area. */
