@@ -1,11 +1,12 @@
 /**
  * The table of the "Purchases" screen. It lists a buyer's open orders, subscriptions and received datasets, in that order.
- * Orders that have ended without data come last.
+ * Orders that have ended without data come last. Sorting by a column mixes all these kinds.
  */
 import { PackageOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OrderView } from '../../../core/features/listings/operations/listings.ts';
+import { pageOf, type SortOrder, type SortValue, sortedBy } from '../../../core/platform/operations/page.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -26,9 +27,12 @@ import {
 } from '../../ui/index.ts';
 import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { joinedPage } from './joined-page.ts';
+import { useReceivedActions } from './received-menu.tsx';
 import { type PurchaseRow, usePurchaseRows } from './purchase-rows.tsx';
 
 const PAGE_SIZE = 50;
+
+type SortKey = 'title' | 'owner' | 'count' | 'stateName';
 
 const isOpen = ({ state }: OrderView) => state === 'waiting' || state === 'buying';
 
@@ -38,6 +42,8 @@ export function PurchaseList() {
   const [path, navigate] = useLocation();
   const [query, setQuery] = useState('');
   const [offset, setOffset] = useState(0);
+  const [order, setOrder] = useState<SortOrder<SortKey> | null>(null);
+  const actions = useReceivedActions();
   const nameOf = usePersonName();
   const columns = useColumns();
   const { ofOrder, ofReceived, ofSubscription } = usePurchaseRows();
@@ -53,15 +59,23 @@ export function PurchaseList() {
     .filter((order) => !isOpen(order))
     .map(ofOrder)
     .filter(isMatch);
-  const asked = { search: useTradeSearch(query, 'owner'), offset: Math.max(0, offset - head.length), limit: PAGE_SIZE };
+  // Only the window knows the names that it shows, so it sorts, and needs all rows for that.
+  const paging = order === null && { offset: Math.max(0, offset - head.length), limit: PAGE_SIZE };
+  const asked = { search: useTradeSearch(query, 'owner'), ...paging };
   const received = useCall('received.list', asked, { keepPrevious: true });
   const datasets = { items: received.data?.items.map(ofReceived) ?? [], total: received.data?.total ?? 0 };
-  const { items, total } = joinedPage(head, datasets, tail, offset, PAGE_SIZE);
+  const sortValue = (row: PurchaseRow, key: SortKey): SortValue => (key === 'owner' ? row.owner && nameOf(row.owner, 'owner') : row[key]);
+  const sorted = order && sortedBy([...head, ...datasets.items, ...tail], (row) => sortValue(row, order.by), order.descending);
+  const { items, total } = sorted ? pageOf(sorted, { offset, limit: PAGE_SIZE }) : joinedPage(head, datasets, tail, offset, PAGE_SIZE);
   // The list can shrink while its last page is shown.
   if (offset > 0 && offset >= total) setOffset(0);
 
   const search = (typed: string) => {
     setQuery(typed);
+    setOffset(0);
+  };
+  const sort = (chosen: typeof order) => {
+    setOrder(chosen);
     setOffset(0);
   };
   const header = (
@@ -86,29 +100,33 @@ export function PurchaseList() {
             pager={{ offset, limit: PAGE_SIZE, total, onOffset: setOffset }}
             rowKey={({ route }) => route}
             selected={path}
+            sorting={{ order, onChange: sort }}
+            actionsOf={([row]) => (row?.received ? actions.of(row.received) : [])}
             onOpen={({ route }) => navigate(route)}
             empty={subscriptions.isLoading || orders.isLoading ? <Skeleton /> : <NoPurchase isSearching={query !== ''} />}
           />
         )}
       </Query>
+      {actions.dialog}
     </ListPane>
   );
 }
 
-function useColumns(): DataColumn<PurchaseRow>[] {
+function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
   const t = useTexts('received');
   const ofListings = useTexts('listings');
   return [
-    { id: 'data', header: ofListings('data'), cell: ({ title, origin }) => <TitleCell title={title}>{origin}</TitleCell> },
+    { id: 'data', header: ofListings('data'), sort: { by: 'title', descending: false }, cell: ({ title, origin }) => <TitleCell title={title}>{origin}</TitleCell> },
     {
       id: 'owner',
       header: t('owner'),
+      sort: { by: 'owner', descending: false },
       width: '10rem',
       secondary: true,
       cell: ({ owner }) => (owner === null ? '–' : <PersonName address={owner} side="owner" plain />),
     },
-    { id: 'size', header: t('extent'), width: '8rem', align: 'end', secondary: true, cell: ({ size }) => size ?? '–' },
-    { id: 'state', header: ofListings('state'), width: '9rem', cell: ({ state }) => state },
+    { id: 'size', header: t('extent'), sort: { by: 'count', descending: true }, width: '8rem', align: 'end', secondary: true, cell: ({ size }) => size ?? '–' },
+    { id: 'state', header: ofListings('state'), sort: { by: 'stateName', descending: false }, width: '9rem', cell: ({ state }) => state },
   ];
 }
 

@@ -20,7 +20,12 @@ export interface PurchaseRow {
   readonly origin: string;
   readonly owner: string | null;
   readonly size: string | null;
+  /** The number in `size`. */
+  readonly count: number | null;
   readonly state: ReactNode;
+  /** The sorting puts rows with the same name for their state together. */
+  readonly stateName: string;
+  readonly received?: ReceivedView;
 }
 
 export function usePurchaseRows() {
@@ -36,7 +41,9 @@ export function usePurchaseRows() {
       origin: t('kind.subscription'),
       owner: 'health' in entry ? entry.owner : null,
       size: ofSubscriptions('deliveries.count', { count: entry.paid }),
+      count: entry.paid,
       state: 'health' in entry ? <HealthBadge health={entry.health} /> : notHere,
+      stateName: 'health' in entry ? `${entry.health.state} ${entry.health.cause}` : 'paid',
     }),
     ofOrder: ({ requestId, title, owner, state, obstacle }: OrderView): PurchaseRow => ({
       route: `/received/order/${requestId}`,
@@ -44,7 +51,9 @@ export function usePurchaseRows() {
       origin: t('kind.order'),
       owner,
       size: null,
+      count: null,
       state: state === 'paid' ? notHere : <StateBadge state={orderStates[state]} tone={obstacle === null ? 'neutral' : 'warning'} />,
+      stateName: state,
     }),
     ofReceived: (received: ReceivedView): PurchaseRow => ({
       route: `/received/${received.offerId}`,
@@ -52,7 +61,10 @@ export function usePurchaseRows() {
       origin: received.listingTitle === undefined ? t('kind.request', { title: titleOf(received.words) }) : t('kind.order'),
       owner: received.owner,
       size: t('rowsCount', { count: received.rows, rows: formatCount(received.rows, language) }),
+      count: received.rows,
       state: <PaymentBadge state={received.state} />,
+      stateName: received.state,
+      received,
     }),
   };
 }
