@@ -15,12 +15,12 @@ const onlyFiles = (handler: DragEventHandler<HTMLElement> | undefined) => (event
   if (event.dataTransfer.types.includes('Files')) handler?.(event);
 };
 
-export function DropAnywhere({ isSettingUp, children }: { readonly isSettingUp: boolean; readonly children: ReactNode }) {
+/** Returns a function that opens what was dropped. With a `datasetId`, data files are for a new version of that dataset. */
+export function useTakeDrop(isSettingUp = false): (items: readonly DropItem[], datasetId?: string) => Promise<void> {
   const t = useTexts('app');
   const isLocked = useApp().lock === 'locked';
   const profile = useProfile();
   const openImport = useOpenImport();
-  const ref = useRef<HTMLDivElement>(null);
   const refusal = (): ToastContent | null => {
     if (isLocked) return { text: t('drop.locked') };
     if (isDialogOpen()) return { text: t('drop.dialog') };
@@ -28,16 +28,22 @@ export function DropAnywhere({ isSettingUp, children }: { readonly isSettingUp: 
     if (profile.roles.includes('owner')) return null;
     return { text: t('drop.no-role', { name: profile.name }), action: { label: t('drop.add-role'), to: '/datasets' } };
   };
-  const take = async (items: readonly DropItem[]) => {
+  return async (items, datasetId) => {
     if (!isLocked && items.some(isInvitation)) {
       const [{ token }] = await droppedFile(items);
       await call('link.openFile', { file: token });
       return;
     }
     const refused = refusal();
-    if (refused === null) openImport(await droppedDataFiles(items));
+    if (refused === null) openImport(await droppedDataFiles(items), datasetId);
     else toast(refused);
   };
+}
+
+export function DropAnywhere({ isSettingUp, children }: { readonly isSettingUp: boolean; readonly children: ReactNode }) {
+  const t = useTexts('app');
+  const take = useTakeDrop(isSettingUp);
+  const ref = useRef<HTMLDivElement>(null);
   const { dropProps, isDropTarget } = useDrop({
     ref,
     getDropOperation: () => 'copy',

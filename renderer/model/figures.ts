@@ -13,6 +13,16 @@ export function numberFormat(language: string, options: Intl.NumberFormatOptions
   return format;
 }
 
+const dateFormats = new Map<string, Intl.DateTimeFormat>();
+
+/** Like {@link numberFormat}, for dates and times. */
+export function dateFormat(language: string, options: Intl.DateTimeFormatOptions): Intl.DateTimeFormat {
+  const key = language + JSON.stringify(options);
+  const format = dateFormats.get(key) ?? new Intl.DateTimeFormat(language, options);
+  dateFormats.set(key, format);
+  return format;
+}
+
 /** Formats a decimal string such as `-1234.50` with the language's separators, without rounding. */
 export function localDecimal(text: string, language: string): string {
   const match = /^(-?)(\d+)(?:\.(\d+))?(e[+-]?\d+)?$/i.exec(text);

@@ -192,8 +192,8 @@ function Grid<Row, SortKey extends string>(props: DataTableProps<Row, SortKey>) 
                 onDropItems: onDrop && ((items) => onDrop(row, items)),
               })}
             >
-              {row !== undefined && selection?.boxOf(row)}
               <Cells line={line} columns={columns} />
+              {row !== undefined && selection?.boxOf(row)}
             </GridRow>
           );
         })}
@@ -236,7 +236,7 @@ export function TitleCell({ title, children }: { readonly title: ReactNode; read
   );
 }
 
-/** `children` is a cell that comes before the columns. */
+/** `children` is the cell of the selection. */
 function Head<Row, SortKey extends string>({
   columns,
   sorting,
@@ -247,7 +247,6 @@ function Head<Row, SortKey extends string>({
     <div role="rowgroup" className={styles.head}>
       {/* biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the grid's header row is not interactive. */}
       <div role="row" aria-rowindex={1} className={classNames(styles.headRow, styles.tracks)}>
-        {children}
         {columns.map((column) => {
           const { id, header, sort } = column;
           const order = sort && sorting?.order?.by === sort.by ? sorting.order : undefined;
@@ -270,6 +269,7 @@ function Head<Row, SortKey extends string>({
             </div>
           );
         })}
+        {children}
       </div>
     </div>
   );

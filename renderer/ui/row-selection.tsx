@@ -79,7 +79,7 @@ export function useRowSelection<Row>({ rows, rowKey, selection }: RowSelectionPr
 /** React Aria's checkbox is not used, because it does not tell whether Shift was held. */
 function CheckCell({ role, ...box }: ComponentProps<'input'>) {
   return (
-    <div role={role}>
+    <div role={role} className={styles.checkCell}>
       <label className={styles.check}>
         <input type="checkbox" {...box} />
       </label>

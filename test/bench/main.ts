@@ -48,6 +48,7 @@ const benches: Readonly<Record<string, Bench>> = {
   names: { title: 'A catalogue of 1,000 listings, with and without names', arguments: [] },
   age: { title: 'Starting, joining, restoring and backing up after many sales', arguments: [] },
   app: { title: 'The app, compared with an empty Electron app', arguments: [], window: true },
+  library: { title: 'Opening, sorting and searching 2,000 datasets in the app', arguments: [], window: true },
   'app-data-file': {
     title: 'Window responsiveness: importing 1 GB and scrolling a million rows',
     arguments: ['file'],

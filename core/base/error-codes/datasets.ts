@@ -32,6 +32,7 @@ export const datasetCodes = {
   DATASET_SEALED: 'The dataset is sealed for the partners of a share, and cannot be offered to others.',
   DATASET_SOURCE_UNREADABLE: 'The file to import cannot be read, or the folder contains no data file.',
   DATASET_STORAGE_FAILED: "The dataset's folder cannot be read or written, for example because the disk is full.",
+  DATASET_TAG_INVALID: 'A tag is empty or too long, or has a comma or an invisible character, or the dataset would have too many tags.',
   DATASET_TOO_LARGE: 'The data exceeds a limit of the import, such as the number of rows or columns.',
   DATASET_UNKNOWN: 'This home has no such dataset.',
   DATASET_WITHOUT_FILE: 'The dataset does not include its original file, which is needed to save that file or to add readings.',

@@ -26,13 +26,14 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   });
   const { datasetId, name, state, publishing, owner, rows, part, hasOriginal, recordedInBlock: block } = dataset;
   // An older `vouchsafe run` that still holds the home does not send these fields.
-  const { overallState = state, overallOffers = dataset.offers, offerParts = [], versions = [] } = dataset;
+  const { overallState = state, overallOffers = dataset.offers, offerParts = [], tags = [], versions = [] } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
   addResult('dataset show', {
     ...dataset,
     overallState,
     overallOffers,
     offerParts,
+    tags,
     versions,
     removedReadings: removed,
     file,
@@ -42,6 +43,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   printFields({
     dataset: datasetId,
     name,
+    ...(tags.length > 0 && { tags: tags.join(', ') }),
     state: overallState === state ? state : `${overallState}, in a part that was cut for an offer; the whole dataset is ${state}`,
     owner,
     imported: formatMs(dataset.createdAtMs),

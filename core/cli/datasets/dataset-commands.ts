@@ -237,6 +237,14 @@ function addTidyingCommands(dataset: Command): void {
     .argument('<dataset>', 'id of the dataset')
     .argument('<name>', 'the new name')
     .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
+  homeCommand(dataset, 'tag', 'add tags to a dataset and its other versions; only you see them')
+    .argument('<dataset>', 'id of the dataset')
+    .argument('<tags...>', 'the tags to add')
+    .action(async (datasetId, add, options) => (await deletionActions()).tag(datasetId, { add }, options));
+  homeCommand(dataset, 'untag', 'remove tags from a dataset and its other versions')
+    .argument('<dataset>', 'id of the dataset')
+    .argument('<tags...>', 'the tags to remove')
+    .action(async (datasetId, remove, options) => (await deletionActions()).tag(datasetId, { remove }, options));
   homeCommand(dataset, 'archive', "hide a dataset from your list, and stop suggesting it for buyers' requests")
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));

@@ -37,7 +37,10 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
   for (const dataset of all) {
     const seal = dataset.sealed ? '  (sealed for a share)' : '';
     const version = dataset.version ? `  (version ${dataset.version.number})` : '';
-    print(`${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${version}${seal}`);
+    const tags = dataset.tags.length === 0 ? '' : `  [${dataset.tags.join(', ')}]`;
+    print(
+      `${dataset.datasetId}  ${dataset.overallState.padEnd(9)}  ${marker(dataset.part?.depth ?? 0)}${dataset.name}${version}${seal}${tags}`,
+    );
     warnOfMisreadUnits(home, dataset);
   }
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe dataset rename|archive|unarchive|delete`. */
+/** Implements `vouchsafe dataset rename|tag|untag|archive|unarchive|delete`. */
 import { errorOf } from '../../platform/hosting/link.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
@@ -17,13 +17,23 @@ export async function rename(text: string, typed: string, options: HomeOptions):
   print(`The dataset is named "${name}". If it is in the catalogue, its entry keeps its title.`);
 }
 
+export async function tag(text: string, change: { add: string[] } | { remove: string[] }, options: HomeOptions): Promise<void> {
+  const datasetId = id32(text, 'dataset');
+  const { name, tags } = await withMember(options, async (call) => {
+    await call('dataset.tag', { datasetIds: [datasetId], ...change });
+    return call('dataset.get', { datasetId });
+  });
+  addResult('dataset tag', { datasetId, tags });
+  print(tags.length === 0 ? `"${name}" has no tags.` : `The tags of "${name}" are: ${tags.join(', ')}`);
+}
+
 export async function archive(text: string, archived: boolean, options: HomeOptions): Promise<void> {
   const datasetId = id32(text, 'dataset');
   await withMember(options, (call) => call('dataset.archive', { datasetId, archived }));
   addResult('dataset archive', { datasetId, archived });
   if (!archived) return print('The dataset is in the list again.');
   print(
-    "The dataset and its parts are hidden from your list, and are not suggested for buyers' requests. Offers and catalogue entries stay.",
+    "The dataset, its versions and its parts are hidden from your list, and are not suggested for buyers' requests. Offers and catalogue entries stay.",
   );
   print(`To see it, run: ${command('dataset list --archived', options.home)}`);
 }

@@ -5,7 +5,10 @@ import type { StoredDataset } from '../../trade/operations/datasets.ts';
 import { command } from '../output/command-hints.ts';
 import { warn } from '../output/output.ts';
 
-export function warnOfMisreadUnits(home: string, { datasetId, name, misreadUnits }: Omit<StoredDataset, 'state' | 'overallState'>): void {
+export function warnOfMisreadUnits(
+  home: string,
+  { datasetId, name, misreadUnits }: Pick<StoredDataset, 'datasetId' | 'name' | 'misreadUnits'>,
+): void {
   for (const column of misreadUnits) warn(`Dataset "${name}": ${english(describeMisreadUnit(column))}`);
   if (misreadUnits.length > 0)
     warn(

@@ -51,10 +51,10 @@ export type SortValue = string | number | null;
 let collator: Intl.Collator | undefined;
 
 /** Sorts items by a value. Items without a value come last in both directions, and items with equal values keep their order. */
-export function sortedBy<Item>(items: readonly Item[], readValue: (item: Item) => SortValue, descending: boolean): Item[] {
+export function sortedBy<Item>(items: readonly Item[], readValue: (item: Item, index: number) => SortValue, descending: boolean): Item[] {
   collator ??= new Intl.Collator('en', { numeric: true });
   const { compare } = collator;
-  const entries = items.map((item) => ({ item, value: readValue(item) }));
+  const entries = items.map((item, index) => ({ item, value: readValue(item, index) }));
   entries.sort(({ value: left }, { value: right }) => {
     if (left === null || right === null) return Number(left === null) - Number(right === null);
     const order = typeof left === 'number' && typeof right === 'number' ? left - right : compare(String(left), String(right));

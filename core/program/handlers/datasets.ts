@@ -10,18 +10,17 @@ import { viewOfError } from '../../platform/hosting/link.ts';
 import { type Handlers, type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded } from '../../platform/network-file/upgraded.ts';
-import { matches, type Page, pageOf } from '../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { askedPeriod, crossesPeriod } from '../../proofs/conditions/asked-period.ts';
 import { confirmUnits, datasetOverview, datasets, READS_AT_ONCE, removeDataset } from '../../trade/datasets/datasets.ts';
 import { importDataset, previewImport } from '../../trade/datasets/import.ts';
 import { importSettingsDocument } from '../../trade/datasets/import-settings.ts';
-import { knownParts, lineages, partsOf } from '../../trade/datasets/lineage.ts';
 import { datasetNameOf } from '../../trade/datasets/offer-parts.ts';
 import { makePart, planPart } from '../../trade/datasets/parts.ts';
 import { confirmGaps, removedReadings, saveOriginalFile } from '../../trade/datasets/removed-readings.ts';
 import { nameAdoptedPart } from '../../trade/datasets/rename-and-archive.ts';
 import { similarFinder } from '../../trade/datasets/similar.ts';
+import { changeTags, tagsInUse } from '../../trade/datasets/tags.ts';
 import { copyWithUnits } from '../../trade/datasets/unit-copy.ts';
 import { requireNewest, updateRefusal } from '../../trade/datasets/updates.ts';
 import { keptVersionsOf } from '../../trade/datasets/versions.ts';
@@ -32,10 +31,10 @@ import type { deletionOperations } from '../../trade/operations/deletions.ts';
 import { contentsView, lossesOf } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
-import { underSources } from '../../trade/rules/datasets/lineage.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
 import { datasetTrades } from '../history/trades/dataset-trades.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
+import { historyTrades, listDatasets } from './dataset-list.ts';
 import { storedHandlers } from './stored-datasets.ts';
 
 const jobOf = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
@@ -52,6 +51,12 @@ export function datasetHandlers(
     'dataset.summary': () => summarizeDatasets(member),
     'dataset.get': ({ datasetId }) => describeDatasetById(member, datasetId as Hex),
     'dataset.trades': ({ datasetIds }) => datasetTrades(member, datasetIds as Hex[]),
+    'dataset.historyTrades': ({ datasetIds }) => historyTrades(member, datasetIds as Hex[]),
+    'dataset.tags': () => tagsInUse(openHome),
+    'dataset.tag': async (request) => {
+      await changeTags(openHome, request).finally(() => member.changed('datasets'));
+      return {};
+    },
     'dataset.current': async ({ datasetId }, { signal }) => {
       requireUpgraded(openHome);
       const work = await tableOfDataset(openHome, datasetId as Hex, { signal });
@@ -115,34 +120,6 @@ export function datasetHandlers(
       return {};
     },
   };
-}
-
-async function listDatasets(
-  member: MemberContext,
-  { search, partsOf: sourceId, archived = false, withoutOfferParts = false, ...page }: RequestOf<'dataset.list'>,
-): Promise<Page<DatasetView>> {
-  const { openHome } = member;
-  const known = search ? await lineages(openHome) : undefined;
-  const parts = await knownParts(openHome);
-  const { newestFirst } = await datasetOverview(openHome);
-  const names = new Map(search ? newestFirst.map(({ datasetId, name }) => [datasetId, name]) : []);
-
-  const partIds = sourceId === undefined ? undefined : new Set(await partsOf(openHome, sourceId as Hex));
-  const candidates = newestFirst.filter((work) => partIds?.has(work.datasetId) ?? archived === (work.archived === true));
-  const listed = underSources(candidates, (id) => parts.get(id)?.sourceId).map(({ item }) => item);
-  const candidateIds = new Set(candidates.map(({ datasetId }) => datasetId));
-  const isHiddenPart = (datasetId: Hex) => {
-    const part = parts.get(datasetId);
-    return withoutOfferParts && part?.forOffer && candidateIds.has(part.sourceId);
-  };
-  const found = listed.filter(({ datasetId, name }) => {
-    const { file, root, part, columns = [] } = known?.get(datasetId) ?? {};
-    const sources = part ? [names.get(part.sourceId), root && names.get(root)] : [];
-    return !isHiddenPart(datasetId) && matches(search, name, ...sources, file?.name, ...columns.filter((title) => title !== null));
-  });
-
-  const { items, total } = pageOf(found, page);
-  return { items: await mapConcurrently(items, READS_AT_ONCE, (work) => datasetView(member, work)), total };
 }
 
 async function summarizeDatasets(member: MemberContext): Promise<ResponseOf<'dataset.summary'>> {

@@ -28,7 +28,7 @@ import {
 import { knownParts, partsOf } from '../../trade/datasets/lineage.ts';
 import { offerPartsOf } from '../../trade/datasets/offer-parts.ts';
 import { betweenCuts } from '../../trade/datasets/parts.ts';
-import { archiveDataset, renameDataset } from '../../trade/datasets/rename-and-archive.ts';
+import { archiveDatasets, renameDataset } from '../../trade/datasets/rename-and-archive.ts';
 import { histories, keptVersionsOf, otherVersionsOf } from '../../trade/datasets/versions.ts';
 import type { DeletionView, deletionOperations } from '../../trade/operations/deletions.ts';
 import { version1Of } from '../../trade/version-1/index.ts';
@@ -46,8 +46,8 @@ export function deletionHandlers(member: MemberContext): Handlers<keyof typeof d
       changed('datasets', 'offers', 'requirements', 'activity');
       return {};
     },
-    'dataset.archive': async ({ datasetId, archived }) => {
-      await archiveDataset(member, datasetId as Hex, archived);
+    'dataset.archive': async ({ datasetId, moreIds = [], archived }) => {
+      await archiveDatasets(member, [datasetId, ...moreIds] as Hex[], archived);
       changed('datasets', 'requirements');
       return {};
     },

@@ -13,6 +13,7 @@ import { importPresets, removePreset } from '../../trade/datasets/import-presets
 import { furthestState, type StoredDataset } from '../../trade/operations/datasets.ts';
 import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, offerPartFinder, underSources } from '../../trade/rules/datasets/lineage.ts';
+import { tagsDocument } from '../../trade/rules/datasets/tags.ts';
 import { historyFinder, versionDocument } from '../../trade/rules/datasets/versions.ts';
 
 export function storedHandlers(folders: HomeFolders, documents: Documents, datasets: () => Promise<readonly DatasetWork[]>) {
@@ -35,8 +36,9 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
         const { firstId, all: versions } = historyOf(datasetId);
         const number = versions.find((each) => each.datasetId === datasetId)?.number ?? 1;
         const version = versions.length > 1 && { version: { number, firstId } };
+        const tags = (await documents.load(tagsDocument(datasetId)))?.tags ?? [];
         const marks = { ...version, ...(archived && { archived }), ...(item.sealed && { sealed: true as const }) };
-        all.push({ datasetId, state, overallState, name, misreadUnits, ...marks, ...(sourceId && { part: { sourceId, depth } }) });
+        all.push({ datasetId, state, overallState, name, tags, misreadUnits, ...marks, ...(sourceId && { part: { sourceId, depth } }) });
       }
       return all;
     },

@@ -30,12 +30,15 @@ export async function nameAdoptedPart(member: MemberContext, work: DatasetWork, 
 }
 
 /**
- * Archives or unarchives a dataset. The parts that were cut from it follow, because lists show them under it.
+ * Archives or unarchives datasets with all their versions. Their parts follow, because lists show them under the datasets.
  * @throws AppError `DATASET_BUSY`, `DATASET_UNKNOWN`
  */
-export async function archiveDataset(member: MemberContext, datasetId: Hex, isArchived: boolean): Promise<void> {
-  const ids = [datasetId, ...(await partsOf(member.openHome, datasetId))];
-  await editDatasets(member, ids, ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
+export async function archiveDatasets(member: MemberContext, datasetIds: readonly Hex[], isArchived: boolean): Promise<void> {
+  const { openHome } = member;
+  const ids: Hex[] = [];
+  for (const datasetId of datasetIds)
+    for (const id of [datasetId, ...(await otherVersionsOf(openHome, datasetId))]) ids.push(id, ...(await partsOf(openHome, id)));
+  await editDatasets(member, [...new Set(ids)], ({ archived: _, ...work }) => (isArchived ? { ...work, archived: true } : work));
 }
 
 /**

@@ -20,6 +20,7 @@ import { requireDataset } from './datasets.ts';
 import { lineageOf, lineages } from './lineage.ts';
 import { betweenCuts } from './parts.ts';
 import { addImported, newDataset } from './tables.ts';
+import { saveTags, tagsOf } from './tags.ts';
 import { inheritTerms } from './terms-of-use.ts';
 import { histories } from './versions.ts';
 
@@ -118,6 +119,7 @@ export function updateDataset(
       const work = { ...draft, name, keywords, ...(archived && { archived }) };
       // The dataset's own document comes last, so a crash cannot leave a version without its history or its terms.
       await inheritTerms(openHome, datasetId, [newestId]);
+      await saveTags(openHome, datasetId, await tagsOf(openHome, newestId));
       await openHome.documents.save(versionDocument(datasetId), record);
       await addImported(openHome, work, choices, imported, origin);
       return { ...imported, work };

@@ -17,6 +17,8 @@ import { tableColumnView } from './column-view.ts';
 import { isRemovable, requireDataset } from './datasets.ts';
 import { knownParts } from './lineage.ts';
 import { offerPartsOf } from './offer-parts.ts';
+import { periodOf } from './table-facts.ts';
+import { tagsOf } from './tags.ts';
 import { histories } from './versions.ts';
 
 interface Version1Dataset {
@@ -70,6 +72,8 @@ export async function datasetView(member: MemberContext, work: DatasetWork): Pro
     ...file,
     part: await partView(member, datasetId),
     versions: await versionViews(member, datasetId, file?.rows ?? 0),
+    tags: await tagsOf(openHome, datasetId),
+    period: work.version === 2 ? await periodOf(openHome, datasetId) : null,
     ...encryptionView(work),
     state: work.state,
     overallState: furthestState([work, ...offerParts].map(({ state }) => state)),

@@ -31,7 +31,9 @@ import {
 } from '../../platform/operations/shapes.ts';
 import { transientErrors } from '../../platform/rules/messages/service-ports.ts';
 import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
+import { TAG_LENGTH_MAX } from '../rules/datasets/tags.ts';
 import { updateMode } from '../rules/datasets/versions.ts';
+import { footprintShape } from '../rules/overlap.ts';
 
 /** The most decimal places that a column is shown with. */
 export const scaleMax = 18;
@@ -121,7 +123,11 @@ export const datasetView = z.strictObject({
   versions: z.array(versionView),
   /** Whether the dataset was made for a sealed (end-to-end encrypted) share. Such a dataset cannot be offered, priced or proved. */
   sealed: z.boolean(),
+  /** The owner's own labels, which all versions have in common. */
+  tags: z.array(line(TAG_LENGTH_MAX)),
   rows: z.int(),
+  /** The times of the first and the last reading. Null if the dataset has no times. */
+  period: footprintShape.shape.period,
   columns: z.array(columnView),
   /** One sentence for each column whose recorded unit disagrees with the imported file. */
   misreadUnits: z.array(localizedText),
@@ -171,6 +177,13 @@ export const datasetTrades = z.strictObject({
   recipients: z.array(address),
 });
 export type DatasetTrades = z.infer<typeof datasetTrades>;
+/** The same for all versions of a dataset together. `datasetIds` lists the versions, and the parts that the program has cut from them. */
+const historyTrades = datasetTrades.pick({ openOffers: true, recipients: true }).extend({ datasetIds: z.array(id32) });
+export type HistoryTrades = z.infer<typeof historyTrades>;
+
+/** `period` sorts by the first reading, and `reach` by where the data has gone. */
+const datasetSortKey = z.enum(['name', 'period', 'rows', 'imported', 'reach']);
+export type DatasetSortKey = z.infer<typeof datasetSortKey>;
 
 /**
  * Returns whether the program continues to record the dataset without any action by the user.
@@ -190,7 +203,7 @@ const storedDataset = datasetView.pick({ datasetId: true, state: true, name: tru
   /** Set for a part. */
   part: z.strictObject({ sourceId: id32, depth: z.int() }).exactOptional(),
 });
-const listedDataset = storedDataset.extend({ overallState: datasetStateName });
+const listedDataset = storedDataset.extend({ overallState: datasetStateName, tags: datasetView.shape.tags });
 export type StoredDataset = z.infer<typeof listedDataset>;
 
 /** The path of a file, or a temporary copy of piped data with the key that decrypts it. */
@@ -262,11 +275,12 @@ const importedView = datasetView.extend({
 
 export const datasetOperations = {
   /**
-   * Newest first, with each part after its source.
-   * The search covers a dataset's name, the name of its file and the titles of its columns.
+   * The newest version of each dataset, by default the last imported first. In every order, each part follows its source.
+   * The search covers a dataset's name, its tags, the name of its file and the titles of its columns.
    */
   'dataset.list': vault.query(
     searchRequest.extend({
+      sort: z.strictObject({ by: datasetSortKey, descending: z.boolean() }).optional(),
       partsOf: id32.optional(),
       archived: z.boolean().exactOptional(),
       /** Leaves out the parts that the program made for an offer, a listing or a share. */
@@ -289,6 +303,13 @@ export const datasetOperations = {
   'dataset.get': vault.query(datasetRef, datasetView),
   /** Returns one entry for each dataset, also for a deleted one. Works offline. */
   'dataset.trades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(datasetTrades)),
+  'dataset.historyTrades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(historyTrades)),
+  /** All tags that are in use, in alphabetical order. */
+  'dataset.tags': vault.query(nothing, datasetView.shape.tags),
+  'dataset.tag': vault.action(
+    z.strictObject({ datasetIds: z.array(id32), add: z.array(z.string()).optional(), remove: z.array(z.string()).optional() }),
+    done,
+  ),
   /**
    * Returns the dataset to use in new trades. That is the given dataset, unless it has the old data format (version 1).
    * In that case its file is first imported again, as a dataset with a new id.

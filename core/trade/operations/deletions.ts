@@ -58,8 +58,11 @@ const deletionRequest = datasetRef.extend({ withParts: z.boolean().exactOptional
 
 export const deletionOperations = {
   'dataset.rename': vault.action(datasetRef.extend({ name: z.string() }), done),
-  /** An archived dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay. */
-  'dataset.archive': vault.action(datasetRef.extend({ archived: z.boolean() }), done),
+  /**
+   * An archived dataset is left out of the list and of the matches for requests. Its offers and its catalogue entry stay.
+   * The call covers all versions, and also the datasets in `moreIds`.
+   */
+  'dataset.archive': vault.action(datasetRef.extend({ archived: z.boolean(), moreIds: z.array(id32).optional() }), done),
   /**
    * What deleting would affect. `offers` is null while the chain is unreachable. `deletedIds` lists all that this request deletes.
    * `parts` lists those that only `withParts` deletes. For the app, it leaves out the parts that the program has cut from them.

@@ -1,15 +1,9 @@
-/** Shows in the owner's list of datasets whether a dataset is offered, on sale or shared, with whom, and for how much. */
+/** Finds out whether a dataset is offered, on sale or shared, and shows its state. */
 import type { DatasetTrades, DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
-import { StateBadge, usePersonName } from '../../ui/index.ts';
-import { usePriceText } from '../listings/facts.tsx';
+import { StateBadge } from '../../ui/index.ts';
 import { useIsOffline, useQueue } from '../queue/use-queue.ts';
-import { useShareFormat } from '../shares/facts.tsx';
 import { useShares } from '../shares/use-shares.ts';
-import styles from './dataset-list.module.css';
-
-const NAMES_SHOWN = 3;
 
 /** Returns the listings and shares of a dataset, and of the parts that the program has cut from it. */
 export function useAccess(datasetId: string) {
@@ -41,38 +35,4 @@ export function DatasetState({ dataset: { datasetId, overallState, isQueued } }:
   const hasQueuedSale = useQueue().entries.some((entry) => entry.subject === datasetId && entry.state === 'queued');
   if (isQueued || hasQueuedSale || hasQueuedOffer) return <StateBadge state="queued" />;
   return (isOffered || recipients.length > 0) && overallState === 'imported' ? null : <StateBadge state={overallState} />;
-}
-
-export function DatasetAccess({ datasetId }: { readonly datasetId: string }) {
-  const t = useTexts('shares');
-  const priceOf = usePriceText();
-  const nameOf = usePersonName();
-  const shareTexts = useShareFormat();
-  const { listings, shares } = useAccess(datasetId);
-  const { openOffers = [], recipients = [] } = useTrades(datasetId) ?? {};
-  const shortened = (names: readonly string[]) => {
-    const shown = names.slice(0, NAMES_SHOWN).join(', ');
-    return names.length > NAMES_SHOWN ? t('access.more', { shown, more: names.length - NAMES_SHOWN }) : shown;
-  };
-  // The partners of running shares have their own line.
-  const namesOf = (addresses: readonly (string | null)[]) =>
-    [...new Set(addresses)].flatMap((address) =>
-      address === null || shares.some(({ partner }) => partner?.address === address) ? [] : nameOf(address, 'consumer'),
-    );
-  const offeredTo = namesOf(openOffers.filter(({ isSent }) => isSent).map(({ buyer }) => buyer));
-  const buyers = namesOf(recipients);
-  const partners = shares.map((share) => {
-    const notes = [shareTexts.price(share), ...(share.state === 'active' ? [] : [t(`state.${share.state}`)])];
-    return `${shareTexts.party(share)} (${notes.join(' · ')})`;
-  });
-  return (
-    <div className={styles.access}>
-      {listings.map(({ priced }) => (
-        <p key={priced.listingId}>{t(`access.${priced.admits}`, { price: priceOf(priced.price) })}</p>
-      ))}
-      {offeredTo.length > 0 && <p>{t('access.offered', { names: shortened(offeredTo) })}</p>}
-      {buyers.length > 0 && <p>{t('access.buyers', { names: shortened(buyers) })}</p>}
-      {partners.length > 0 && <p>{t('to', { name: shortened(partners) })}</p>}
-    </div>
-  );
 }

@@ -41,7 +41,7 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
   );
 }
 
-function RenameDialog({ dataset, onClose }: DialogProps) {
+export function RenameDialog({ dataset, onClose }: DialogProps) {
   const t = useTexts('deleting');
   const ui = useTexts('ui');
   const rename = useAction('dataset.rename');

@@ -1,7 +1,7 @@
 /** Selects one of the owner's dataset screens by route: the list with its detail pane, the sale, the import, or the watched folder. */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import { useArrivingFiles, useOpenImport } from '../../app/open-import.ts';
+import { useArrivingFiles } from '../../app/open-import.ts';
 import { SellPage } from '../listings/sell-page.tsx';
 import { DatasetList } from './dataset-list.tsx';
 import { ImportScreen } from './import-screen.tsx';
@@ -11,7 +11,6 @@ import { WatchedFolder } from './watched-folder.tsx';
 /** Routes: `/datasets`, `/datasets/:id[/sell|/sale|/share]`, `/datasets/watched`, `/datasets/import[/share|/for/:requirement]`. */
 export default function Datasets() {
   const [, navigate] = useLocation();
-  const openImport = useOpenImport();
   const [importing] = useRoute('/datasets/import/*?');
   const [watching] = useRoute('/datasets/watched');
   const [, prepared] = useRoute('/datasets/import/for/:requestId');
@@ -42,5 +41,5 @@ export default function Datasets() {
     );
   }
   if (chosen?.page === 'sell') return <SellPage key={chosen.datasetId} datasetId={chosen.datasetId} />;
-  return <DatasetList selected={chosen?.datasetId ?? null} onFiles={openImport} />;
+  return <DatasetList selected={chosen?.datasetId ?? null} />;
 }

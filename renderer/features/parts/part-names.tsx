@@ -3,7 +3,6 @@
  * These helpers show a part together with its source: as a link, as a cell in the list of datasets, and in a suggested title.
  */
 import { CornerDownRight } from 'lucide-react';
-import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -25,22 +24,20 @@ export function PartCell({
   name,
   part: { sourceId, sourceName, depth, forOffer },
   page,
-  children,
+  notes,
 }: {
   readonly name: string;
   readonly part: Part;
   readonly page: readonly DatasetView[];
-  readonly children: ReactNode;
+  readonly notes: readonly string[];
 }) {
   const t = useTexts('parts');
-  const isUnder = page.some(({ datasetId }) => datasetId === sourceId);
+  const isUnder = page.some(({ versions }) => versions.some(({ datasetId }) => datasetId === sourceId));
   const source = sourceName === null ? t('part.of-deleted') : t('part.of', { name: sourceName });
   return (
     <span className={styles.cell} data-deeper={isUnder && depth > 1}>
       {isUnder && <CornerDownRight aria-hidden />}
-      <TitleCell title={name}>
-        {isUnder ? t(forOffer ? 'part.for-offer' : 'part') : source} · {children}
-      </TitleCell>
+      <TitleCell title={name}>{[isUnder ? t(forOffer ? 'part.for-offer' : 'part') : source, ...notes].join(' · ')}</TitleCell>
     </span>
   );
 }

@@ -27,8 +27,8 @@ import {
 } from '../../ui/index.ts';
 import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { joinedPage } from './joined-page.ts';
-import { useReceivedActions } from './received-menu.tsx';
 import { type PurchaseRow, usePurchaseRows } from './purchase-rows.tsx';
+import { useReceivedActions } from './received-menu.tsx';
 
 const PAGE_SIZE = 50;
 
@@ -116,7 +116,12 @@ function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
   const t = useTexts('received');
   const ofListings = useTexts('listings');
   return [
-    { id: 'data', header: ofListings('data'), sort: { by: 'title', descending: false }, cell: ({ title, origin }) => <TitleCell title={title}>{origin}</TitleCell> },
+    {
+      id: 'data',
+      header: ofListings('data'),
+      sort: { by: 'title', descending: false },
+      cell: ({ title, origin }) => <TitleCell title={title}>{origin}</TitleCell>,
+    },
     {
       id: 'owner',
       header: t('owner'),
@@ -125,7 +130,15 @@ function useColumns(): DataColumn<PurchaseRow, SortKey>[] {
       secondary: true,
       cell: ({ owner }) => (owner === null ? '–' : <PersonName address={owner} side="owner" plain />),
     },
-    { id: 'size', header: t('extent'), sort: { by: 'count', descending: true }, width: '8rem', align: 'end', secondary: true, cell: ({ size }) => size ?? '–' },
+    {
+      id: 'size',
+      header: t('extent'),
+      sort: { by: 'count', descending: true },
+      width: '8rem',
+      align: 'end',
+      secondary: true,
+      cell: ({ size }) => size ?? '–',
+    },
     { id: 'state', header: ofListings('state'), sort: { by: 'stateName', descending: false }, width: '9rem', cell: ({ state }) => state },
   ];
 }

@@ -357,7 +357,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.agree('Make the part');
   await see('Part of “Plant”');
   await hands.press('Close details');
-  await window.getByRole('row', { name: /Five days Part · 120 rows/ }).waitFor();
+  await window.getByRole('row', { name: /Five days Part .* 120 / }).waitFor();
   await check('part');
   const boxes = await window
     .getByRole('grid')

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { inspect } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
@@ -110,6 +111,7 @@ describe('an offer of only the requested data', () => {
     const others = [`Other sheets: "${MARK} prices".`, 'Title lines, remarks and totals: 1.'];
     expect(dataset.report.beyond.map(english)).toEqual(others);
     datasetId = dataset.datasetId as Hex;
+    await call('dataset.tag', { datasetIds: [datasetId], add: [`${MARK} tag`] });
     requestId = await asked('level', 10, 49, { claims });
     expect((await call('requirement.matches', { requestId })).items).toMatchObject([
       { verdict: 'meets', onlyAsPart: true, columns: [2, 0] },
@@ -139,7 +141,7 @@ describe('an offer of only the requested data', () => {
     expect((await call('dataset.list', {})).total).toBe(1);
   });
 
-  test('reveals nothing from other columns, rows, sheets, title lines or the file name', async () => {
+  test('reveals nothing from other columns, rows, sheets, title lines, tags or the file name', async () => {
     const offer = await call('offer.make', { requestId, datasetId, columns: null, part: {}, preview: 'rows' });
     const { offerId } = offer;
     partId = offer.datasetId as Hex;
@@ -175,6 +177,9 @@ describe('an offer of only the requested data', () => {
     for (const places of [decrypted, stored, await transactions()]) expect(places.some((bytes) => bytes.includes('level'))).toBe(true);
     expect(String(decrypted[3]).trim().split('\n').slice(1)).toEqual(Array.from({ length: 40 }, (_, row) => `${at(10 + row)},${10 + row}`));
     expect(await owner.chain.dataRecord(datasetId)).toBeNull();
+    expect(await call('dataset.historyTrades', { datasetIds: [datasetId] })).toMatchObject([
+      { datasetIds: [datasetId, partId], recipients: [net.buyer.pseudonyms[0]?.address] },
+    ]);
   });
 
   test('uses the same part for a second buyer, and lists it under its source with the terms of that source', async () => {
@@ -339,7 +344,11 @@ describe("a delegate's copy", () => {
     const datasetId = (await imported('kiln.csv', csv(500).replace('speed', MARK))).datasetId as Hex;
     const requestId = await asked('flow', 0, 47, { exclusive: true });
     const conflict = async () => (await call('offer.contents', { requestId, datasetId, columns: null })).conflict;
-    const copyId = await takeCopy(holder, await grantCopy(owner, datasetId));
+    await call('dataset.tag', { datasetIds: [datasetId], add: ['only at home'] });
+    const grant = await grantCopy(owner, datasetId);
+    expect(inspect(grant, { depth: null })).not.toContain('only at home');
+    const copyId = await takeCopy(holder, grant);
+    expect(await delegate.call('dataset.tags', {})).toEqual([]);
     const terms = await call('terms.attach', { datasetId, text: 'For your own use.' });
     expect(await takeCopy(holder, await grantCopy(owner, datasetId))).toBe(copyId);
     const folder = holder.folders.ownFolder(copyId);

@@ -122,6 +122,8 @@ export const memberKinds = {
   'version-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** The settings with which a dataset was imported. */
   'import-settings-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'lost', afterNetwork: 'kept' },
+  /** The owner's tags of a dataset. Each version has its own copy. */
+  'tags-': { belongsTo: 'dataset-', whenDeleted: 'removed', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A dataset's terms of use. Its parts inherit them. */
   'terms-of-': { belongsTo: 'dataset-', whenDeleted: 'removed-if-unused', afterPhrase: 'rebuilt', afterNetwork: 'kept' },
   /** The previews of a dataset that have been sent to others. Later previews of the same readings take them into account. */

@@ -1,0 +1,29 @@
+/** Reads the number of rows and the period of a dataset for lists. A table never changes, so each is read only once. */
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { LocalHome } from '../../platform/member/home/ports.ts';
+import type { DatasetView } from '../operations/datasets.ts';
+import { lineageDocument } from '../rules/datasets/lineage.ts';
+
+/** Returns null if the table cannot be read, because one damaged dataset must not stop a list. The dataset's own page reports the error. */
+function cachedFact<Fact>(read: (openHome: LocalHome, datasetId: Hex) => Promise<Fact>) {
+  const caches = new WeakMap<LocalHome, Map<Hex, Fact>>();
+  return async (openHome: LocalHome, datasetId: Hex): Promise<Fact | null> => {
+    const known = caches.get(openHome) ?? new Map<Hex, Fact>();
+    caches.set(openHome, known);
+    try {
+      if (!known.has(datasetId)) known.set(datasetId, await read(openHome, datasetId));
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+    }
+    return known.get(datasetId) ?? null;
+  };
+}
+
+export const rowCountOf = cachedFact(async (openHome, datasetId) => (await (await openHome.tables).document(datasetId)).rows);
+
+/** The lineage of a restored dataset, or of one from an earlier release, lacks the period. The table is then opened. */
+export const periodOf = cachedFact<DatasetView['period']>(async (openHome, datasetId) => {
+  const stored = (await openHome.record(lineageDocument(datasetId)))?.period;
+  return stored ?? (await (await openHome.tables).cutPlan(datasetId, {}, {})).period;
+});

@@ -1,0 +1,93 @@
+/** Shows the tags of a dataset, and lets the owner change the tags of one dataset or of several. */
+import { Tags } from 'lucide-react';
+import { useState } from 'react';
+import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+import { useAction, useCall } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Badge, Button, Checkbox, Dialog, ErrorPanel, Row, Stack, TextField } from '../../ui/index.ts';
+
+export function TagBadges({ tags }: Pick<DatasetView, 'tags'>) {
+  return tags.map((tag) => <Badge key={tag}>{tag}</Badge>);
+}
+
+/** The tags on a dataset's page, with the button that changes them. */
+export function DatasetTags({ dataset }: { readonly dataset: DatasetView }) {
+  const t = useTexts('library');
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <TagBadges tags={dataset.tags} />
+      <Button kind="quiet" size="small" icon={<Tags />} onPress={() => setOpen(true)}>
+        {t('tags')}
+      </Button>
+      {isOpen && <TagDialog datasets={[dataset]} onClose={() => setOpen(false)} />}
+    </>
+  );
+}
+
+interface TagDialogProps {
+  readonly datasets: readonly DatasetView[];
+  readonly onClose: () => void;
+  readonly onSaved?: () => void;
+}
+
+/** Has a checkbox for each tag in use. A tag that only some of the datasets have stays as it is, unless the owner presses it. */
+export function TagDialog({ datasets, onClose, onSaved }: TagDialogProps) {
+  const t = useTexts('library');
+  const ui = useTexts('ui');
+  const known = useCall('dataset.tags', {});
+  const tagging = useAction('dataset.tag');
+  const [typed, setTyped] = useState('');
+  const [ticks, setTicks] = useState<ReadonlyMap<string, boolean>>(new Map());
+  const countOf = (tag: string) => datasets.filter(({ tags }) => tags.includes(tag)).length;
+  const ticked = (isTicked: boolean) => [...ticks.keys()].filter((tag) => ticks.get(tag) === isTicked);
+  const save = async () => {
+    const add = [...ticked(true), ...typed.split(',').filter((tag) => tag.trim() !== '')];
+    await tagging.run({ datasetIds: datasets.map(({ datasetId }) => datasetId), add, remove: ticked(false) });
+    onSaved?.();
+    onClose();
+  };
+  const submit = () => void save().catch(() => undefined); // the panel below shows the error
+  return (
+    <Dialog
+      isOpen
+      isDismissable={typed === '' && ticks.size === 0}
+      onClose={onClose}
+      title={t('tags.title', { count: datasets.length, name: datasets[0]?.name })}
+      lead={t('tags.lead')}
+      size="small"
+      footer={
+        <>
+          <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
+          <Button kind="primary" busy={tagging.running} onPress={submit}>
+            {t('tags.save')}
+          </Button>
+        </>
+      }
+    >
+      <Stack>
+        <form
+          onSubmit={(event) => {
+            event.preventDefault();
+            submit();
+          }}
+        >
+          <TextField label={t('tags.new')} help={t('tags.new-help')} value={typed} onChange={setTyped} autoFocus />
+        </form>
+        <ErrorPanel error={tagging.error ?? known.error} compact />
+        <Row gap={4} wrap>
+          {known.data?.map((tag) => (
+            <Checkbox
+              key={tag}
+              isSelected={ticks.get(tag) ?? countOf(tag) === datasets.length}
+              isIndeterminate={!ticks.has(tag) && countOf(tag) > 0 && countOf(tag) < datasets.length}
+              onChange={(isTicked) => setTicks(new Map(ticks).set(tag, isTicked))}
+            >
+              {tag}
+            </Checkbox>
+          ))}
+        </Row>
+      </Stack>
+    </Dialog>
+  );
+}
