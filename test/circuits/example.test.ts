@@ -47,6 +47,7 @@ const possible: Readonly<Record<string, readonly object[]>> = {
   'thirty days without a gap': [time(atLeast('span', '2592000'), atMost('longestGap', '600')), number('', atLeast('values', '100'))],
   'a year': [time(atLeast('earliest', '2025-01-01T00:00:00Z'), atMost('latest', '2025-12-31T23:59:59Z'), atLeast('hours', '20'))],
   'a state': [text(atLeast('mostFrequent', 'running'), atMost('mostFrequent', 'running'), atLeast('share', '900000'))],
+  'a unit too large for the circuit': [number('Tm9/pm9', atLeast('values', '1'))],
   'eight columns': Array.from({ length: 8 }, (_, index) => number('K', atLeast('least', String(index)), atMost('greatest', '300'))),
 };
 const impossible: Readonly<Record<string, readonly object[]>> = {

@@ -23,7 +23,7 @@ export interface Conversion {
 /** Proofs compare readings with the bounds of a condition. Both are first expressed as multiples of 10^-18 of the SI unit. */
 export const SI_DECIMALS = 18;
 /** The `requirement` circuit can handle only converted values below `VALUE_END`, and denominators below `DENOMINATOR_END`. */
-const VALUE_END = powerOfTen(20 + SI_DECIMALS);
+export const VALUE_END = powerOfTen(20 + SI_DECIMALS);
 export const DENOMINATOR_END = 1n << 32n;
 
 const none: Conversion = { quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n };

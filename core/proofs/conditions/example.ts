@@ -18,7 +18,7 @@ import {
   summaryHash,
 } from '../../dataset/table/commitment.ts';
 import { FACTS, ROWS_MAX, SPREAD_MAX } from '../../dataset/table/constants.ts';
-import { type Conversion, conversionOf, DENOMINATOR_END } from '../../dataset/table/conversion.ts';
+import { type Conversion, conversionOf, DENOMINATOR_END, VALUE_END } from '../../dataset/table/conversion.ts';
 import { FIRST_MEASURE } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, greater, lesser } from '../../dataset/table/integers.ts';
 import { decimalsOf, INTEGER_END } from '../../dataset/table/table.ts';
@@ -98,7 +98,7 @@ function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
   const units = kind === 'number' ? [slot.unit, unitInSi(slot.unit).si] : [unitAsked(slot)];
   return units
     .flatMap((unit) => decimals.map((places) => conversionOf({ kind, unit, decimals: places })))
-    .filter(({ denominator }) => denominator < DENOMINATOR_END);
+    .filter(({ numerator, denominator }) => denominator < DENOMINATOR_END && numerator < VALUE_END * denominator);
 }
 
 /** Converts bounds from SI units to the integers that the column stores. Bounds on counts and texts are unchanged. */
