@@ -258,9 +258,13 @@ export const contract = {
        * The app then rebuilds the profile's history from the chain and the proxies.
        */
       restore: z.boolean(),
+      /** The id of a standalone profile. That profile then joins the network, and no new profile is made. */
+      standalone: localId.optional(),
     }),
     z.strictObject({ profileId: localId }),
   ),
+  /** Creates an owner's profile without a network. */
+  'profile.createStandalone': main.action(z.strictObject({ name }), z.strictObject({ profileId: localId })),
   /** Restores a profile from its recovery phrase. The network supplies the name, the contact and the roles. */
   'profile.restore': main.task(z.strictObject({ file: fileToken }), z.strictObject({ profileId: localId })),
   /** Archives the active profile's delegate after that delegate has ended. The next source or subscription creates a new delegate. */
@@ -504,7 +508,12 @@ const phraseText = z.string().max(400);
 /** The question that the secret window shows. When the window opens, it requests this question from the main process. */
 export const secretPurpose = z.discriminatedUnion('kind', [
   /** Shows a new recovery phrase, then asks for the three words at the positions in `confirm`. */
-  z.strictObject({ kind: z.literal('new-phrase'), phrase: phraseText, confirm: z.array(z.int().min(0).max(23)).length(3) }),
+  z.strictObject({
+    kind: z.literal('new-phrase'),
+    phrase: phraseText,
+    confirm: z.array(z.int().min(0).max(23)).length(3),
+    isStandalone: z.boolean().optional(),
+  }),
   z.strictObject({ kind: z.literal('show-phrase'), phrase: phraseText }),
   z.strictObject({ kind: z.literal('enter-phrase') }),
   z.strictObject({ kind: z.literal('rehearse-phrase') }),

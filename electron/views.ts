@@ -56,6 +56,7 @@ export const profileView = z.strictObject({
   id: localId,
   /** The name that the user gave to the profile. The name stays on this machine. */
   name: line(80),
+  /** Empty if the profile is standalone. With a new field instead, version 0.5.0 would set the whole list of profiles aside. */
   networkName: line(80),
   networkId: localId.nullable(),
   roles: z.array(roleName),
@@ -73,6 +74,8 @@ export const profileView = z.strictObject({
   canStartSampleMachine: z.literal(true).exactOptional(),
 });
 export type ProfileView = z.infer<typeof profileView>;
+/** Whether a profile has not joined a network (docs/spec/standalone.md). */
+export const isStandalone = (profile: Pick<ProfileView, 'networkName'> | null | undefined): boolean => profile?.networkName === '';
 /** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';
 /**

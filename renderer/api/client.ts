@@ -13,11 +13,12 @@ import {
   useQuery,
   useQueryClient,
 } from '@tanstack/react-query';
-import { useCallback, useEffect, useRef, useState } from 'react';
+import { createContext, useCallback, useContext, useEffect, useRef, useState } from 'react';
 import { z } from 'zod';
 import { isAppError } from '../../core/base/app-error.ts';
 import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import { type ErrorView, errorView, type ProgressView, type TaskView } from '../../core/platform/operations/shapes.ts';
+import { worksStandalone } from '../../core/program/operations/standalone.ts';
 import {
   type ChannelName,
   contract,
@@ -231,16 +232,32 @@ export interface CallOptions {
   readonly everyMs?: number;
 }
 
-/** Returns the cached response of `channel`, and refetches it when an event reports a change. */
+/** Whether the active profile is standalone, which means that it has not joined a network. */
+export const IsStandalone = createContext(false);
+
+export function useIsStandalone(): boolean {
+  return useContext(IsStandalone);
+}
+
+function needsNetwork(channel: ChannelName): boolean {
+  const { runsIn } = contract[channel];
+  return (runsIn === 'vault' || runsIn === 'delegate') && !worksStandalone(channel);
+}
+
+/**
+ * Returns the cached response of `channel`, and refetches it when an event reports a change.
+ * For a standalone profile, a call that needs a network is not made, so it has neither a response nor an error.
+ */
 export function useCall<Name extends ChannelName>(
   channel: Name,
   request: RequestOf<Name>,
   { enabled = true, keepPrevious = false, everyMs }: CallOptions = {},
 ): UseQueryResult<ResponseOf<Name>, Error> {
+  const isUnavailable = useIsStandalone() && needsNetwork(channel);
   return useQuery<ResponseOf<Name>, Error>({
     queryKey: [channel, request],
     queryFn: () => call(channel, request),
-    enabled,
+    enabled: enabled && !isUnavailable,
     ...(everyMs === undefined ? {} : { refetchInterval: everyMs }),
     ...(keepPrevious ? { placeholderData: keepPreviousData as never } : {}),
   });

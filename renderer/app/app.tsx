@@ -4,8 +4,8 @@ import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { I18nProvider, RouterProvider } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import { chosenLanguage } from '../../electron/language.ts';
-import type { AppView } from '../../electron/views.ts';
-import { useCall } from '../api/client.ts';
+import { type AppView, isStandalone } from '../../electron/views.ts';
+import { IsStandalone, useCall } from '../api/client.ts';
 import { EvidenceVerifier } from '../features/evidence/verifier.tsx';
 import { Help } from '../features/help/help.tsx';
 import { ErrorPanel, ToastRegion } from '../ui/index.ts';
@@ -76,10 +76,10 @@ function Content({ app }: { readonly app: AppView }) {
       </main>
     </Suspense>
   ) : (
-    <>
+    <IsStandalone value={isStandalone(app.profiles.find(({ id }) => id === app.activeProfile))}>
       <Shell />
       <UnsealedQuestion key={app.activeProfile} />
-    </>
+    </IsStandalone>
   );
   return (
     <DropAnywhere isSettingUp={isSettingUp}>

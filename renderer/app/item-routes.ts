@@ -56,3 +56,6 @@ export function routeOf({ kind, id, side }: AboutView): string {
       return `/subscriptions/${id}`;
   }
 }
+
+/** The screen on which a standalone profile chooses how to join a network. */
+export const joinRoute = '/welcome/network';

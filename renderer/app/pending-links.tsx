@@ -6,6 +6,7 @@
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { PendingLinkView } from '../../electron/ipc-contract.ts';
+import { isStandalone } from '../../electron/views.ts';
 import { useCall } from '../api/client.ts';
 import { NetworkInvitationDialog } from '../features/first-start/invitation-dialog.tsx';
 import { AddRoleDialog } from '../features/roles/add-role.tsx';
@@ -28,7 +29,7 @@ export function PendingLinks() {
   const [toFleet] = fleetInvitations;
   const [invitation] = invitations;
   const [link] = links;
-  if (path === '/welcome') return null;
+  if (path.startsWith('/welcome')) return null;
   if (toNetwork !== undefined) return <NetworkInvitationDialog key={toNetwork.id} invitation={toNetwork} />;
   if (toFleet !== undefined) return <FleetInvitationDialog key={toFleet.id} invitation={toFleet} />;
   if (invitation !== undefined) return <InvitationDialog key={invitation.id} invitation={invitation} />;
@@ -40,7 +41,7 @@ function PendingLink({ link: { id, target } }: { readonly link: PendingLinkView 
   const [, navigate] = useLocation();
   const profile = useProfile();
   const identity = useCall('identity.get', {}, { enabled: profile !== null });
-  if (profile === null) return <WaitingLink id={id} waitsFor="profile" />;
+  if (profile === null || isStandalone(profile)) return <WaitingLink id={id} waitsFor="profile" />;
   if (identity.isPending) return null;
   if (identity.data?.pseudonyms.length === 0) return <WaitingLink id={id} waitsFor="approval" />;
   if ('listing' in target && !profile.roles.includes('consumer')) return <WaitingLink id={id} waitsFor="role" />;

@@ -28,7 +28,7 @@ import {
 } from 'lucide-react';
 import { type ComponentType, lazy } from 'react';
 import { assert } from '../../core/base/assert.ts';
-import type { ProfileView } from '../../electron/views.ts';
+import { isStandalone, type ProfileView } from '../../electron/views.ts';
 
 /**
  * The section of the navigation rail that lists a screen. `own` is the section for owners, and `need` is the section for buyers.
@@ -80,6 +80,7 @@ export const screens: readonly Screen[] = [
 ];
 
 const salesScreens = ['my-offers', 'earnings'];
+const standaloneScreens = ['home', 'datasets', 'settings'];
 
 /** The operator's first screen. */
 export const operatorPath = screens.find(({ group }) => group === 'operate')?.path ?? '/settings';
@@ -89,6 +90,7 @@ export const operatorPath = screens.find(({ group }) => group === 'operate')?.pa
  * If the trader only shares for free (`usesCoins` is false), the rail does not list the screens for offers and earnings.
  */
 export function screensFor(trader: ProfileView | null, usesCoins = true): readonly Screen[] {
+  if (isStandalone(trader)) return screens.filter(({ name }) => standaloneScreens.includes(name));
   const shown: Record<RouteGroup, boolean> = {
     top: trader !== null,
     own: trader?.roles.includes('owner') ?? false,

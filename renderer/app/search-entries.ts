@@ -29,7 +29,7 @@ import { useRequestTitle } from '../features/my-requests/request-text.ts';
 import { useRequestText } from '../features/open-requests/request-text.tsx';
 import { onlyRole } from '../features/people/only-role.ts';
 import { receivedName } from '../features/received/received-name.ts';
-import { personalParts, settingsTopics } from '../features/settings/topics.ts';
+import { hasSettingsPart, settingsTopics } from '../features/settings/topics.ts';
 import { supplyOfFeed, useSupplies } from '../features/shares/use-shares.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
 import { fleetMachineRoute, fleetRoute, routeOfFeed, sourceRoute, suppliedMachineRoute, supplyRoute } from './item-routes.ts';
@@ -113,7 +113,7 @@ export function useSearchResults(search: string, limit: number): { readonly sect
   const titleOf = useRequestTitle();
   const sentenceOf = useRequestText();
   const settings = Object.entries(settingsTopics)
-    .filter(([part]) => trader !== null || !personalParts.includes(part))
+    .filter(([part]) => hasSettingsPart(trader, part))
     .flatMap(([part, keys]) => {
       const entry = { label: t(`part.${part}`), icon: Settings, to: `/settings/${part}` };
       return [entry, ...keys.map((key) => ({ ...entry, label: t(key), detail: entry.label }))];

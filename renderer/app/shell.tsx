@@ -6,11 +6,13 @@
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';
 import { roundsToZero } from '../../core/base/coins.ts';
+import { isStandalone } from '../../electron/views.ts';
 import { useCall, useEvent } from '../api/client.ts';
 import { Guide } from '../features/home/checklist.tsx';
 import { useOwnNetwork } from '../features/network/network-choice.tsx';
 import { OperatorLink } from '../features/network/operator-link.tsx';
 import { MissingRole } from '../features/roles/add-role.tsx';
+import { NeedsNetwork } from '../features/standalone/needs-network.tsx';
 import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, isDialogOpen, NetworkRates, OfflineIsNormal, Page, PageHeader, Skeleton } from '../ui/index.ts';
 import { AddressConsent } from './address-consent.tsx';
@@ -18,6 +20,7 @@ import { useBackAndForward } from './back-and-forward.ts';
 import { ClockJump } from './clock-jump.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
+import { joinRoute } from './item-routes.ts';
 import { MembershipProblem } from './membership-problem.tsx';
 import { OldData, UnfinishedRestore } from './old-data.tsx';
 import { Palette } from './palette.tsx';
@@ -54,7 +57,7 @@ export function Shell() {
       <SeveralAuthorities value={(trust?.authorities.length ?? 1) > 1}>
         <NetworkRates value={(trader && rates.data) ?? null}>
           <UsesCoins value={usesCoins}>
-            <OfflineIsNormal value={trader !== null && path !== '/welcome'}>
+            <OfflineIsNormal value={trader !== null && !path.startsWith('/welcome')}>
               <Frame />
             </OfflineIsNormal>
           </UsesCoins>
@@ -125,6 +128,9 @@ function Frame() {
             <ErrorBoundary key={current?.name ?? path}>
               <Suspense fallback={<Skeleton lines={5} />}>
                 <Switch>
+                  <Route path={joinRoute}>
+                    <FirstStart key="network" first="network" />
+                  </Route>
                   <Route path="/welcome">
                     <FirstStart />
                   </Route>
@@ -146,7 +152,7 @@ function Frame() {
 }
 
 /**
- * Returns what to show if the profile has no screen for `path`. If the user followed a link there, the page offers to add the missing role.
+ * Returns what to show if the profile has no screen for `path`. If the user followed a link there, the page offers the missing role or network.
  * If the user has just switched profiles, it redirects to Home.
  */
 function useFallback(path: string) {
@@ -158,11 +164,12 @@ function useFallback(path: string) {
   const { group, name } = screenOf(path) ?? {};
   // Without a profile and a network, this computer runs only validators.
   if (trader === null) return <Redirect to={networks.length === 0 ? '/validators' : operatorPath} replace />;
-  if (opened.by !== trader.id || (group !== 'own' && group !== 'need')) return <Redirect to="/" replace />;
+  const isUnavailable = group === 'own' || group === 'need' || (isStandalone(trader) && group !== undefined);
+  if (opened.by !== trader.id || !isUnavailable) return <Redirect to="/" replace />;
   return (
     <Page>
       <PageHeader title={t(`screen.${name}`)} />
-      <MissingRole wanted={group === 'own' ? 'owner' : 'consumer'} />
+      {isStandalone(trader) ? <NeedsNetwork /> : <MissingRole wanted={group === 'own' ? 'owner' : 'consumer'} />}
     </Page>
   );
 }

@@ -2,6 +2,7 @@
 import { ChevronsUpDown, CircleHelp, ListTodo, Lock, Plus, Search, ServerCog } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
+import { isStandalone } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
 import { useHelp } from '../features/help/help.tsx';
 import { useConnectionState } from '../features/network/use-connection-state.ts';
@@ -33,7 +34,7 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
         <kbd className={styles.kbd}>{platform === 'darwin' ? '⌘K' : t('palette.shortcut')}</kbd>
       </AriaButton>
       <div className={styles.titleBarEnd}>
-        {profile !== null && <NetworkState />}
+        {profile !== null && !isStandalone(profile) && <NetworkState />}
         <TasksButton pressed={tasksOpen} onPress={onTasks} />
         <IconButton label={t('palette.help')} icon={<CircleHelp />} onPress={() => openHelp()} />
         <IconButton label={t('lock')} icon={<Lock />} onPress={() => void lock.run({}).catch(toastError)} />
@@ -89,7 +90,7 @@ function ProfileSwitcher() {
         ...profiles.map(({ id, name: label, roles, networkName }) => ({
           id,
           label,
-          detail: [...roles.map((role) => t(`role.${role}`)), networkName].join(' · '),
+          detail: [...roles.map((role) => t(`role.${role}`)), networkName || t('standalone:none')].join(' · '),
           icon: <Identicon value={id} />,
           isDisabled: id === trader?.id,
           onAction: () => switching.to(id),

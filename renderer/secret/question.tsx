@@ -10,7 +10,7 @@ import { Unlock } from './unlock.tsx';
 export function Question({ purpose }: { readonly purpose: SecretPurpose }) {
   switch (purpose.kind) {
     case 'new-phrase':
-      return <NewPhrase phrase={purpose.phrase} confirm={purpose.confirm} />;
+      return <NewPhrase phrase={purpose.phrase} confirm={purpose.confirm} isStandalone={purpose.isStandalone === true} />;
     case 'show-phrase':
       return <ShowPhrase phrase={purpose.phrase} />;
     case 'enter-phrase':

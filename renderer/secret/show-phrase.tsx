@@ -34,15 +34,27 @@ export function ShowPhrase({ phrase }: { readonly phrase: string }) {
   );
 }
 
+interface NewPhraseProps {
+  readonly phrase: string;
+  readonly confirm: readonly number[];
+  /** Whether the profile has no network, from which the phrase could restore its data. */
+  readonly isStandalone: boolean;
+}
+
 /** Shows a new phrase, then asks the user to type three words of that phrase. */
-export function NewPhrase({ phrase, confirm }: { readonly phrase: string; readonly confirm: readonly number[] }) {
+export function NewPhrase({ phrase, confirm, isStandalone }: NewPhraseProps) {
   const t = useTexts('secret');
   const [asking, setAsking] = useState(false);
   const [words, setWords] = useState<readonly string[]>(() => confirm.map(() => ''));
   const giving = useGiving();
   if (!asking) {
     return (
-      <Frame title={t('new.title')} lead={t('new.lead')} done={t('new.written')} onDone={() => setAsking(true)}>
+      <Frame
+        title={t('new.title')}
+        lead={t(isStandalone ? 'new.lead.standalone' : 'new.lead')}
+        done={t('new.written')}
+        onDone={() => setAsking(true)}
+      >
         <Words phrase={phrase} />
       </Frame>
     );

@@ -9,6 +9,7 @@ import { projectFiles, readProjectFile } from './project.ts';
 
 /** Each command, with the app's channels that do the same or show the same. */
 const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
+  init: ['profile.createStandalone'],
   join: ['profile.create', 'profile.restore', 'file.testNetwork', 'link.admit'],
   'identity phrase': ['profile.showPhrase'],
   'share add': ['share.plan', 'share.add', 'queue.share'],

@@ -24,6 +24,7 @@ export const networkCodes = {
   NETWORK_FILE_OTHER_SIGNER: "The home's network file is not signed by the operator of the network that you joined.",
   NETWORK_FILE_SIGNATURE_INVALID: 'The network file was changed after it was signed.',
   NETWORK_FILE_UNCONFIRMED: 'The network file cannot be verified, because the network does not answer.',
+  NETWORK_NEEDED: 'The step needs a network, but the home or profile has not joined one.',
   NETWORK_NOT_MADE: "The network file is missing, because the network's creation was interrupted or its folder was removed.",
   NETWORK_NOT_UPGRADED: 'The operator must upgrade the network before it accepts new requests and offers.',
   NETWORK_PLAN_INVALID: 'The settings for the network are invalid, or differ from those with which its creation began.',

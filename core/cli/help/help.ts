@@ -16,6 +16,7 @@ Share data:
   share         give data to one company, or accept data that is given to you
   fleet         collect many machines' readings in one table, or supply yours
   view          show or export the data that you have
+  init          create a home for your own files, without a network
 
   $ vouchsafe dataset import pump.csv --home ada
   $ vouchsafe share add ID --with Acme --out acme.vouchsafe-share --home ada
@@ -54,7 +55,7 @@ More:
 
 export const commandGroups = [
   { heading: 'Share data:', names: ['dataset', 'source', 'share', 'view'] },
-  { heading: 'Get started:', names: ['demo', 'join', 'identity'] },
+  { heading: 'Get started:', names: ['demo', 'init', 'join', 'identity'] },
   { heading: 'Sell data:', names: ['listing', 'feed', 'offer', 'terms'] },
   { heading: 'Buy data:', names: ['catalogue', 'subscription', 'request', 'purchase', 'fleet'] },
   {

@@ -80,13 +80,13 @@ export function withDocuments<Result>(
     ({ documents, folderKey }) => work(documents, folderKey),
     async (lock) => {
       const { HomeStore } = await import('../../platform/home/home-store.ts');
-      const { datasetIdsIn, readHome } = await import('../../platform/member/home/person-home.ts');
+      const { datasetIdsIn, readAnyHome } = await import('../../platform/member/home/person-home.ts');
       const { otherDatasetIds } = await import('../../platform/member/home/period-names.ts');
       const { cleanUpFolders } = await import('../../platform/tables/home-folders.ts');
       const { sealFolders } = await import('../../platform/tables/folder-sealing.ts');
       const store = await HomeStore.open(options.home, lock);
       try {
-        const { documents } = await readHome(store);
+        const { documents } = await readAnyHome(store);
         await cleanUpFolders(options.home, await datasetIdsIn(documents));
         await sealFolders(
           options.home,

@@ -13,7 +13,6 @@ import { fleetInvitationIn, makerCode, nameKey, readFleetInvitation, requireMake
 import { isMachineName } from '../../features/fleets/rules/letters.ts';
 import { MACHINE_NAME_MAX } from '../../features/fleets/rules/limits.ts';
 import type { SharePlanView } from '../../features/shares/operations/shares.ts';
-import { HomeStore } from '../../platform/home/home-store.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import { NETWORK_INVITATION_EXTENSION } from '../../platform/rules/membership/admission.ts';
 import { isSameCode } from '../../platform/rules/network/signer-code.ts';
@@ -25,6 +24,7 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
 import { ask, canAsk, confirms } from '../input/questions.ts';
 import { join } from '../member/person-actions.ts';
+import { mustJoin } from '../member/standalone-home.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printMessage, setExitCode, warn } from '../output/output.ts';
 import { workingDelegate } from '../shares/invitation-actions.ts';
@@ -48,7 +48,7 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
   const fromMs = given.from === undefined ? undefined : Math.max(0, timeArgument(given.from, '--from', 'start').atMs);
   const isFile = typed.endsWith(`.${NETWORK_INVITATION_EXTENSION}`) || (existsSync(typed) && !statSync(typed).isDirectory());
   const invitation = isFile ? await textFile(typed, verbatim('the invitation')) : undefined;
-  const options = { ...given, isNewHome: invitation !== undefined && !(await HomeStore.exists(given.home)) };
+  const options = { ...given, isNewHome: invitation !== undefined && (await mustJoin(given.home)) };
 
   if (invitation !== undefined && options.isNewHome) {
     const { from = null, invitee = null, template, fleet, admission } = readFleetInvitation(invitation);

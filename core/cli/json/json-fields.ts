@@ -560,9 +560,10 @@ const declarations = {
   'backup schedule stop': object({ scheduled: flag }),
   'backup restore': object({ ...backup, home: text }),
 
+  init: object({ home: text, phrase: text }, '`phrase` is **secret**.'),
   join: object(
     { home: text, ...application, phrase: textOrNull, connectionTest, ...optional(enrolled) },
-    `\`phrase\` is **secret**. It is null if you entered it. An invitation that admits adds the fields of \`identity enrol\`. ${withApprovers}`,
+    `\`phrase\` is **secret**. It is null if you entered it, or if the home is from \`init\`. An invitation that admits adds the fields of \`identity enrol\`. ${withApprovers}`,
   ),
   'identity apply': object(application, withApprovers),
   'identity phrase': object({ phrase: text }, '`phrase` is **secret**.'),

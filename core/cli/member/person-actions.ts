@@ -10,7 +10,6 @@ import { roundedCoins } from '../../base/coins.ts';
 import { english, say } from '../../base/sentence.ts';
 import { makerCode } from '../../features/fleets/rules/invitation.ts';
 import { type JoiningFile, readJoiningFile } from '../../features/fleets/rules/joining-file.ts';
-import { HomeStore } from '../../platform/home/home-store.ts';
 import { readPhrase } from '../../platform/home/passphrase-input.ts';
 import { errorOf } from '../../platform/hosting/link.ts';
 import { delegateCannot } from '../../platform/member/home/delegation.ts';
@@ -24,13 +23,14 @@ import { applicantSchema } from '../../platform/rules/messages/pkg-messages.ts';
 import { readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { isSameCode, signerCode } from '../../platform/rules/network/signer-code.ts';
 import { textFile } from '../../platform/system/text-file.ts';
-import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
+import { type HomeOptions, lockOf, newLockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../input/arguments.ts';
 import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
 import { command as commandLine } from '../output/command-hints.ts';
 import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output/output.ts';
 import { type Ask, askingOthers } from '../output/partial-results.ts';
 import { testBeforeJoining } from './connection-test.ts';
+import { attachIfStandalone, looksStandalone, mustJoin } from './standalone-home.ts';
 import { warnIfUsed } from './used-invitation.ts';
 
 interface ApplicantOptions {
@@ -50,7 +50,7 @@ interface JoinOptions extends HomeOptions, Omit<ApplicantOptions, 'name'> {
 }
 
 /**
- * Creates a home and applies for membership. `forShare` is for callers that accept an invitation to shared data.
+ * Creates a home, or takes a standalone one, and applies for membership. `forShare` is for callers that accept an invitation to shared data.
  * They enrol the pseudonyms and report the state themselves.
  */
 export async function join(options: JoinOptions, { forShare = false } = {}): Promise<void> {
@@ -64,19 +64,21 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   const { createNodeLink, saveNodeLink } = await import('../../network/company/node-link.ts');
   const link = options.networkHome === undefined ? undefined : await createNodeLink(options.networkHome, networkFile);
   await testBeforeJoining(networkFile, { mustPass: admission !== undefined });
-  if (admission !== undefined && !restored && !(await HomeStore.exists(options.home))) await warnIfUsed(networkFile, admission, options);
+  if (admission !== undefined && !restored && (await mustJoin(options.home))) await warnIfUsed(networkFile, admission, options);
 
   const applicant = named && { ...named, admission };
-  const lock = await newLockOf(options, 'New passphrase for this home: ');
+  const lock = await (looksStandalone(options.home) ? lockOf(options) : newLockOf(options, 'New passphrase for this home: '));
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
   const { createMemberHome, unlockMemberHome, unlockUnfinishedHome, withLatestNetwork } = await import(
     '../../program/home/home-opening.ts'
   );
+  const wasStandalone = await attachIfStandalone(joining);
   const created = (await unlockUnfinishedHome(joining)) ?? (await createMemberHome(joining)).openHome;
   await created.close();
-  addResult('join', { home: options.home, phrase: restored ? null : created.phrase });
-  if (!restored)
+  addResult('join', { home: options.home, phrase: restored || wasStandalone ? null : created.phrase });
+  if (wasStandalone) print('This home keeps its datasets and its 24 words.');
+  else if (!restored)
     print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
   if (link !== undefined) await saveNodeLink(options.home, link);
 

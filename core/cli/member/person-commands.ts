@@ -10,9 +10,14 @@ const historyActions = () => import('./history-actions.ts');
 const queueActions = () => import('./queue-actions.ts');
 
 export function personCommands(): Command[] {
+  const init = new Command('init')
+    .description('create a home without a network, to import, view, export and back up your own files; it can join a network later')
+    .requiredOption('--home <folder>', 'folder for the new home')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./standalone-home.ts')).init(options));
   const join = new Command('join')
     .description('join a network with its file or an invitation: create a home and a recovery phrase, and apply for membership')
-    .requiredOption('--home <folder>', 'folder for the new home')
+    .requiredOption('--home <folder>', 'folder for the new home, or a home from init, which keeps its phrase and datasets')
     .requiredOption('--network <file>', 'the network file, or an invitation')
     .option(
       '--network-code <code>',
@@ -137,5 +142,5 @@ export function personCommands(): Command[] {
   )
     .option('--dismiss <company>', 'dismiss the warning about this company, then show the status')
     .action(async (options) => (await import('./status-action.ts')).showStatus(options));
-  return [join, identity, activity, history, people, outbox, queue, status];
+  return [init, join, identity, activity, history, people, outbox, queue, status];
 }

@@ -5,6 +5,7 @@
 
 import { english } from '../../base/sentence.ts';
 import { connectionParts, explainParts } from '../../platform/operations/connection.ts';
+import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
 import { needsAttention } from '../../program/operations/reconciliation.ts';
 import { alarmLines } from '../fleets/alarm-text.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
@@ -14,6 +15,7 @@ import { describeFlow } from '../output/health-text.ts';
 import { addResult, formatMs, formatSeconds, print, printFields } from '../output/output.ts';
 import { updateLines } from '../trades/preview-actions.ts';
 import { connectionTestFields, problemLines, testHome } from './connection-test.ts';
+import { looksStandalone } from './standalone-home.ts';
 
 const chainLabels = {
   current: 'answers',
@@ -38,6 +40,7 @@ const consentLines = (addresses: readonly string[], home: string) => [
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
   const answers = await withMember(options, async (call, running) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
+    if (looksStandalone(options.home)) throw networkNeeded();
     const [status, test, updatesNeeded] = await Promise.all([
       call('network.status', { readsClock: true }),
       testHome(options.home, running?.documents),

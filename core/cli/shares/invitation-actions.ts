@@ -9,7 +9,6 @@ import { utf8 } from '../../base/bytes.ts';
 import { english, verbatim } from '../../base/sentence.ts';
 import { type Invitation, readInvitation } from '../../features/listings/rules/invitation.ts';
 import type { InvitationView } from '../../features/shares/operations/shares.ts';
-import { HomeStore } from '../../platform/home/home-store.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { readNetworkFile } from '../../platform/rules/network/network-file.ts';
@@ -20,6 +19,7 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, hexArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
 import { join } from '../member/person-actions.ts';
+import { looksStandalone, mustJoin } from '../member/standalone-home.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { addResult, print, printMessage, setExitCode, warn } from '../output/output.ts';
 import { type DestinationOptions, keepDaysWarning, parseDestination } from '../subscriptions/destination.ts';
@@ -49,7 +49,7 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
 
   printMessage(...limitLines(invited.share));
   if (delegate !== undefined) return withMember(options, (call) => handOver(call, { invitation }, options));
-  const hadHome = await HomeStore.exists(home);
+  const hadHome = !(await mustJoin(home));
   if (!hadHome) await joinNetwork(file, invited, options);
 
   await withMember(options, async (call) => {
@@ -91,17 +91,17 @@ function isPending({ state, kind, obstacle, delivery }: InvitationView): boolean
 
 /**
  * Creates a home and applies to the invitation's network. An admission grants both roles.
- * Without one, it applies only for the buyer's role, which the share needs.
+ * Without one, it applies only for the buyer's role, which the share needs. A standalone home also keeps the owner's role.
  */
 async function joinNetwork(file: string, { network, invitee, admission }: Invitation, options: AcceptOptions): Promise<void> {
   const { name = invitee, networkCode, home } = options;
   if (name === undefined || networkCode === undefined)
     throw new AppError('INVITATION_NEEDS_MEMBERSHIP', {
-      what: `There is no home in ${home}, so you must join the network "${readNetworkFile(network).network.name}" first.`,
+      what: `There is no member's home in ${home}, so you must join the network "${readNetworkFile(network).network.name}" first.`,
       consequence: 'Nothing was done.',
       remedy: "Ask the sender for the network's code by phone. Then add --network-code CODE and --name with your real name.",
     });
-  const roles = admission === undefined ? ['buyer'] : ['owner', 'buyer'];
+  const roles = admission === undefined && !looksStandalone(home) ? ['buyer'] : ['owner', 'buyer'];
   await join({ ...options, name, network: file, roles }, { forShare: true });
 }
 

@@ -55,7 +55,8 @@ const homeKinds = {
       archiveFile.replace('.', '\\.'),
       delegateBackup.replace('.', '\\.'),
     ),
-    needed: ['documents/identity', 'network.json'],
+    // A standalone home has no network file.
+    needed: ['documents/identity'],
   },
   operator: { paths: matchAnyOf(documentPath, 'genesis\\.json'), needed: ['documents/operator', 'network.json'] },
   pkg: {

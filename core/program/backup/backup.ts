@@ -134,7 +134,7 @@ export async function saveBackup(
   const share = await shareIn(opened.folder);
   const staging = new Staging(opened.folder, dirname(await behindLinks(resolve(path))));
   try {
-    const { owner, documents, sources: found } = await contentOf(opened, staging);
+    const { owner, documents, sources: found, isStandalone } = await contentOf(opened, staging);
     const { kind } = owner;
     if (kind === 'validator') throw validatorBackupError();
     if (kind === 'front') throw frontBackupError();
@@ -143,9 +143,7 @@ export async function saveBackup(
     const sources = found.filter(
       (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
     );
-    const network = sources.find((source) => source.path === networkFile)?.diskPath;
-    if (network === undefined || !existsSync(network)) throw incompleteHomeError();
-    readNetworkFile(await textFile(network, say`the file of the network`));
+    if (!isStandalone) await requireNetworkFile(sources.find((source) => source.path === networkFile)?.diskPath);
     // A running program moves the files of finished deliveries into the home's archive.
     // Copy that archive last, so that it includes every file that has moved there since the backup began.
     const archive = await stageArchive(opened.folder, staging, [...documents, ...sources], signal);
@@ -168,6 +166,11 @@ export async function saveBackup(
     await staging.remove();
   }
   return saveBackup(opened, path, passphrase, options, attemptsLeft - 1);
+}
+
+async function requireNetworkFile(path: string | undefined): Promise<void> {
+  if (path === undefined || !existsSync(path)) throw incompleteHomeError();
+  readNetworkFile(await textFile(path, say`the file of the network`));
 }
 
 async function stageArchive(

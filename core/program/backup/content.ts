@@ -63,6 +63,8 @@ interface Content {
   readonly owner: Omit<BackupOwner, 'kind'> & { readonly kind: HomeKind | 'validator' | 'front' };
   readonly documents: readonly BackupInput[];
   readonly sources: readonly Source[];
+  /** Set for a member's home that has not joined a network, and so needs no network file. */
+  readonly isStandalone?: boolean;
 }
 
 export const networkFile = 'network.json';
@@ -75,6 +77,7 @@ const serviceShape = z.looseObject({
   artifactsFolder: z.string().optional(),
   card: z.unknown().optional(),
 });
+const standalone = z.object({ networkSigner: z.null() });
 const withArchive = z.object({ hasArchive: z.literal(true) });
 /** The interval at which the backup checks whether a finished import has renamed the dataset's folder. */
 const settleMs = 100;
@@ -97,10 +100,12 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
   try {
     const kind = await kindOfHome(home.folder, documents);
     const inputs: BackupInput[] = [];
+    let isStandalone = false;
     for (const [name, sealed] of documents) {
       // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
       const content = await openDocument(systemSealing, name, { key }, sealed);
       if (name === 'identity') archiveOf(home.folder).setRequired(withArchive.safeParse(content).success);
+      isStandalone ||= name === 'identity' && standalone.safeParse(content).success;
       inputs.push({
         path: `documents/${name}`,
         size: sealed.length,
@@ -113,7 +118,9 @@ async function contentOfHome(home: HomeToBackUp, staging: Staging): Promise<Cont
     // For a storage node, keep all, because after a restore it removes the files that its database does not list.
     const stillNeeded = before.filter(({ path }) => kind === 'proxy' || documents.has(`dataset-${path.split('/')[1]}`));
     const sources = new Map([...stillNeeded, ...(await pinFiles(listed, staging))].map((source) => [source.path, source]));
-    return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()] };
+    // An interrupted attempt to join may have left a network file.
+    if (isStandalone) sources.delete(networkFile);
+    return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources: [...sources.values()], isStandalone };
   } finally {
     key.fill(0);
   }
@@ -188,7 +195,7 @@ async function copyStoppedLedger(network: string, validators: readonly string[],
  * @throws AppError `BACKUP_NOT_A_PERSONS_HOME`
  */
 async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>): Promise<AnyHomeKind> {
-  if (documents.has('identity') && existsSync(join(home, networkFile))) return 'person';
+  if (documents.has('identity')) return 'person';
   if (documents.has('operator')) return 'operator';
   if (documents.has('node-certificates')) return 'front';
   const service = existsSync(join(home, serviceFile)) ? (await descriptionIn(home)).service : undefined;

@@ -58,7 +58,7 @@ export function datasetHandlers(
       return {};
     },
     'dataset.current': async ({ datasetId }, { signal }) => {
-      requireUpgraded(openHome);
+      if (!openHome.isStandalone) requireUpgraded(openHome);
       const work = await tableOfDataset(openHome, datasetId as Hex, { signal });
       const misreadUnits = await (await openHome.tables).misreadUnits(work.datasetId);
       return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };

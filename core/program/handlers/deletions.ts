@@ -145,7 +145,7 @@ async function planDeletion(
     const times = offers.filter((offer) => isServed(offer, now)).map(({ dueAt }) => secondsView(dueAt + KEPT_SECONDS));
     return { open: offers.filter(({ state }) => state === 'open').length, keptUntil: times.length === 0 ? null : Math.max(...times) };
   };
-  return { deletedIds, parts, offers: await whileOnline(readOffers, null) };
+  return { deletedIds, parts, offers: openHome.isStandalone ? { open: 0, keptUntil: null } : await whileOnline(readOffers, null) };
 }
 
 async function deleteDataset(

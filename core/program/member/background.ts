@@ -22,13 +22,14 @@ import { watchChain } from './chain-watch.ts';
 export { resumeJob } from './job-steps.ts';
 export { unfinishedJobs } from './unfinished-jobs.ts';
 
-/** Starts the agenda and the tasks that belong to no feature. Returns the task that polls the chain. */
-export async function startBackgroundWork(member: MemberContext): Promise<Task> {
+/** Starts the agenda and the tasks that belong to no feature. Returns the task that polls the chain, if the home has a network. */
+export async function startBackgroundWork(member: MemberContext): Promise<Task | undefined> {
   const { openHome, agenda, scheduler } = member;
   // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
   await openHome.tables;
   agenda.resume((await unfinishedDeletions(openHome.documents)).map((id) => ({ kind: 'deletion', id })));
   agenda.begin();
+  if (openHome.isStandalone) return undefined;
 
   const fetchNewKeys = async () => {
     await scheduleNewKeys(openHome, (id) => agenda.add({ kind: 'dataset', id }));

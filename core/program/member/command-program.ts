@@ -41,7 +41,7 @@ export async function withCommandProgram<Result>(
   };
   const open = async () => openProgram(await withLatestNetwork(await unlockMemberHome(config), config, onError), host);
   let program: MemberProgram = await open();
-  const hasLoss = () => program.member.openHome.memory.loss !== null;
+  const hasLoss = () => !program.member.openHome.isStandalone && program.member.openHome.memory.loss !== null;
 
   /** Reconciles the home if the network was restored from a backup, and reopens the program whenever it asks for that. */
   async function reconcile(): Promise<void> {

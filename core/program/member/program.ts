@@ -32,6 +32,7 @@ import { operations } from '../operations/table.ts';
 import { ownerPolicy } from '../policies/owner.ts';
 import type { WatchedFiles } from '../watched-folder/handlers.ts';
 import { openRouter } from './router.ts';
+import { standaloneHandlers } from './standalone.ts';
 import type { Version2Handlers } from './version-1-overlay.ts';
 
 /** A query from the app's window does not ask the chain if the local index of the chain is at most this old. */
@@ -64,7 +65,8 @@ export async function openProgram(
 
   // If the network was restored from a backup, reset the home's documents to the restored chain.
   // This must come first, because every feature caches its documents. If it fails, the home stays offline.
-  if (openHome.memory.loss?.isPrepared) await (await import('../recovery/reconciliation/step-back.ts')).stepBack(openHome).catch(fault);
+  if (!openHome.isStandalone && openHome.memory.loss?.isPrepared)
+    await (await import('../recovery/reconciliation/step-back.ts')).stepBack(openHome).catch(fault);
   await removeObsoleteDocuments(openHome.documents).catch(fault);
 
   const closing = new AbortController();
@@ -123,7 +125,7 @@ export async function openProgram(
       if (closing.signal.aborted) return;
       chainPoll = await work.startBackgroundWork(member);
       watched?.begin();
-      await router.begin();
+      if (!openHome.isStandalone) await router.begin();
     },
     async cancelTask(id) {
       const entry = agenda.views().find((view) => workId(openHome, view.entry) === id)?.entry;
@@ -144,6 +146,7 @@ export async function openProgram(
  * In the app, the background work does this.
  */
 export async function prepareForCommand({ openHome, host }: MemberContext): Promise<void> {
+  if (openHome.isStandalone) return;
   const hasCeremony = openHome.network.markets.at(-1)?.ceremony !== undefined;
   if (
     hasCeremony &&
@@ -177,6 +180,7 @@ const withoutVersion1: Partial<Handlers> = {
 
 async function handlersOfAllVersions(member: MemberContext, version2: Version2Handlers): Promise<Handlers> {
   const handlers = { ...version2, ...withoutVersion1 } as Handlers;
+  if (member.openHome.isStandalone) return standaloneHandlers(handlers);
   const version1 = await version1Of(member.openHome);
   return version1 === undefined ? handlers : (await import('./version-1-overlay.ts')).withVersion1(member, version1, handlers);
 }
@@ -195,12 +199,12 @@ async function fetchIfPostponed(member: MemberContext, name: OperationName, requ
 function createCall(member: MemberContext, handlers: Handlers, onSent: () => void): Call {
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
-    if (operations[name].renewsMembership) await renewFirst(member, signal);
+    const { openHome } = member;
+    if (operations[name].renewsMembership && !openHome.isStandalone) await renewFirst(member, signal);
     await fetchIfPostponed(member, name, request, signal);
 
     const handle = () => (handlers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
-    if (operations[name].kind === 'query') {
-      const { openHome } = member;
+    if (operations[name].kind === 'query' && !openHome.isStandalone) {
       // The app gets old data instead of waiting for a slow chain.
       // A command waits, and only the queries in `offlineQueries` fall back to old data.
       if (!isCommand) return openHome.index.reading(handle, { orOld: true, freshMs: FRESH_MS, skipsBuild: true });

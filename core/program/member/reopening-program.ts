@@ -30,6 +30,10 @@ export async function restoreAndClose(config: OpenHomeConfig, options: RestoreOp
   return { report, hasPseudonyms: openHome.pseudonyms.length > 0 };
 }
 
+function disconnect(program: MemberProgram | undefined): void {
+  if (program?.member.openHome.isStandalone === false) program.member.openHome.index.provider.destroy();
+}
+
 export class ReopeningProgram {
   readonly #config: HomeConfig;
   readonly #host: MemberHost;
@@ -87,7 +91,7 @@ export class ReopeningProgram {
     await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
     // Some steps cannot be cancelled while they wait for a transaction, so we close the connection to the chain to make them fail.
     // The signed transaction stays stored in the outbox.
-    this.#program?.member.openHome.index.provider.destroy();
+    disconnect(this.#program);
     await this.#close();
   }
 
@@ -95,8 +99,7 @@ export class ReopeningProgram {
     await this.#calls.idle();
     // A job may be waiting for a transaction at blockchain servers that the new network file has replaced, so we cut the connection after a
     // timeout.
-    const index = this.#program?.member.openHome.index;
-    const cutOff = setTimeout(() => index?.provider.destroy(), STOP_MS);
+    const cutOff = setTimeout(disconnect, STOP_MS, this.#program);
     await this.#close().finally(() => clearTimeout(cutOff));
     try {
       return await work();

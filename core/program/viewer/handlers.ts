@@ -31,6 +31,7 @@ import { type MemberContext, progressOf } from '../../platform/member/work/membe
 import type { Caller } from '../../platform/member/work/progress.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import type { ViewerSubject } from '../../platform/operations/viewer.ts';
+import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import { hasReceived } from '../../platform/tables/received-files.ts';
 import { FAN_OUT } from '../../platform/tables/viewer/tree.ts';
@@ -48,12 +49,14 @@ const PREPARE_MS = { first: 60_000, every: 6 * 3_600_000 };
 
 export function openViewer(member: MemberContext, features: Features): Feature<'viewer.'> {
   const { openHome } = member;
-  const allowingStaleIndex = <Result>(work: () => Promise<Result>) => openHome.index.reading(work, { orOld: true });
+  const allowingStaleIndex = <Result>(work: () => Promise<Result>) =>
+    openHome.isStandalone ? work() : openHome.index.reading(work, { orOld: true });
   const waitLimitMsFor = ({ isCommand }: Caller) => (isCommand ? Infinity : PATIENCE_MS);
   /** Returns a subscription's state. The cached state is preferred, because zooming must not wait for a blockchain that does not answer. */
   const lastSnapshot = async (subscription: Subscription) => subscription.lastSnapshot ?? subscription.snapshot();
 
   async function viewerOf(subject: ViewerSubject, isFresh: boolean): Promise<Viewer> {
+    if (openHome.isStandalone) throw networkNeeded();
     const { kind, id } = subject;
     if (kind === 'source') return new Viewer(await journalSubject(await (await features.sources()).journalOf(id)));
     if (kind === 'feed') return feedViewer(...(await features.feeds()).find(id));
@@ -116,7 +119,7 @@ export function openViewer(member: MemberContext, features: Features): Feature<'
       'viewer.read': handlerOf('read'),
       'viewer.rows': handlerOf('rows'),
       'viewer.export': async (request, caller) => {
-        requireOutsideTables((await features.subscriptions()).tables(), request.path);
+        if (!openHome.isStandalone) requireOutsideTables((await features.subscriptions()).tables(), request.path);
         return handlerOf('export')(request, caller);
       },
       'viewer.periods': ({ subject, ...requestedRange }, caller) =>

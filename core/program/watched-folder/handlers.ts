@@ -32,7 +32,7 @@ export async function openWatched(member: MemberContext, onFault: (error: unknow
   const watched = await WatchedFolder.open({
     openHome,
     publish: async (id) => {
-      if (!tradesByVersion2(openHome)) return;
+      if (openHome.isStandalone || !tradesByVersion2(openHome)) return;
       await agenda.add({ kind: 'dataset', id });
       // If publishing would expose the data in a way that needs the owner's consent, the job stops and waits. Notify the owner of that.
       const body = await exposureWarning(member, false, [await lineageOf(openHome, id)]);

@@ -91,6 +91,7 @@ export async function eraseDataset(openHome: LocalHome, datasetId: Hex, { isUnus
 
 /** A dataset cannot be removed if it is recorded on the chain, or if a pending transaction or an offer is about to record it. */
 export async function isRemovable(openHome: TradingHome, { state, datasetId }: DatasetWork): Promise<boolean> {
+  if (openHome.isStandalone) return true;
   if (state === 'recorded' || state === 'ready' || (await openHome.outbox.has(`record-${datasetId.slice(2)}`))) return false;
   return (await openHome.records(saleDocument)).every((sale) => sale.datasetId !== datasetId);
 }

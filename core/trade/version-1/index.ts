@@ -27,8 +27,8 @@ const opened = new WeakMap<OpenHome, Promise<Version1>>();
 
 /** Returns a home's trades and datasets of version 1, or undefined if the network never had that version. */
 export async function version1Of(openHome: OpenHome): Promise<Version1 | undefined> {
-  const { network, world, home, folders } = openHome;
-  if (network.contracts.sharingMarket === noContract) return undefined;
+  const { world, home, folders } = openHome;
+  if (openHome.isStandalone || openHome.network.contracts.sharingMarket === noContract) return undefined;
   const openFiles = () => openHome.tables.then(() => world.openFirstFiles(home, folders.keyOf));
   const version1 = opened.get(openHome) ?? import('./version-1.ts').then(({ createVersion1 }) => createVersion1(openHome, openFiles));
   opened.set(openHome, version1);

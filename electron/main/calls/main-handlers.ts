@@ -252,6 +252,7 @@ function profileHandlers(parts: HandlerParts): MainHandlers {
   return {
     'profile.create': ({ network, ...newcomer }, context) =>
       'invitation' in network ? parts.invitations.join(network.invitation, newcomer, context) : profiles.create(newcomer, network, context),
+    'profile.createStandalone': ({ name }) => profiles.createStandalone(name),
     'profile.restore': ({ file }, context) => profiles.restore(file, context),
     'profile.replaceDelegate': () => parts.delegates.replace(profiles.activeId()),
     'profile.addRole': ({ role }, context) => profiles.addRole(role, context),

@@ -5,7 +5,7 @@
  */
 
 import { rm } from 'node:fs/promises';
-import { basename, dirname, extname, join } from 'node:path';
+import { basename, dirname, extname } from 'node:path';
 import { cancelled } from '../../../core/base/app-error.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import { readSchedule } from '../../../core/network/company/backup-schedule.ts';
@@ -15,7 +15,6 @@ import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts
 import type { CallContext } from '../calls/call-routing.ts';
 import type { UserFolders } from '../folders.ts';
 import { passphraseProblem } from '../lock/phrase-checks.ts';
-import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import type { Networks } from '../networks/networks.ts';
 import type { Copies } from '../profiles/copies.ts';
 import { delegateHome, delegateKey } from '../profiles/delegate-key.ts';
@@ -117,29 +116,17 @@ export class Backups {
 
   /** Adds a restored profile folder to the installation, and makes that profile active. */
   async #takeIn(profileId: string, file: string, lastBackupAtMs: number): Promise<{ readonly profileId: string }> {
-    const { services, installation, networks, profiles, appFolders } = this.#ports;
+    const { services, profiles, appFolders } = this.#ports;
     try {
       const vault = await profiles.startVault(profileId);
-      const networkFile = await readNetworkText(join(appFolders.profile(profileId), 'network.json'));
-      const { roles } = summaryResponse.parse(await services.call(vault, 'summary', {}));
-      installation.update({
-        profiles: [
-          ...installation.state.profiles,
-          {
-            id: profileId,
-            name: basename(file, extname(file)).slice(0, 80),
-            networkName: (await networkOf(networkFile)).network.name,
-            networkId: await networks.idOfFile(networkFile),
-            roles,
-            createdAtMs: Date.now(),
-            phraseUnseen: false,
-            watchesFolder: false,
-            delegate: null,
-            sampleMachine: null,
-            lastBackupAtMs,
-          },
-        ],
-        activeProfile: profileId,
+      const { roles, isStandalone } = summaryResponse.parse(await services.call(vault, 'summary', {}));
+      const name = basename(file, extname(file)).slice(0, 80);
+      profiles.add({
+        id: profileId,
+        name,
+        ...(await profiles.networkFields(profileId)),
+        roles: isStandalone ? ['owner'] : roles,
+        lastBackupAtMs,
       });
     } catch (error) {
       await services.stop(vaultId(profileId));

@@ -24,6 +24,7 @@ import {
   type NetworkInvitationView,
   type PendingInvitationView,
 } from '../../ipc-contract.ts';
+import { isStandalone } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { UserFolders } from '../folders.ts';
 import type { Installation } from '../installation/installation.ts';
@@ -243,7 +244,7 @@ export class Invitations {
     const { installation, appFolders, log } = this.#ports;
     const invitedNetwork = await networkIdentity(networkFile);
     const found: string[] = [];
-    for (const { id } of installation.state.profiles) {
+    for (const { id } of installation.state.profiles.filter((profile) => !isStandalone(profile))) {
       try {
         if ((await networkIdentity(await readNetworkText(join(appFolders.profile(id), 'network.json')))) === invitedNetwork) found.push(id);
       } catch (error) {

@@ -2,12 +2,15 @@
  * Creates, restores and starts the app's profiles. A profile is one network member's keys and data, stored in a folder called its home.
  * While the app is unlocked, each profile also has a vault: a process that holds the profile's keys.
  * If the network cannot enrol (register) a new profile yet, the user can finish the enrolment later.
+ * A standalone profile has no network, and can join one later (docs/spec/standalone.md).
  * Invariant: the main process only forwards the recovery phrase between the vault and the separate window that shows secrets.
  * It never stores the phrase.
  */
 
 import { randomInt } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
@@ -15,12 +18,13 @@ import type { AdmissionView, RoleRequestView } from '../../../core/platform/oper
 import { address, applicationIdText, type RoleName, roleName } from '../../../core/platform/operations/shapes.ts';
 import type { Admission } from '../../../core/platform/rules/membership/admission.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
+import { isStandalone } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
 import type { UserFolders } from '../folders.ts';
-import type { Installation } from '../installation/installation.ts';
+import type { Installation, ProfileRecord } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
 import { confirmationProblem, phraseProblem, rehearsalProblem } from '../lock/phrase-checks.ts';
-import { networkOf } from '../networks/network-files.ts';
+import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
 import { askOnce } from '../services/short-lived-service.ts';
 import type { ServicePlan, Services } from '../services/supervisor.ts';
@@ -39,6 +43,7 @@ export const summaryResponse = z.object({
   enrolled: z.boolean(),
   /** Null until the profile has applied to the network's key service for membership. */
   applicationId: applicationIdText.nullable(),
+  isStandalone: z.boolean(),
 });
 
 export interface ProfilePorts {
@@ -123,14 +128,15 @@ export class Profiles {
     return dataPlan.id;
   }
 
-  /** Starts a profile's vault, the data service and the prover. */
-  async startVault(id: string, create?: { readonly networkFile: string; readonly phrase?: string }): Promise<string> {
-    const { services, appFolders } = this.#ports;
+  /** Starts a profile's vault and the data service. Also starts the prover, unless the profile is standalone. */
+  async startVault(id: string, create?: { readonly networkFile: string | null; readonly phrase?: string }): Promise<string> {
+    const { services, installation, appFolders } = this.#ports;
     await this.#closed.get(id);
     this.#ports.key();
     // A running vault stays usable even if the data service or the prover keeps failing.
     if (services.stateOf(vaultId(id)) === 'running') return vaultId(id);
-    services.start(proverPlan).catch(() => undefined); // the next proof reports the error
+    const hasNetworkFile = Boolean(create?.networkFile) || existsSync(this.#networkPath(id));
+    if (hasNetworkFile) this.#startProver();
     await services.start(dataPlan);
     let pendingCreation = create;
     await services.start({
@@ -154,7 +160,40 @@ export class Profiles {
       ],
       onEvent: (event, value) => this.#ports.onEvent(vaultId(id), event, value),
     });
+    // The app may have crashed after a standalone profile's home had joined a network, but before the profile's record was updated.
+    if (hasNetworkFile && isStandalone(installation.state.profiles.find((known) => known.id === id)))
+      installation.updateProfile(id, await this.networkFields(id));
     return vaultId(id);
+  }
+
+  #startProver(): void {
+    this.#ports.services.start(proverPlan).catch(() => undefined); // the next proof reports the error
+  }
+
+  #networkPath(id: string): string {
+    return join(this.#ports.appFolders.profile(id), 'network.json');
+  }
+
+  /** Returns what a profile's record says about its network, as the profile's home has it. The vault must be running. */
+  async networkFields(id: string): Promise<Pick<ProfileRecord, 'networkName' | 'networkId'>> {
+    const { services, networks } = this.#ports;
+    if (summaryResponse.parse(await services.call(vaultId(id), 'summary', {})).isStandalone) return { networkName: '', networkId: null };
+    const networkFile = await readNetworkText(this.#networkPath(id));
+    return { networkName: (await networkOf(networkFile)).network.name, networkId: await networks.idOfFile(networkFile) };
+  }
+
+  /** Adds a profile whose home exists to the installation, and makes it the active profile. */
+  add(profile: Pick<ProfileRecord, 'id' | 'name' | 'networkName' | 'networkId' | 'roles'> & Partial<ProfileRecord>): void {
+    const { installation } = this.#ports;
+    const defaults = {
+      createdAtMs: Date.now(),
+      phraseUnseen: false,
+      watchesFolder: false,
+      delegate: null,
+      sampleMachine: null,
+      lastBackupAtMs: null,
+    };
+    installation.update({ profiles: [...installation.state.profiles, { ...defaults, ...profile }], activeProfile: profile.id });
   }
 
   /** Stops a profile's vault while `work` runs. Any call to the vault waits meanwhile. */
@@ -198,9 +237,57 @@ export class Profiles {
     }
   }
 
-  async create({ restore, ...person }: Newcomer, source: NetworkSource, context: CallContext): Promise<ResponseOf<'profile.create'>> {
-    const profileId = await this.make({ ...person, ...(await this.#networkFrom(source)), phrase: restore ? 'entered' : 'shown' }, context);
-    return { profileId };
+  async create(
+    { restore, standalone, ...person }: Newcomer,
+    source: NetworkSource,
+    context: CallContext,
+  ): Promise<ResponseOf<'profile.create'>> {
+    const profile: NewProfile = { ...person, ...(await this.#networkFrom(source)), phrase: restore ? 'entered' : 'shown' };
+    return { profileId: await (standalone === undefined ? this.make(profile, context) : this.#join(standalone, profile, context)) };
+  }
+
+  async createStandalone(name: string): Promise<ResponseOf<'profile.createStandalone'>> {
+    const { services, appFolders } = this.#ports;
+    const id = newLocalId();
+    const makeHome = async () => {
+      await this.#showNewPhrase(await this.startVault(id, { networkFile: null }), { isStandalone: true });
+      this.add({ id, name, networkName: '', networkId: null, roles: ['owner'] });
+    };
+    await whileMaking(appFolders.profile(id), makeHome, () => services.stop(vaultId(id)));
+    return { profileId: id };
+  }
+
+  /** Lets a standalone profile join a network. Unlike {@link make}, this never deletes the home, because it holds the user's datasets. */
+  async #join(id: string, profile: NewProfile, { signal, onProgress }: CallContext): Promise<string> {
+    const { installation, services } = this.#ports;
+    onProgress({ step: 'join', fraction: 0 });
+    const vault = await this.startVault(installation.profile(id).id);
+    signal.throwIfAborted();
+    // From here on the user cannot cancel, because the home would have a network but no application.
+    try {
+      await services.call(vault, 'attachNetwork', profile.networkFile);
+    } finally {
+      // Even after an error, only a reopened home shows whether the network was saved.
+      await services.reopen(vault);
+      installation.updateProfile(id, await this.networkFields(id));
+    }
+    installation.updateProfile(id, { name: profile.name, roles: [...profile.roles] });
+    this.#startProver();
+    if (await this.#wasMember(vault)) await this.#rebuild(id, { signal: new AbortController().signal, onProgress });
+    else await this.#enrol(vault, profile, (step, fraction) => onProgress({ step, fraction }));
+    return id;
+  }
+
+  /** Whether the network knows the phrase. That happens if the profile is restored from a backup that was saved before it joined. */
+  async #wasMember(vault: string): Promise<boolean> {
+    try {
+      return (await this.#ports.services.call(vault, 'resumeApplication', {})) !== null;
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      // The application is then saved, and sent when the network answers.
+      this.#ports.log(`the network was not asked for an earlier application: ${error.code}`);
+      return false;
+    }
   }
 
   async #networkFrom(source: NetworkSource): Promise<Pick<NewProfile, 'networkFile' | 'ownNetwork' | 'admission'>> {
@@ -234,24 +321,13 @@ export class Profiles {
       if (profile.phrase === 'entered') await this.#rebuild(id, scaled({ signal, onProgress }, 0.3, 1));
       const { name, roles } = profile.phrase === 'entered' ? await this.#resume(vault, profile) : profile;
       const own = installation.state.networks.find((known) => known.id === profile.ownNetwork);
-      installation.update({
-        profiles: [
-          ...installation.state.profiles,
-          {
-            id,
-            name,
-            networkName: network.name,
-            networkId: own?.id ?? null,
-            roles: [...roles],
-            createdAtMs: Date.now(),
-            phraseUnseen: profile.phrase === 'unseen',
-            watchesFolder: false,
-            delegate: null,
-            sampleMachine: null,
-            lastBackupAtMs: null,
-          },
-        ],
-        activeProfile: id,
+      this.add({
+        id,
+        name,
+        networkName: network.name,
+        networkId: own?.id ?? null,
+        roles: [...roles],
+        phraseUnseen: profile.phrase === 'unseen',
       });
       return vault;
     };
@@ -402,10 +478,12 @@ export class Profiles {
     return phraseResponse.parse(await this.#ports.services.call(vault, 'phrase', {})).phrase;
   }
 
-  async #showNewPhrase(vault: string): Promise<void> {
+  async #showNewPhrase(vault: string, wording: { readonly isStandalone?: true } = {}): Promise<void> {
     const phrase = await this.#phraseOf(vault);
     const confirm = pickThreePositions();
-    const confirmed = await this.#ports.ask({ kind: 'new-phrase', phrase, confirm }, (text) => confirmationProblem(phrase, confirm, text));
+    const confirmed = await this.#ports.ask({ kind: 'new-phrase', phrase, confirm, ...wording }, (text) =>
+      confirmationProblem(phrase, confirm, text),
+    );
     if (!confirmed) throw cancelled();
   }
 

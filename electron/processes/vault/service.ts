@@ -10,6 +10,7 @@ import { z } from 'zod';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import type { CallContext, Link } from '../../../core/platform/hosting/link.ts';
+import { attachNetwork } from '../../../core/platform/member/home/home-opening.ts';
 import { notApplied } from '../../../core/platform/member/home/membership-errors.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { totalBalance } from '../../../core/platform/member/membership/delegates/maintenance.ts';
@@ -36,8 +37,9 @@ import { outletHandlers } from '../outlet-handlers.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { remoteWorkers } from './workers.ts';
 
+const networkText = z.string().max(1 << 20);
 const configShape = homeConfig.extend({
-  create: z.strictObject({ networkFile: z.string().max(1 << 20), phrase: z.string().max(1024).exactOptional() }).exactOptional(),
+  create: z.strictObject({ networkFile: networkText.nullable(), phrase: z.string().max(1024).exactOptional() }).exactOptional(),
 });
 
 /** How long a step waits for the data process or the prover while that process restarts. */
@@ -55,7 +57,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
     const reporter = collectingReporter(host, surroundings);
     const program = await openProgram(openHome, reporter.host, warnings);
     await program.begin();
-    reporter.begin(program.call, program.member.closing);
+    if (!openHome.isStandalone) reporter.begin(program.call, program.member.closing);
     return serve(program, surroundings);
   } catch (error) {
     await openHome.close();
@@ -75,6 +77,10 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       ...operationHandlers(program, Object.keys(operations) as OperationName[]),
       refresh: () => {
         member.changed('offers', 'requirements', 'identity', 'activity');
+        return {};
+      },
+      attachNetwork: async (value: unknown) => {
+        await attachNetwork(openHome, networkText.parse(value));
         return {};
       },
       enrolFirst: () => enrolFirst(member),
@@ -97,6 +103,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
         roles: roleNames(openHome.applied.roles),
         enrolled: openHome.pseudonyms.length > 0,
         applicationId: openHome.applied.applicationId,
+        isStandalone: openHome.isStandalone,
       }),
       leaveReadings: () => handOverProofs(openHome, agenda, () => waitForPeer(surroundings, 'data')),
       presets: () => importPresets(openHome.documents),

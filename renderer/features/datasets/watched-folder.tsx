@@ -6,7 +6,7 @@ import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';
 import type { WatchedFolderView } from '../../../core/trade/operations/datasets.ts';
 import type { FileView } from '../../../electron/views.ts';
-import { CallError, useAction, useCall } from '../../api/client.ts';
+import { CallError, useAction, useCall, useIsStandalone } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
 import {
@@ -44,9 +44,10 @@ interface ByHand {
 export function WatchedFolder({ onFile }: ByHand) {
   const t = useTexts('watched-folder');
   const watched = useCall('watch.get', {});
+  const lead = t(useIsStandalone() ? 'standalone:watched' : 'lead');
   return (
     <Page>
-      <PageHeader title={t('title')} lead={t('lead')} back={{ to: '/datasets', label: t('back') }} />
+      <PageHeader title={t('title')} lead={lead} back={{ to: '/datasets', label: t('back') }} />
       <Stack gap={8}>
         <Query result={watched}>
           {({ folder, files }) => (

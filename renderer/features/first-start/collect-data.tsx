@@ -4,7 +4,7 @@
  */
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { sampleNetworkName } from '../../../electron/views.ts';
+import { isStandalone, sampleNetworkName } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
@@ -25,7 +25,7 @@ export function CollectData({ onChoose, onDone }: { readonly onChoose: (way: Way
   });
   if (ownNetwork !== null) return <ProfileForm network={{ own: ownNetwork }} restore={false} onDone={onDone} />;
   // No customer can reach the sample network.
-  const profiles = app.profiles.filter(({ networkName }) => networkName !== sampleNetworkName);
+  const profiles = app.profiles.filter((profile) => profile.networkName !== sampleNetworkName && !isStandalone(profile));
   const networks = app.networks
     .filter(({ name, stage, state }) => name !== sampleNetworkName && stage === 'ready' && state !== 'stopped')
     .filter(({ id }) => !profiles.some(({ networkId }) => networkId === id));

@@ -1,6 +1,6 @@
 /**
  * The setup screen. It appears at the first start of the app, and when the user adds a profile. The user can try the sample data,
- * follow an invitation, share data with a partner, collect data from customers or restore a profile.
+ * begin without a network, follow an invitation, share data with a partner, collect data from customers or restore a profile.
  * An operator can host a network, or run a validator or an authority.
  * At the first start, the user must also choose how to protect the key that encrypts the app's data, before any step stores encrypted data.
  * A user who joins a network makes this choice in the profile form.
@@ -22,21 +22,28 @@ import { EarlierData } from './earlier-data.tsx';
 import styles from './first-start.module.css';
 import { JoinNetwork, useOpenedInvitation } from './join-network.tsx';
 import { KeepKeys } from './keep-keys.tsx';
+import { OwnFiles } from './own-files.tsx';
 import { IsMaker } from './profile-form.tsx';
 import { RestoreProfile } from './restore-profile.tsx';
 import { RunAuthority } from './run-authority.tsx';
 import { RunNetwork } from './run-network.tsx';
 import { TrySample } from './try-sample.tsx';
-import { OperatorWays, SharingWays, type Way, WelcomeWays } from './ways.tsx';
+import { JoiningWays, OperatorWays, SharingWays, type Way, WelcomeWays } from './ways.tsx';
 
-/** Calls `onWay(true)` when the user picks a setup option, and `onWay(false)` when the user goes back or finishes. */
-export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boolean) => void }) {
+interface FirstStartProps {
+  /** The way that is open from the start. */
+  readonly first?: Way;
+  /** Gets true when the user picks a setup option, and false when the user goes back or finishes. */
+  readonly onWay?: (isTaken: boolean) => void;
+}
+
+export default function FirstStart({ first, onWay }: FirstStartProps) {
   const t = useTexts('first-start');
   const app = useApp();
   const [, navigate] = useLocation();
   const openNext = useNextScreen();
   const invitation = useInvitation();
-  const [way, setWay] = useState<Way | null>(null);
+  const [way, setWay] = useState<Way | null>(first ?? null);
   const [isMaker, setMaker] = useState(false);
   const { links } = usePendingLinks();
   const opened = useOpenedInvitation();
@@ -50,11 +57,11 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   }, [invitation, openedId]);
   const isTaken = way !== null;
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);
-  const begin = (first: Way | null) => {
-    setMaker(first === 'collect');
-    setWay(first);
+  const begin = (chosen: Way | null) => {
+    setMaker(chosen === 'collect');
+    setWay(chosen);
   };
-  const back = () => begin(null);
+  const back = () => (way === first ? navigate('/') : begin(first ?? null));
   const finishAt = (to = '/') => {
     // `onWay` is passed only at the very first start. The user cannot have opened another screen then, so navigate unconditionally.
     if (onWay === undefined) openNext(to);
@@ -113,6 +120,8 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
               <IsMaker value={isMaker}>
                 {way === 'collect' && <CollectData onChoose={setWay} onDone={finish} />}
                 {way === 'sample' && <TrySample onDone={finish} />}
+                {way === 'files' && <OwnFiles onDone={finishAt} />}
+                {way === 'network' && <JoiningWays onChoose={setWay} />}
                 {way === 'share' && <SharingWays onChoose={setWay} />}
                 {way === 'run' && <RunNetwork onDone={finishAt} />}
                 {way === 'authority' && <RunAuthority onDone={finishAt} />}

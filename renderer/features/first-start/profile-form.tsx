@@ -7,10 +7,11 @@ import { Database, FileSearch } from 'lucide-react';
 import { createContext, type SubmitEvent, useContext, useState } from 'react';
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
 import type { NetworkInvitationView, RequestOf } from '../../../electron/ipc-contract.ts';
+import { isStandalone, type ProfileView, sampleNetworkName } from '../../../electron/views.ts';
 import { call, useAction, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { usePendingLinks } from '../../app/links.tsx';
-import { useApp } from '../../app/state.tsx';
+import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
 import styles from './first-start.module.css';
@@ -28,13 +29,28 @@ export interface ProfileFormProps {
   readonly onDone: (profileId: string) => void;
 }
 
+/**
+ * Returns the active profile if it is standalone, and so can join instead of a new one. The result stays the same while it joins.
+ * The sample network is excluded, because removing the sample deletes its profiles.
+ */
+function useStandaloneToJoin(network: ProfileFormProps['network'], restore: boolean): ProfileView | null {
+  const profile = useProfile();
+  const isSample = useApp().networks.some(({ id, name }) => 'own' in network && id === network.own && name === sampleNetworkName);
+  const [standalone] = useState(isStandalone(profile) && !restore && !isSample ? profile : null);
+  return standalone;
+}
+
 export function ProfileForm({ network, restore, opened, onDone }: ProfileFormProps) {
   const t = useTexts('first-start');
   const task = useTask('profile.create');
   const { lock, keychain } = useApp();
+  const standalone = useStandaloneToJoin(network, restore);
+  const [keepsProfile, setKeepsProfile] = useState(true);
+  const joining = keepsProfile ? standalone : null;
   const begin = useAction('lock.begin');
   const [withPassphrase, setWithPassphrase] = useState(!keychain.available);
-  const [name, setName] = useField('profile.name', '');
+  const [typedName, setName] = useField('profile.name', '');
+  const name = joining?.name ?? typedName;
   const [realName, setRealName] = useField('profile.realName', opened?.invitee ?? '');
   const [contact, setContact] = useField('profile.contact', '');
   const { links, invitations } = usePendingLinks();
@@ -43,14 +59,22 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   const needsData = isMaker || invitations.length > 0 || links.some(({ target }) => 'listing' in target);
   const [chosenRoles, setRoles] = useState<readonly RoleName[]>([needsData ? 'consumer' : 'owner']);
   const hasAdmission = opened?.hasAdmission === true;
-  const roles: readonly RoleName[] = hasAdmission ? ['owner', 'consumer'] : chosenRoles;
+  const roles: readonly RoleName[] = hasAdmission ? ['owner', 'consumer'] : [...new Set([...(joining?.roles ?? []), ...chosenRoles])];
   const [pressed, setPressed] = useState(false);
   const complete = name.trim() !== '' && realName.trim() !== '' && contact.trim() !== '' && roles.length > 0;
   const missing = (text: string) => (pressed && text.trim() === '' ? t('profile.missing') : null);
   const toggle = (role: RoleName, on: boolean) => setRoles((before) => (on ? [...before, role] : before.filter((each) => each !== role)));
   const create = async () => {
     if (lock === 'first-start') await begin.run({ withPassphrase });
-    const created = await task.run({ name, realName, contact, roles: [...roles], network, restore });
+    const created = await task.run({
+      name,
+      realName,
+      contact,
+      roles: [...roles],
+      network,
+      restore,
+      ...(joining && { standalone: joining.id }),
+    });
     if (isMaker) call('app.settings', { firstFleetProfile: created.profileId }).catch(toastError);
     return created;
   };
@@ -66,22 +90,30 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
   if (task.running) {
     const joiningSteps = hasAdmission ? [...profileSteps, 'enrol'] : profileSteps;
     const steps = restore ? restoreSteps : 'own' in network ? ownProfileSteps : joiningSteps;
-    return <TaskSteps task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} expected={steps} />;
+    const expected = steps.filter((step) => joining === null || step !== 'phrase');
+    return <TaskSteps task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} expected={expected} />;
   }
   return (
     <form onSubmit={submit} className={styles.form}>
       <Card>
         <Stack gap={5}>
-          <TextField
-            label={t('profile.name')}
-            value={name}
-            onChange={setName}
-            help={t('profile.name.help')}
-            problem={missing(name)}
-            isRequired
-            autoFocus
-            maxLength={80}
-          />
+          {standalone !== null && (
+            <Checkbox isSelected={keepsProfile} onChange={setKeepsProfile} help={t('profile.keep.help')}>
+              {t('profile.keep', { name: standalone.name })}
+            </Checkbox>
+          )}
+          {joining === null && (
+            <TextField
+              label={t('profile.name')}
+              value={name}
+              onChange={setName}
+              help={t('profile.name.help')}
+              problem={missing(name)}
+              isRequired
+              autoFocus
+              maxLength={80}
+            />
+          )}
           <div className={styles.pair}>
             <TextField
               label={t('profile.real')}
@@ -107,7 +139,12 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
               <Text size="small" tone="quiet" strong>
                 {t('profile.roles')}
               </Text>
-              <Checkbox isSelected={roles.includes('owner')} onChange={(on) => toggle('owner', on)} help={t('profile.owner.help')}>
+              <Checkbox
+                isSelected={roles.includes('owner')}
+                isDisabled={joining !== null}
+                onChange={(on) => toggle('owner', on)}
+                help={t('profile.owner.help')}
+              >
                 <Row gap={1}>
                   <Database /> {t('profile.owner')}
                 </Row>
@@ -123,11 +160,17 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
           {lock === 'first-start' && <KeysChoice withPassphrase={withPassphrase} onChange={setWithPassphrase} />}
         </Stack>
       </Card>
-      <Notice>{t(restore ? 'profile.enter-phrase' : 'profile.new-phrase')}</Notice>
+      {joining === null ? (
+        <Notice>{t(restore ? 'profile.enter-phrase' : 'profile.new-phrase')}</Notice>
+      ) : (
+        <Notice>
+          {t('profile.joining')} {joining.watchesFolder && t('profile.joining.watched')}
+        </Notice>
+      )}
       <ErrorPanel error={begin.error ?? task.error} />
       <div className={styles.end}>
         <Button kind="primary" type="submit" busy={begin.running}>
-          {t(restore ? 'profile.restore' : 'profile.make')}
+          {t(restore ? 'profile.restore' : joining === null ? 'profile.make' : 'profile.join')}
         </Button>
       </div>
     </form>

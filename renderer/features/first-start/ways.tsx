@@ -2,15 +2,16 @@
  * The cards and buttons of the welcome screen.
  * Each starts one way of setting up the app, such as joining a network, trying the sample data or restoring a profile.
  */
-import { ArchiveRestore, Factory, FlaskConical, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
+import { ArchiveRestore, Factory, FlaskConical, FolderOpen, type LucideIcon, MailOpen, Network, Share2, Waypoints } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
+import { isStandalone } from '../../../electron/views.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Stack, Text } from '../../ui/index.ts';
 import { useOpenVerifier } from '../evidence/verifier.tsx';
 import styles from './first-start.module.css';
 
-export type Way = 'join' | 'share' | 'collect' | 'run' | 'sample' | 'restore' | 'authority' | 'validator';
+export type Way = 'files' | 'network' | 'join' | 'share' | 'collect' | 'run' | 'sample' | 'restore' | 'authority' | 'validator';
 
 interface WaysProps {
   readonly onChoose: (way: Way) => void;
@@ -25,6 +26,7 @@ interface WayCard {
 
 const welcomeCards: readonly WayCard[] = [
   { way: 'sample', icon: FlaskConical },
+  { way: 'files', icon: FolderOpen },
   { way: 'join', icon: MailOpen, texts: 'invited' },
   { way: 'share', icon: Share2 },
   { way: 'collect', icon: Factory },
@@ -42,6 +44,10 @@ const operatorWays: readonly Way[] = ['run', 'validator', 'authority'];
 
 export function WelcomeWays({ onChoose }: WaysProps) {
   return <WayCards cards={welcomeCards} onChoose={onChoose} />;
+}
+
+export function JoiningWays({ onChoose }: WaysProps) {
+  return <WayCards cards={sharingCards.toReversed()} onChoose={onChoose} />;
 }
 
 export function MakerWays({ onChoose }: WaysProps) {
@@ -74,7 +80,7 @@ export function SharingWays({ onChoose }: WaysProps) {
     <Stack gap={4}>
       <WayCards cards={sharingCards} onChoose={onChoose} />
       <Text tone="quiet">{t('way.share.hint')}</Text>
-      {profiles.length > 0 && <Text tone="quiet">{t('way.share.member')}</Text>}
+      {!profiles.every(isStandalone) && <Text tone="quiet">{t('way.share.member')}</Text>}
     </Stack>
   );
 }

@@ -18,7 +18,7 @@ import { useState } from 'react';
 import { Link } from 'wouter';
 import { ALARMS_LISTED_MAX } from '../../../core/features/alarms/operations/alarms.ts';
 import { isEntryTroubled } from '../../../core/platform/operations/health.ts';
-import { useCall } from '../../api/client.ts';
+import { useCall, useIsStandalone } from '../../api/client.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
@@ -46,6 +46,7 @@ import { QueueCard } from '../queue/queue-list.tsx';
 import { useQueue } from '../queue/use-queue.ts';
 import { ShareData } from '../shares/share-data.tsx';
 import { ShareNotices } from '../shares/share-links.tsx';
+import { StandaloneCards } from '../standalone/home-cards.tsx';
 import { TaskRow } from '../tasks/index.tsx';
 import { AlarmCard } from './alarm-card.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
@@ -70,6 +71,35 @@ const icons: Record<WaitingItem['kind'], LucideIcon> = {
 };
 
 export default function Home() {
+  return useIsStandalone() ? <StandaloneHome /> : <MemberHome />;
+}
+
+function StandaloneHome() {
+  const t = useTexts('home');
+  const profile = useProfile();
+  const { world, error } = useUnderWay();
+  const { forMe } = waitingItems(world);
+  const importButton = (
+    <LinkButton to="/datasets/import" kind={forMe.length === 0 ? 'primary' : 'secondary'}>
+      {t('first.import.go')}
+    </LinkButton>
+  );
+  return (
+    <Page>
+      <PageHeader title={t('title', { name: profile?.name ?? '' })} actions={importButton} />
+      <ErrorPanel error={error} compact />
+      {forMe.length > 0 && (
+        <Card title={t('for-me')} padded={false}>
+          <Waiting items={forMe} isMine leads />
+        </Card>
+      )}
+      <Running />
+      <StandaloneCards />
+    </Page>
+  );
+}
+
+function MemberHome() {
   const t = useTexts('home');
   const profile = useProfile();
   const { world, isLoading, error } = useUnderWay();

@@ -1,6 +1,6 @@
 /** The backup settings: the time of the profile's last backup, and buttons to back up and restore. */
 import { ArchiveRestore, Save } from 'lucide-react';
-import { useTask } from '../../api/client.ts';
+import { useIsStandalone, useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatBytes, formatTime, LinkButton, Notice, TaskProgress, toast } from '../../ui/index.ts';
@@ -10,6 +10,7 @@ export function BackupSettings() {
   const t = useTexts('settings');
   const language = useLanguage();
   const { lastBackupAtMs } = useApp();
+  const isStandalone = useIsStandalone();
   const save = useTask('backup.save');
   const begin = () => {
     save.run({}).then(
@@ -23,7 +24,7 @@ export function BackupSettings() {
     <>
       {lastBackupAtMs === null && (
         <Notice kind="warning" title={t('backup.never')}>
-          {t('backup.never.text')}
+          {t(isStandalone ? 'standalone:backup.text' : 'backup.never.text')}
         </Notice>
       )}
       <Rows>

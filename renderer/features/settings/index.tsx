@@ -14,7 +14,7 @@ import { NetworkSettings } from './network-settings.tsx';
 import { ProfileSettings } from './profile-settings.tsx';
 import { ServiceSettings } from './service-settings.tsx';
 import styles from './settings.module.css';
-import { personalParts, type settingsTopics } from './topics.ts';
+import { hasSettingsPart, type settingsTopics } from './topics.ts';
 
 interface Part {
   readonly id: keyof typeof settingsTopics;
@@ -36,7 +36,7 @@ export default function Settings() {
   const t = useTexts('settings');
   const profile = useTrader();
   const [, params] = useRoute('/settings/:part/*?');
-  const available = parts.filter(({ id }) => !personalParts.includes(id) || profile !== null);
+  const available = parts.filter(({ id }) => hasSettingsPart(profile, id));
   const chosen = available.find(({ id }) => id === params?.part) ?? available[0];
   if (chosen === undefined) return null;
   return (

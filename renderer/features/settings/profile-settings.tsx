@@ -1,7 +1,7 @@
 /** The profile settings. The user can rename the profile, view the recovery phrase and practise entering it. */
 import { Eye, ListChecks } from 'lucide-react';
 import { useState } from 'react';
-import { useAction } from '../../api/client.ts';
+import { useAction, useIsStandalone } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Notice, Row, TextField, Time, toast } from '../../ui/index.ts';
@@ -10,6 +10,7 @@ import { Rows, SettingRow } from './rows.tsx';
 export function ProfileSettings() {
   const t = useTexts('settings');
   const profile = useProfile();
+  const isStandalone = useIsStandalone();
   const rename = useAction('profile.rename');
   const show = useAction('profile.showPhrase');
   const rehearse = useAction('profile.rehearsePhrase');
@@ -52,11 +53,11 @@ export function ProfileSettings() {
           </Button>
         </Row>
         <SettingRow title={t('profile.network')} help={t('profile.since')}>
-          {profile.networkName} · <Time ms={profile.createdAtMs} />
+          {isStandalone ? t('standalone:none') : profile.networkName} · <Time ms={profile.createdAtMs} />
         </SettingRow>
       </Rows>
       <Rows>
-        <SettingRow title={t('phrase')} help={t('phrase.help')}>
+        <SettingRow title={t('phrase')} help={t(isStandalone ? 'standalone:phrase' : 'phrase.help')}>
           <Button icon={<Eye />} busy={show.running} onPress={() => show.start({})}>
             {t('phrase.show')}
           </Button>

@@ -95,7 +95,7 @@ function useCandidates(search: string) {
   return {
     candidates: [...live.filter(({ name }) => matches(search, name)), ...tables],
     unlisted: (purchases.data?.total ?? 0) + (datasets.data?.total ?? 0) - tables.length,
-    isPending: results.some(({ isPending }) => isPending),
+    isPending: results.some(({ isLoading }) => isLoading),
     error: results.find(({ isError }) => isError)?.error,
   };
 }

@@ -295,6 +295,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'profile.rename': { profileId: 'profile1', name: 'Eve' },
   'profile.showPhrase': {},
   'profile.rehearsePhrase': {},
+  'profile.createStandalone': { name: 'Eve' },
   'profile.trySample': {},
   'profile.addSampleFleet': {},
   'profile.startSampleMachine': {},

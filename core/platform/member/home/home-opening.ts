@@ -2,11 +2,13 @@
  * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as an `OpenHome`.
  * The home holds a signed *network file*, which lists the network's services and its public parameters for encryption.
  * The file's signer and those parameters are checked on opening, before anything is encrypted or paid.
+ * A *standalone* home has no network file until it joins a network (docs/spec/standalone.md).
  * The caller supplies the parts of the `World` that come from higher layers. core/program/home/home-opening.ts supplies all features.
  */
 
+import { join } from 'node:path';
 import { AppError, isAppError } from '../../../base/app-error.ts';
-import { fromHex, toHex } from '../../../base/bytes.ts';
+import { fromHex, toHex, utf8 } from '../../../base/bytes.ts';
 import { once } from '../../../base/once.ts';
 import { createPhrase, parsePhrase, seedOfPhrase, storedSeed } from '../../../crypto/key-derivation.ts';
 import { createMclEngine } from '../../../crypto/mcl-engine.ts';
@@ -15,14 +17,17 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import { encodedParametersHash } from '../../../crypto/scheme-hashes.ts';
 import { homeDocuments } from '../../home/home-documents.ts';
-import { HomeStore } from '../../home/home-store.ts';
+import { HomeStore, homeExists } from '../../home/home-store.ts';
 import { loadAddressRecord } from '../../network-file/address-rules.ts';
+import { networkFileName } from '../../network-file/folders.ts';
 import { recallFailover } from '../../network-file/stored-failover.ts';
+import type { Documents } from '../../rules/documents/documents.ts';
 import { addressesDocument, firstRecord } from '../../rules/network/network-addresses.ts';
-import { readNetworkFile } from '../../rules/network/network-file.ts';
+import { type Network, readNetworkFile } from '../../rules/network/network-file.ts';
+import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { systemRandom } from '../../system/system-random.ts';
-import { OpenHome, type OpenHomeConfig } from './open-home.ts';
-import { type Identity, initializeHome, readHome } from './person-home.ts';
+import { type JoinedNetwork, OpenHome, type OpenHomeConfig } from './open-home.ts';
+import { type Identity, identityDocument, initializeHome, readAnyHome } from './person-home.ts';
 import { completeWorld, type WorldAdditions } from './world.ts';
 
 export interface HomeConfig extends OpenHomeConfig {
@@ -60,22 +65,40 @@ function isUnfinishedAttempt(openHome: OpenHome, { networkFile, phrase }: Joinin
 
 /**
  * Creates a home for the network in the given network file, or resumes an interrupted attempt.
- * Returns the recovery phrase to show to the user.
+ * If `networkFile` is null, the home is standalone. Returns the recovery phrase to show to the user.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
  */
-export async function createMemberHome(additions: WorldAdditions, config: JoiningConfig): Promise<{ openHome: OpenHome; phrase: string }> {
-  const { signer, network } = readNetworkFile(config.networkFile);
+export async function createMemberHome(
+  additions: WorldAdditions,
+  config: Omit<JoiningConfig, 'networkFile'> & { readonly networkFile: string | null },
+): Promise<{ openHome: OpenHome; phrase: string }> {
+  const { signer = null, network } = config.networkFile === null ? {} : readNetworkFile(config.networkFile);
   const phrase = config.phrase === undefined ? createPhrase(systemRandom) : parsePhrase(config.phrase);
   const store = await HomeStore.openOrCreate(config.home, config.lock);
   try {
     const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
     await initializeHome(store, config.networkFile, identity);
-    await homeDocuments(store).save(addressesDocument, firstRecord(network, { needsCertificate: true }));
+    if (network !== undefined) await homeDocuments(store).save(addressesDocument, firstRecord(network, { needsCertificate: true }));
     return { openHome: await buildOpenHome(additions, config, store, { isJoining: true }), phrase };
   } catch (error) {
     await store.close();
     throw error;
   }
+}
+
+/**
+ * Gives a standalone home its network, and contacts nobody. The home must be reopened afterwards, and can then apply for membership.
+ * The identity is saved last, so the home stays standalone if the file is refused or the program crashes.
+ * @throws AppError `NETWORK_FILE_*`, and `HOME_EXISTS` if the home has a network
+ */
+export async function attachNetwork({ home, documents }: Pick<OpenHome, 'home' | 'documents'>, networkFile: string): Promise<void> {
+  const { signer, network } = readNetworkFile(networkFile);
+  decodePublicParameters(await createMclEngine(), encodedParameters(network));
+  const identity = await documents.load(identityDocument);
+  if (identity?.networkSigner !== null) throw homeExists(home);
+  await writeFileAtomically(join(home, networkFileName), utf8(networkFile));
+  await documents.save(addressesDocument, firstRecord(network, { needsCertificate: true }));
+  await documents.save(identityDocument, { ...identity, networkSigner: signer });
 }
 
 /** Opens a home made by {@link createMemberHome}. */
@@ -93,7 +116,7 @@ export async function unlockMemberHome(additions: WorldAdditions, config: HomeCo
  */
 export async function fetchNewerNetwork(openHome: OpenHome, onUnusable: (error: AppError) => void): Promise<boolean> {
   try {
-    return await openHome.renewNetwork();
+    return !openHome.isStandalone && (await openHome.renewNetwork());
   } catch (error) {
     if (!isAppError(error)) throw error;
     onUnusable(error);
@@ -119,31 +142,41 @@ async function buildOpenHome(
   store: HomeStore,
   { isJoining = false } = {},
 ): Promise<OpenHome> {
-  const { documents, identity, network } = await readHome(store);
-  const engine = await createMclEngine();
-  const encoded = fromHex(network.pkg.parameters);
-  if (toHex(encodedParametersHash(encoded)) !== network.pkg.parametersHash)
-    throw new AppError('NETWORK_FILE_MALFORMED', {
-      what: 'The public parameters in the network file do not match their stated hash.',
-      consequence: 'Nothing was encrypted with them.',
-      remedy: 'Ask the operator for a correct file.',
-    });
-
-  await recallFailover(documents);
+  const { documents, identity, joined } = await readAnyHome(store);
   const openHome = new OpenHome({
     config,
     world: completeWorld(additions, config.world),
     store,
     documents,
     identity,
+    joined: joined && (await loadNetwork(documents, joined.network, config, isJoining)),
+    seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),
+  });
+  if (!openHome.isStandalone) await openHome.memory.load(config.onUnreadable);
+  return openHome;
+}
+
+async function loadNetwork(documents: Documents, network: Network, config: OpenHomeConfig, isJoining: boolean): Promise<JoinedNetwork> {
+  const engine = await createMclEngine();
+  const encoded = encodedParameters(network);
+  await recallFailover(documents);
+  return {
     network,
     addressRecord: await loadAddressRecord(documents, network, config.onUnreadable),
     engine,
     parameters: isJoining ? decodePublicParameters(engine, encoded) : decodedOnUse(engine, encoded),
-    seed: identity.phrase === null ? storedSeed(fromHex(identity.delegate.seed)) : await seedOfPhrase(identity.phrase),
+  };
+}
+
+/** @throws AppError `NETWORK_FILE_MALFORMED` */
+function encodedParameters(network: Network): Uint8Array {
+  const encoded = fromHex(network.pkg.parameters);
+  if (toHex(encodedParametersHash(encoded)) === network.pkg.parametersHash) return encoded;
+  throw new AppError('NETWORK_FILE_MALFORMED', {
+    what: 'The public parameters in the network file do not match their stated hash.',
+    consequence: 'Nothing was encrypted with them.',
+    remedy: 'Ask the operator for a correct file.',
   });
-  await openHome.memory.load(config.onUnreadable);
-  return openHome;
 }
 
 /**

@@ -61,6 +61,7 @@ import type { ProxyPort, TransferOptions } from '../../rules/messages/service-po
 import type { CeremonyWatch } from '../../rules/network/ceremony.ts';
 import type { AddressRecord } from '../../rules/network/network-addresses.ts';
 import { type Network, type NetworkProxy, type QualityKeys, readNetworkFile } from '../../rules/network/network-file.ts';
+import { networkNeeded } from '../../rules/network/network-needed.ts';
 import { Outbox } from '../../rules/workflows/outbox.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { responseTimeout } from '../../system/timeout.ts';
@@ -107,42 +108,55 @@ interface OpenedHome {
   readonly store: HomeStore;
   readonly documents: Documents;
   readonly identity: Identity;
+  readonly seed: PersonSeed;
+  /** Null for a standalone home, which has not joined a network. */
+  readonly joined: JoinedNetwork | null;
+}
+
+export interface JoinedNetwork {
   readonly network: Network;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
-  readonly seed: PersonSeed;
   readonly addressRecord: AddressRecord;
 }
+
+/** The fields of {@link OpenHome} that a standalone home lacks. Reading one of them there throws `NETWORK_NEEDED`. */
+const networkFields = [
+  ...['network', 'engine', 'parameters', 'index', 'memory', 'chain', 'trade', 'blockClock'],
+  ...['outbox', 'prover', 'proxies', 'pkg', 'connection', 'news', 'addresses'],
+];
 
 /** How long the search for a newer network file may delay work that does not need it. */
 const RENEWAL_MS = 3000;
 
 /** An open home with everything that the workflows need. Close it when done. */
 export class OpenHome {
-  readonly network: Network;
-  readonly engine: PairingEngine;
-  readonly parameters: PublicParameters;
+  /** Whether the home has not joined a network. The fields that are marked with `!` are then unavailable. */
+  readonly isStandalone: boolean;
+  readonly network!: Network;
+  readonly engine!: PairingEngine;
+  readonly parameters!: PublicParameters;
   readonly record: RecordReader['record'];
   readonly records: RecordReader['records'];
   readonly documents: Documents;
   /** The local database of the blockchain's events. `chain`, `trade` and `blockClock` answer from it. */
-  readonly index: ChainIndex;
+  readonly index!: ChainIndex;
   /** Holds the access tokens for a closed network, whose chain is not public. Every connection of this home to the chain needs it. */
   readonly access = new ChainAccess(() => readerKeys(this, keySigner(applicantKey(this.#seed))));
-  readonly memory: ChainMemory;
-  readonly chain: ChainReader;
+  readonly memory!: ChainMemory;
+  readonly chain!: ChainReader;
   /** Reads the market contracts of the current trade protocol (version 2), which hold requests, offers and their money. */
-  readonly trade: Markets;
-  readonly blockClock: BlockClock;
-  readonly outbox: Outbox;
-  readonly prover: Prover;
+  readonly trade!: Markets;
+  readonly blockClock!: BlockClock;
+  readonly outbox!: Outbox;
+  readonly prover!: Prover;
   /** Creates a client for each proxy in `listed`. By default, `listed` is the proxies of the newest market. */
-  readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
-  readonly pkg: MemberAuthorities;
+  readonly proxies!: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
+  readonly pkg!: MemberAuthorities;
   readonly membership: Membership;
-  readonly connection: Connection;
-  readonly news: NodeNews;
-  readonly addresses: AddressRules;
+  readonly connection!: Connection;
+  readonly news!: NodeNews;
+  readonly addresses!: AddressRules;
   readonly transfer: TransferOptions;
   /** The folders of the home's data, with their keys. Wait for {@link tables} before reading them. */
   readonly folders: HomeFolders;
@@ -155,8 +169,8 @@ export class OpenHome {
   readonly #seed: PersonSeed;
   readonly #keys = new Map<number, PseudonymKeys>();
   readonly #checkingKeys = createQueue();
-  readonly #provider: ChainProvider;
-  readonly #filesOf: FilesOfCircuit;
+  readonly #provider!: ChainProvider;
+  readonly #filesOf!: FilesOfCircuit;
   #tables: Promise<TableWorker> | undefined;
   #checked: Promise<void> | undefined;
 
@@ -167,21 +181,32 @@ export class OpenHome {
   }
 
   constructor(opened: OpenedHome) {
-    const { config, world, store, documents, network, engine, parameters } = opened;
+    const { config, world, store, documents, joined } = opened;
     this.#config = config;
     this.#store = store;
     this.#seed = opened.seed;
     this.world = world;
     this.clock = world.clock;
     this.random = world.random;
-    this.network = network;
-    this.engine = engine;
-    this.parameters = parameters;
     this.documents = documents;
     this.transfer = config.transfer ?? {};
     this.folders = new HomeFolders(store.folder, store.folderKey);
     ({ record: this.record, records: this.records } = recordReader(documents, config.onUnreadable ?? (() => undefined)));
+    this.#artifactFolder = config.artifactFolder ?? defaultArtifactFolder();
+    this.membership = new Membership(this, opened.identity);
+    this.isStandalone = joined === null;
+    if (joined === null) {
+      const get = () => {
+        throw networkNeeded();
+      };
+      for (const name of networkFields) Object.defineProperty(this, name, { get, enumerable: false });
+      return;
+    }
 
+    const { network, engine, parameters } = joined;
+    this.network = network;
+    this.engine = engine;
+    this.parameters = parameters;
     const { confirmations } = network.chain;
     const provider = world.chain(network, { rpcUrl: config.rpcUrl, trust: trustIn(store.folder), access: this.access, clock: world.clock });
     this.#provider = provider;
@@ -201,7 +226,6 @@ export class OpenHome {
       },
     });
 
-    this.#artifactFolder = config.artifactFolder ?? defaultArtifactFolder();
     const artifacts = new ArtifactStore(this.#artifactFolder, network, keySources(network));
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = world.prover(this.#filesOf);
@@ -218,10 +242,9 @@ export class OpenHome {
       newerNetwork: async () => ((await this.renewNetwork(false)) ? (await readHome(this.#store)).network : undefined),
       onFaulty: config.onFaultyAuthority,
     });
-    this.membership = new Membership(this, opened.identity);
     this.news = new NodeNews(network, world.clock);
     this.connection = new Connection(this, world.storageNodes(network, network.proxies));
-    this.addresses = new AddressRules(network, opened.addressRecord, documents);
+    this.addresses = new AddressRules(network, joined.addressRecord, documents);
     addressGuards.set(store.folder, this.addresses);
   }
 
@@ -250,7 +273,7 @@ export class OpenHome {
 
   /** Returns the stored network file, and the options with which a newer one is accepted. */
   async #renewal() {
-    const { documents, identity, network, text } = await readHome(this.#store);
+    const { documents, network, text, signer } = await readHome(this.#store);
     const onAccepted = async (next: HeldNetwork) => {
       await this.addresses.beforeStoring(next.network);
       const anchor = this.#provider.follower?.anchor;
@@ -258,7 +281,7 @@ export class OpenHome {
       await pinNetworkFiles(documents, [text, next.text]);
     };
     return {
-      known: { network, text, signer: identity.networkSigner },
+      known: { network, text, signer },
       options: { rpcUrl: this.#config.rpcUrl, access: this.access, addresses: this.addresses, onAccepted },
     };
   }
@@ -455,6 +478,7 @@ export class OpenHome {
 
   /** Stops the prover, erases the home's encryption key from memory, and releases the home's lock. */
   async close(): Promise<void> {
+    if (this.isStandalone) return this.#store.close();
     this.connection.close();
     await this.prover.close();
     this.index.close();

@@ -16,6 +16,7 @@ import { networkFileName } from '../../network-file/folders.ts';
 import { type Documents, hexIdsIn, singleDocument } from '../../rules/documents/documents.ts';
 import { hexOfLength } from '../../rules/membership/enrolment.ts';
 import { type Network, networkFileHash, readNetworkFile } from '../../rules/network/network-file.ts';
+import { networkNeeded } from '../../rules/network/network-needed.ts';
 import { writeFileAtomically } from '../../system/atomic-file.ts';
 import { textFile } from '../../system/text-file.ts';
 import { delegationSchema } from './delegation.ts';
@@ -25,8 +26,9 @@ const holderSchema = z.strictObject({
   /**
    * The Ed25519 public key of the network file's signer, at the time when the user joined.
    * The home accepts a network file from another signer only if {@link pinNetworkFiles} has stored the hash of that file.
+   * Null in a standalone home, which has not joined a network. Version 0.5.0 cannot parse that, so it refuses to open the home.
    */
-  networkSigner: hexOfLength(32),
+  networkSigner: hexOfLength(32).nullable(),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
   /**
@@ -82,19 +84,36 @@ export function pinNetworkFiles(documents: Documents, texts: readonly string[]):
 }
 
 /** Fills an empty home. The identity goes last, so a home that has one is complete. @throws AppError `HOME_EXISTS` */
-export async function initializeHome(store: HomeStore, networkFile: string, identity: Identity): Promise<void> {
+export async function initializeHome(store: HomeStore, networkFile: string | null, identity: Identity): Promise<void> {
   if ((await store.list()).length > 0) throw homeExists(store.folder);
-  await writeFileAtomically(join(store.folder, networkFileName), utf8(networkFile));
+  if (networkFile !== null) await writeFileAtomically(join(store.folder, networkFileName), utf8(networkFile));
   await homeDocuments(store).save(identityDocument, identity);
 }
 
+interface StoredHome {
+  readonly documents: Documents;
+  readonly identity: Identity;
+}
+
+interface StoredNetwork {
+  readonly network: Network;
+  readonly text: string;
+  /** The signer at the time when the user joined. */
+  readonly signer: Hex;
+}
+
+/** Works like {@link readAnyHome}, for a step that needs the network. @throws AppError `NETWORK_NEEDED` */
+export async function readHome(store: HomeStore): Promise<StoredHome & StoredNetwork> {
+  const { joined, ...home } = await readAnyHome(store);
+  if (joined === null) throw networkNeeded();
+  return { ...home, ...joined };
+}
+
 /**
- * Loads the identity and the network file, and checks that file's signer.
+ * Loads the identity and the network file, and checks that file's signer. `joined` is null for a standalone home.
  * @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER`
  */
-export async function readHome(
-  store: HomeStore,
-): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
+export async function readAnyHome(store: HomeStore): Promise<StoredHome & { readonly joined: StoredNetwork | null }> {
   store.keepInMemory();
   const documents = homeDocuments(store);
   const identity = await documents.load(identityDocument);
@@ -105,6 +124,8 @@ export async function readHome(
       remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
   archiveOf(store.folder).setRequired(identity.hasArchive === true);
+  // An interrupted attempt to join may have left a network file, so only the identity decides.
+  if (identity.networkSigner === null) return { documents, identity, joined: null };
 
   const text = await networkTextOf({ home: store.folder });
   const { network, signer } = readNetworkFile(text);
@@ -114,7 +135,7 @@ export async function readHome(
       consequence: 'The file was not used, because it could send your keys and money to services that you did not choose.',
       remedy: 'Restore the old network file, or join the new network in a home of its own.',
     });
-  return { documents, identity, network, text };
+  return { documents, identity, joined: { network, text, signer: identity.networkSigner } };
 }
 
 /** Lists the datasets whose document is in the home. */

@@ -6,8 +6,8 @@ import type { OpenHome } from './open-home.ts';
 
 type Storage = 'home' | 'documents' | 'record' | 'records' | 'tables' | 'folders' | 'receivedFolder';
 
-/** The home's files and keys. A function that takes this works without a network. */
-export type LocalHome = Pick<OpenHome, Storage | 'network' | 'pseudonyms' | 'keysOf' | 'clock' | 'random' | 'transfer'>;
+/** The home's files and keys. A function that takes this works offline. A standalone home lacks `network`. */
+export type LocalHome = Pick<OpenHome, Storage | 'isStandalone' | 'network' | 'pseudonyms' | 'keysOf' | 'clock' | 'random' | 'transfer'>;
 
 /** Adds read access to the chain, which can fail while offline. */
 export type ReadingHome = LocalHome & Pick<OpenHome, 'index' | 'chain' | 'trade'>;

@@ -6,6 +6,7 @@
  */
 
 import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { type ConnectOptions, providerOf } from '../../../platform/chain/connection/connect.ts';
@@ -38,7 +39,9 @@ export async function prepare(openHome: OpenHome, signal: AbortSignal): Promise<
 
   const held = await networkIn(home);
   const trust = trustIn(home);
-  const current = await fileInForce({ ...held, signer: openHome.membership.identity.networkSigner }, { trust, access, signal });
+  const signer = openHome.membership.identity.networkSigner;
+  assert(signer !== null, 'only a home with a network is reconciled');
+  const current = await fileInForce({ ...held, signer }, { trust, access, signal });
   if (networkFileHash(current.text) !== networkFileHash(held.text) && !(await dropsPurchases(openHome, provider, current.network))) {
     requireSameNetwork(held, current);
     await openHome.addresses.admit(current.network);

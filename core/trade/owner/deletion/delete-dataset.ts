@@ -60,13 +60,13 @@ export async function beginDeletion(openHome: OpenHome, policy: OwnerPolicy, dat
 /** Advances a deletion as far as possible. */
 export async function advanceDeletion(member: MemberContext, datasetId: Hex, { signal }: Caller): Promise<Outcome> {
   const { openHome } = member;
-  const { documents, chain, clock, trade } = openHome;
+  const { documents, clock } = openHome;
   const begun = await loadDeletion(documents, datasetId);
   if (begun?.state !== 'deleting') return { kind: 'done' };
   let deletion = await deleteLocally(member, begun);
 
   // Ask the chain too, because a member who was restored from an old backup may not know that the dataset was published.
-  const record = deletion.sent === null ? await whileOnline(() => chain.dataRecord(datasetId), null) : null;
+  const record = deletion.sent === null ? await whileOnline(() => openHome.chain.dataRecord(datasetId), null) : null;
   const sent = deletion.sent ?? (record && { headerHash: record.headerHash, ciphertextHash: record.ciphertextHash });
   if (sent !== null) {
     await finishSending(openHome, `record-${datasetId.slice(2)}`, signal);
@@ -91,7 +91,7 @@ export async function advanceDeletion(member: MemberContext, datasetId: Hex, { s
   }
   if (awaited.length === 0) return { kind: 'done' };
 
-  const now = Number(await trade.timeSeconds());
+  const now = Number(await openHome.trade.timeSeconds());
   const ageMs = clock.nowMs() - deletion.askedAtMs;
   const pause = Math.min(Math.max(Math.floor(ageMs / 1000), PAUSE_SECONDS.least), PAUSE_SECONDS.most);
   const ends = awaited.flatMap(({ until }) => (until !== null && until > now ? until : []));

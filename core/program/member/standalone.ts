@@ -1,0 +1,20 @@
+/** The handlers of a standalone home, which has not joined a network (docs/spec/standalone.md). */
+import type { Handlers } from '../../platform/member/work/member-context.ts';
+import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
+import { worksStandalone } from '../operations/standalone.ts';
+
+/** The commands on datasets also ask these queries, whose results are certain without a network. */
+const constantQueries: Partial<Handlers> = {
+  'network.freshness': () => ({ state: 'current', checkedAtMs: null, fraction: null }),
+  'dataset.trades': ({ datasetIds }) => datasetIds.map(() => ({ offerParts: [], openOffers: [], recipients: [] })),
+  'listing.mine': () => ({ items: [], total: 0 }),
+  'share.list': () => [],
+  'feed.list': () => [],
+};
+
+/** Replaces each handler that needs a network with one that refuses before it does anything. */
+export function standaloneHandlers(handlers: Handlers): Handlers {
+  const refuse = () => Promise.reject(networkNeeded());
+  const refusing = Object.keys(handlers).flatMap((name) => (worksStandalone(name) ? [] : [[name, refuse]]));
+  return { ...handlers, ...Object.fromEntries(refusing), ...constantQueries };
+}

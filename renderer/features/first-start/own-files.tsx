@@ -1,0 +1,47 @@
+/** "Start with my own files": creates a profile without a network. */
+import { type SubmitEvent, useState } from 'react';
+import { useAction } from '../../api/client.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Card, ErrorPanel, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import styles from './first-start.module.css';
+
+export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) {
+  const t = useTexts('first-start');
+  const create = useAction('profile.createStandalone');
+  const [name, setName] = useState(t('files.name'));
+  const isMissing = name.trim() === '';
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    if (isMissing || create.running) return;
+    create.run({ name }).then(
+      () => onDone('/datasets/import'),
+      () => undefined, // the panel below shows the error
+    );
+  };
+  return (
+    <form onSubmit={submit} className={styles.form}>
+      <Card>
+        <Stack gap={4}>
+          <TextField
+            label={t('profile.name')}
+            value={name}
+            onChange={setName}
+            help={t('profile.name.help')}
+            problem={isMissing ? t('profile.missing') : null}
+            isRequired
+            autoFocus
+            maxLength={80}
+          />
+          <Text tone="quiet">{t('files.phrase')}</Text>
+        </Stack>
+      </Card>
+      <Notice title={t('standalone:backup')}>{t('standalone:backup.text')}</Notice>
+      <ErrorPanel error={create.error} />
+      <div className={styles.end}>
+        <Button kind="primary" type="submit" busy={create.running}>
+          {t('profile.make')}
+        </Button>
+      </div>
+    </form>
+  );
+}
