@@ -32,7 +32,14 @@ import { holdsTable } from '../../../platform/tables/table-folder.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import { loadDeletion, newDeletion, saveDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { deletionFinder } from '../../../trade/datasets/node-deletion.ts';
-import { type DatasetWork, datasetDocument, type ReadyDataset, sealPurposeSchema } from '../../../trade/rules/datasets/dataset-record.ts';
+import {
+  type DatasetWork,
+  datasetDocument,
+  isPeriodDataset,
+  isPlainDataset,
+  type ReadyDataset,
+  sealPurposeSchema,
+} from '../../../trade/rules/datasets/dataset-record.ts';
 import { datasetIdentity } from '../../../trade/rules/datasets/dataset-workflow.ts';
 import { version1Of } from '../../../trade/version-1/index.ts';
 
@@ -99,7 +106,11 @@ export class DatasetFetcher {
     if ((await loadDeletion(documents, datasetId)) !== undefined) return { state: 'deleted', known: true };
     const known = await documents.load(datasetDocument(datasetId));
     const folder = await this.#describeFolder(datasetId);
-    if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
+    const held = known !== undefined && folder !== undefined ? known : undefined;
+    // A backup from before the dataset was published has only its import. Recording it again would fail, so the record is taken over.
+    const lacksRecord =
+      held?.state === 'imported' && isPlainDataset(held) && !isPeriodDataset(held) && !(await this.#isDeleted(keys, datasetId));
+    if (held !== undefined && !lacksRecord) return { state: held.state, known: true };
 
     const record = await chain.dataRecord(datasetId);
     // The owner had deleted this dataset. Some storage nodes may still have it, for a buyer or because they were offline, so store a
@@ -124,7 +135,8 @@ export class DatasetFetcher {
     if (folder === undefined)
       await this.#fetchTable(keys, record, key, context, await sealedForRecord(this.#openHome, { datasetId, salt, owner }, known));
     const found = folder ?? (await this.#describeFolder(datasetId));
-    if (found?.seed == null)
+    const seed = held?.seed ?? found?.seed;
+    if (found === undefined || seed == null)
       throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
 
     const work: ReadyDataset = {
@@ -135,8 +147,9 @@ export class DatasetFetcher {
       name: (known?.name ?? found.fileName).slice(0, 200),
       pseudonymIndex: keys.index,
       owner,
-      seed: found.seed,
-      keywords: found.keywords,
+      seed,
+      keywords: held?.keywords ?? found.keywords,
+      ...(held?.archived && { archived: true as const }),
       ...(found.seal && { sealed: sealPurposeSchema.parse(found.seal) }),
       // The dataset of a channel's key holds no readings, so no list shows it.
       ...(found.seal && isKeySalt(found.seal.listingId, salt) && { ofFeed: true as const }),
