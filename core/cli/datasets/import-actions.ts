@@ -19,7 +19,7 @@ import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, print, printFields, printMessage, warn, warnIgnored } from '../output/output.ts';
+import { addResult, print, printFields, printMessage, warn, warnIgnored, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { type ImportFlags, parseImportOptions, readingLines } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
@@ -92,7 +92,7 @@ export async function importFiles(paths: readonly string[], options: ImportComma
   const { datasetId, report, similar = [] } = dataset;
   printNew(dataset);
   warnOfOriginal(report);
-  if (similar[0] !== undefined) warn(...similarLines(similar[0], datasetId, options.home));
+  if (similar[0] !== undefined) warnUnlessJson(...similarLines(similar[0], datasetId, options.home));
   if (report.questions.length + report.losses.length > 0)
     print(
       `Check the lines above that begin with ? or !. If one is wrong, import the file again with other options, and remove this dataset with: ${command(`dataset discard ${datasetId}`, options.home)}`,

@@ -27,9 +27,10 @@ export async function update(mode: UpdateMode, text: string, paths: readonly str
 
     return withImportFiles(paths, home, async (files, caller) => {
       const importing = await buildImportRequest(call, files, { ...options, pseudonym: '0' }, stored);
-      const request = { ...importing, update: { datasetId, mode, acceptsChanges: acceptChanges } };
+      const { pseudonymIndex, name: _name, requestId: _requestId, savePreset: _preset, ...choices } = importing;
+      const request = { ...choices, update: { datasetId, mode, acceptsChanges: acceptChanges } };
       if (dryRun) return { made: undefined, ...(await call('dataset.previewUpdate', request, caller)) };
-      const dataset = await call('dataset.import', request, caller);
+      const dataset = await call('dataset.import', { ...request, pseudonymIndex }, caller);
       return { made: dataset, changes: dataset.changes as Changes, report: dataset.report };
     });
   });

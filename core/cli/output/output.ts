@@ -90,6 +90,11 @@ export function warn(...lines: readonly string[]): void {
   write(invocation().terminal.stderr, lines);
 }
 
+/** Prints a warning, unless `--json` is given, whose fields say the same. */
+export function warnUnlessJson(...lines: readonly string[]): void {
+  if (!invocation().isJson) warn(...lines);
+}
+
 /** Prints a line to standard error only if that is a terminal, so scripts never see it. */
 export function printToTerminal(line: string): void {
   if (invocation().terminal.stderr.isTTY) warn(line);

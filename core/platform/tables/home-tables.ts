@@ -61,7 +61,6 @@ import { type HashedFiles, hashedFiles, hashOfInput } from './import/file-hashes
 import { type Inputs, listInputs, loadInputs, originalOf } from './import/input-file.ts';
 import { inspectTable, readHeader } from './import/inspect.ts';
 import { type Notation, notationOf, notationShape, requireNotation } from './import/notation.ts';
-import { withStoredInputs } from './import/stored-inputs.ts';
 import { type KeyedFolder, readNote, storedFile, writeInDataset, writeNote } from './keyed-folder.ts';
 import { holdsNotedPayload, notePayload } from './own-check.ts';
 import type { TableKey } from './payload-file.ts';
@@ -250,6 +249,7 @@ export class HomeTables extends HomeFolders {
     const earlier = this.ownFiles(earlierId);
     const importFiles = (inputs: Inputs) => this.importTable(inputs, datasetId, choices, options);
     const importWithStored = async () => {
+      const { withStoredInputs } = await import('./import/stored-inputs.ts');
       const original = { ...(await storedFile(earlier, 'original')), name: (await readTableDocument(earlier)).original?.name ?? '' };
       return withStoredInputs({ original, added: source, folder: `${this.ownFolder(datasetId)}.inputs` }, importFiles, signal);
     };

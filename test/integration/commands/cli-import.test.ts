@@ -15,7 +15,7 @@ import { HomeFolders } from '../../../core/platform/tables/home-folders.ts';
 import { readTableDocument } from '../../../core/platform/tables/table-folder.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
-import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { begin, vouchsafe, withoutSimilarNote } from '../../kit/commands/command-line.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
 import { createStoryNetwork } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
@@ -28,7 +28,9 @@ let home: string;
 
 async function does(...args: string[]): Promise<string> {
   const { code, output, errors } = await vouchsafe([...args, '--home', home], { passphrase });
-  expect(errors).toMatch(/^(?:Buyers of this dataset also get the original file.*\n(?: {2}.*\n)+To prevent that.*\n)?$/);
+  expect(withoutSimilarNote(errors)).toMatch(
+    /^(?:Buyers of this dataset also get the original file.*\n(?: {2}.*\n)+To prevent that.*\n)?$/,
+  );
   expect(code).toBe(0);
   return output;
 }

@@ -12,7 +12,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { z } from 'zod';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import { readNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
-import { begin, type Run, vouchsafe } from '../../kit/commands/command-line.ts';
+import { begin, type Run, vouchsafe, withoutSimilarNote } from '../../kit/commands/command-line.ts';
 import { createStoryNetwork } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { handlesSignals, isWindows } from '../../kit/runner/platform.ts';
@@ -29,7 +29,7 @@ async function run(args: readonly string[], options: Run = { passphrase }) {
 }
 async function does(args: readonly string[]): Promise<string> {
   const { code, output, errors } = await run(args);
-  expect(errors).toBe('');
+  expect(withoutSimilarNote(errors)).toBe('');
   expect(code).toBe(0);
   return output;
 }

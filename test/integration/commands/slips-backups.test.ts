@@ -13,7 +13,7 @@ import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import { openServiceDatabase } from '../../../core/platform/home/service-database.ts';
 import { boughtDocument } from '../../../core/trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
-import { type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import { type Service, serve, vouchsafe, withoutSimilarNote } from '../../kit/commands/command-line.ts';
 import { smallDisk } from '../../soak/small-disk.ts';
 
 const passphrase = 'the passphrase of a person';
@@ -105,7 +105,7 @@ describe('a backup', () => {
 
   async function does(args: readonly string[]): Promise<string> {
     const { code, output, errors } = await run(args);
-    expect(errors).toBe('');
+    expect(withoutSimilarNote(errors)).toBe('');
     expect(code).toBe(0);
     return output;
   }

@@ -38,6 +38,14 @@ export function withoutSlowNotices(text: string): string {
   return text.replace(/^The .* (?:has not answered for \d+ seconds|did not answer in time\. Trying another validator)\.$\n?/gm, '');
 }
 
+/** Removes the note of `dataset import` about a similar dataset, which a test gets whenever it reuses a file or its columns. */
+export function withoutSimilarNote(errors: string): string {
+  return errors.replace(
+    /^(?:This file is there already|The dataset ".*" has the same ).*\n(?:.*\n){0,2}?To remove the new dataset.*\n/m,
+    '',
+  );
+}
+
 export interface Run {
   /** Written to file descriptor 3, for `--passphrase-fd 3`. */
   readonly passphrase?: string;

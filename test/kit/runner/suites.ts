@@ -62,6 +62,7 @@ const expensive = [
   'test/unit/core/program/backup/backup.test.ts',
   'test/unit/core/program/member/job-steps.test.ts',
   'test/unit/core/program/watched-folder/watched-folder.test.ts',
+  'test/unit/core/trade/datasets/updates.test.ts',
   'test/unit/core/trade/market/catalogue/read-entries.test.ts',
   'test/unit/core/{trade/owner/policy,program/policies/owner}.test.ts',
   'test/unit/core/trade/rules/purchase-workflow.test.ts',

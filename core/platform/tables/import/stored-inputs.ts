@@ -6,9 +6,10 @@
 
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isNamedAsRevision } from '../../../dataset/import/formats/file-names.ts';
+import { isNamedAsArchive, isNamedAsRevision } from '../../../dataset/import/formats/file-names.ts';
 import { writing } from '../../system/atomic-file.ts';
 import { KeyedFile, randomKey } from '../../system/keyed-file.ts';
+import { entriesOf, unpacked } from './archives.ts';
 import { type InputFile, type Inputs, listInputs } from './input-file.ts';
 
 const JOINED_NAME = / \((\d+) files\)\.zip$/;
@@ -22,11 +23,18 @@ export async function withStoredInputs<Result>(
   try {
     const stored = await filesIn(original, folder, signal);
     // In a correction, a file with a name such as `log-final.csv` wins over later files, unless they have such a name too.
-    const hasRevision = stored.some(({ name }) => isNamedAsRevision(name));
+    const hasRevision = (await namesIn(stored)).some(isNamedAsRevision);
     return await work([...stored, ...(hasRevision ? (await listInputs(added)).files.map(namedAsRevision) : [added].flat())]);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** Lists the names of the files, and those of the files in their archives. */
+async function namesIn(files: readonly InputFile[]): Promise<string[]> {
+  const members: InputFile[] = [];
+  for (const file of files.filter(({ name }) => isNamedAsArchive(name))) members.push(...(await unpacked(file)).files);
+  return [...files, ...members].map(({ name }) => name);
 }
 
 function namedAsRevision(file: InputFile): InputFile {
@@ -36,7 +44,7 @@ function namedAsRevision(file: InputFile): InputFile {
 async function filesIn(original: InputFile, folder: string, signal?: AbortSignal): Promise<InputFile[]> {
   const count = JOINED_NAME.exec(original.name)?.[1];
   if (count === undefined) return [original];
-  const entries = await (await import('./archives.ts')).entriesOf(original);
+  const entries = await entriesOf(original);
   // A user's own archive can have such a name too.
   if (entries.length !== Number(count)) return [original];
 

@@ -1,0 +1,364 @@
+/** Tests Add readings and Replace with real files and imports: what a version holds, what it reports, and which datasets it overlaps. */
+
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { optionsOfPreset } from '../../../../../core/dataset/import/preset.ts';
+import type { CutChoice } from '../../../../../core/dataset/table/cut-choice.ts';
+import { haveSameReadings } from '../../../../../core/features/listings/rules/seals/exposure.ts';
+import type { Link } from '../../../../../core/platform/hosting/link.ts';
+import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
+import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { recordReader } from '../../../../../core/platform/rules/documents/documents.ts';
+import { FileWorker } from '../../../../../core/program/table-worker/files.ts';
+import { TableDatasets } from '../../../../../core/program/table-worker/table-datasets.ts';
+import { datasets, eraseDataset, removeDataset, requireDataset } from '../../../../../core/trade/datasets/datasets.ts';
+import { importDataset, previewImport } from '../../../../../core/trade/datasets/import.ts';
+import { importSettingsDocument } from '../../../../../core/trade/datasets/import-settings.ts';
+import { lineageOf } from '../../../../../core/trade/datasets/lineage.ts';
+import { overlapFinder } from '../../../../../core/trade/datasets/overlaps.ts';
+import { makePart, planPart } from '../../../../../core/trade/datasets/parts.ts';
+import { similarFinder } from '../../../../../core/trade/datasets/similar.ts';
+import { attachTerms, termsOfDataset } from '../../../../../core/trade/datasets/terms-of-use.ts';
+import { histories } from '../../../../../core/trade/datasets/versions.ts';
+import { datasetOperations, type ImportRequest } from '../../../../../core/trade/operations/datasets.ts';
+import { lineageDocument } from '../../../../../core/trade/rules/datasets/lineage.ts';
+import { remoteWorkers } from '../../../../../electron/processes/vault/workers.ts';
+import { testKeys } from '../../../../kit/crypto/folder-keys.ts';
+import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
+import { unzip, zipOf } from '../../../../kit/tables/zip.ts';
+
+let folder = '';
+let home = '';
+let tables: TableDatasets;
+let openHome: OpenHome;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'vouchsafe-updates-'));
+  home = join(folder, 'home');
+  mkdirSync(home);
+  tables = new TableDatasets(home, loadPoseidon, testKeys);
+  const documents = new MemoryDocuments();
+  let nowMs = 0;
+  openHome = {
+    documents,
+    clock: { nowMs: () => nowMs++ },
+    outbox: { has: async () => false },
+    random: { bytes: randomBytes },
+    tables: Promise.resolve(tables),
+    keysOf: (index: number) => ({ account: { address: `0x${`1${index}`.repeat(20)}` } }),
+    ...recordReader(documents, (error) => expect.fail(error.code)),
+  } as unknown as OpenHome;
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const msOf = (hour: number) => Date.UTC(2026, 0, 1, hour);
+const hours = (from: number, to: number) => ({ fromMs: msOf(from), toMs: msOf(to) });
+
+/** Returns a file with the readings of the hours `from` to `to`, which is not included. `shift` moves their times. */
+function csv(from: number, to: number, { header = 'time,flow,speed', shift = 0 } = {}): string {
+  const rows = Array.from({ length: to - from }, (_, row) => from + row);
+  return `${header}\n${rows.map((hour) => `${new Date(msOf(hour + shift)).toISOString()},${100 + hour}.5,${hour % 7}\n`).join('')}`;
+}
+
+function file(name: string, content: string | Buffer): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+async function imported(path: string, more: Partial<ImportRequest> = {}) {
+  const result = await importDataset(openHome, { path, columns: null, pseudonymIndex: 0, ...more }, {});
+  return { ...result, id: result.work.datasetId };
+}
+const add = (datasetId: Hex, path: string, more: Partial<ImportRequest> = {}, acceptsChanges = false) =>
+  imported(path, { ...more, update: { datasetId, mode: 'add', acceptsChanges } });
+const replace = (datasetId: Hex, path: string, more: Partial<ImportRequest> = {}) =>
+  imported(path, { ...more, update: { datasetId, mode: 'replace' } });
+
+async function cut(datasetId: Hex, choice: CutChoice): Promise<Hex> {
+  const planned = await planPart(openHome, await requireDataset(openHome, datasetId), choice);
+  return (await makePart(openHome, planned, {})).work.datasetId;
+}
+
+async function originalsOf(datasetId: Hex): Promise<Record<string, Buffer>> {
+  const path = join(folder, `${datasetId}.zip`);
+  await tables.saveOwn(datasetId, path, {});
+  return unzip(path);
+}
+
+/** Deletes a dataset's files and record as a deletion does, which keeps its lineage. */
+const deleteDataset = (datasetId: Hex) => eraseDataset(openHome, datasetId, { isUnused: false });
+const numbersOf = async (datasetId: Hex) => (await histories(openHome))(datasetId).existing.map(({ number }) => number);
+const foldersInHome = () => readdirSync(join(home, 'datasets'));
+
+describe('adding readings', () => {
+  test('works month after month, also with archives and equal names, and keeps each file as it was', async () => {
+    const files = {
+      'first.zip': zipOf({ 'a.csv': csv(0, 5), 'b.csv': csv(5, 10), 'README.txt': 'About' }),
+      'second.csv.gz': gzipSync(csv(10, 20)),
+    };
+    const [path = '', ...morePaths] = Object.entries(files).map(([name, content]) => file(name, content));
+    const first = await imported(path, { morePaths, name: 'Boiler', pseudonymIndex: 1 });
+    const terms = await attachTerms(openHome, first.id, 'For your own use.');
+
+    let newest = first;
+    for (const from of [20, 30, 40]) {
+      newest = await add(first.id, file('export.csv', csv(from, from + 10)));
+      expect(newest.changes).toEqual({
+        before: { rows: from, period: { firstMs: msOf(0), lastMs: msOf(from - 1) } },
+        after: { rows: from + 10, period: { firstMs: msOf(0), lastMs: msOf(from + 9) } },
+        addedColumns: [],
+        removedColumns: [],
+        units: [],
+        readings: { added: 20, overlapping: 0, changed: 0, removed: 0 },
+        altersEarlier: false,
+      });
+    }
+    expect(newest.work).toMatchObject({ name: 'Boiler', pseudonymIndex: 1 });
+    expect([await numbersOf(newest.id), await termsOfDataset(openHome, newest.id)]).toEqual([[1, 2, 3, 4], terms]);
+    const exports = { 'export.csv': csv(20, 30), '4/export.csv': csv(30, 40), '5/export.csv': csv(40, 50) };
+    const expected = Object.entries({ ...files, ...exports }).map(([name, content]) => [name, Buffer.from(content)]);
+    expect(await originalsOf(newest.id)).toEqual(Object.fromEntries(expected));
+    expect(foldersInHome()).toHaveLength(4);
+  });
+
+  test('writes no plaintext while it reads the stored files', async () => {
+    const header = 'time,Geheim,speed';
+    const { id } = await imported(file('a.csv', csv(0, 5, { header })), { morePaths: [file('b.csv', csv(5, 10, { header }))] });
+    const seen = new Map<string, Buffer>();
+    const onTransfer = () => {
+      for (const entry of readdirSync(home, { recursive: true, withFileTypes: true }))
+        if (entry.isFile()) seen.set(join(entry.parentPath, entry.name), readFileSync(join(entry.parentPath, entry.name)));
+    };
+    const update = { datasetId: id, mode: 'add' } as const;
+    await previewImport(openHome, { path: file('c.csv', csv(10, 15, { header })), columns: null, update }, { onTransfer });
+    expect([...seen.keys()].filter((path) => path.includes('.inputs'))).toHaveLength(2);
+    expect([...seen.values()].filter((bytes) => bytes.includes('Geheim'))).toEqual([]);
+    expect([foldersInHome(), await datasets(openHome)]).toMatchObject([[id.slice(2)], [{ datasetId: id }]]);
+  });
+
+  test('reads the new file with the stored settings', async () => {
+    const answers = { dateOrder: 'day-first', zone: '+01:00', names: { '2': 'depth' }, units: { level: { unit: 'm' } } } as const;
+    const january = file('january.csv', 'time,level,flow\n01/02/2024 10:00,5,1\n01/02/2024 11:00,6,2\n');
+    let { id } = await imported(january, { answers, columns: [0, 1] });
+    for (const month of ['04', '05']) {
+      const { settings } = (await openHome.documents.load(importSettingsDocument(id))) ?? expect.fail('no settings');
+      const path = file(`${month}.csv`, `time,level,flow\n03/${month}/2024 10:00,7,1\n03/${month}/2024 11:00,8,2\n`);
+      const next = await add(id, path, { answers: optionsOfPreset(settings), units: settings.units, columns: settings.columns });
+      expect(next.changes?.after.period?.lastMs).toBe(Date.parse(`2024-${month}-03T10:00Z`));
+      expect(next.report.columns).toMatchObject([{ kind: 'time' }, { title: 'depth', unit: 'm' }]);
+      id = next.id;
+    }
+  });
+
+  test('refuses rows that overlap, until the owner accepts the result, and asks again the next time', async () => {
+    const { id } = await imported(file('logs.zip', zipOf({ 'log-final.csv': csv(0, 10) })));
+    const grown = file('log.csv', csv(5, 15).replace('107.5', '170.5'));
+    const update = { datasetId: id, mode: 'add' } as const;
+    const kept = await previewImport(openHome, { path: grown, columns: null, answers: { overlap: 'keep' }, update }, {});
+    expect(kept.changes).toMatchObject({ readings: { added: 20, overlapping: 10, changed: 0 }, altersEarlier: true });
+    const asked = await previewImport(openHome, { path: grown, columns: null, update }, {});
+    expect(
+      datasetOperations['dataset.previewUpdate'].response.parse(asked).report.questions.flatMap(({ answers }) => answers),
+    ).toContainEqual({ overlap: 'correction' });
+
+    const correction = { answers: { overlap: 'correction' } } as const;
+    for (const more of [{}, correction]) await expect(add(id, grown, more)).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
+    expect(foldersInHome()).toHaveLength(1);
+    // The new file wins, although the name of the stored one suggests a correction.
+    expect((await add(id, grown, correction, true)).changes?.readings).toEqual({ added: 10, overlapping: 0, changed: 1, removed: 0 });
+
+    const conflicting = file('next.csv', csv(12, 20).replace('113.5', '131.5'));
+    await expect(add(id, conflicting, correction)).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
+    expect((await add(id, file('next.csv', csv(12, 20)), correction)).changes?.after.rows).toBe(20);
+    await expect(add(id, file('next.csv', csv(12, 20)), correction)).rejects.toMatchObject({ code: 'DATASET_NOTHING_ADDED' });
+  });
+
+  test('refuses settings that would move the stored readings', async () => {
+    const { id } = await imported(file('a.csv', csv(0, 10).replaceAll('Z', '')), { answers: { zone: '+01:00' } });
+    await expect(add(id, file('b.csv', csv(24, 30).replaceAll('Z', '')))).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
+  });
+
+  test('needs an original, which a replacement does not bring back unasked, and is refused for a part', async () => {
+    const { id } = await imported(file('a.csv', csv(0, 10)), { original: false });
+    const next = file('b.csv', csv(10, 20));
+    await expect(add(id, next)).rejects.toMatchObject({ code: 'DATASET_WITHOUT_FILE' });
+    await expect(replace(await cut(id, hours(0, 5)), next)).rejects.toMatchObject({ code: 'DATASET_NOT_UPDATABLE' });
+    expect((await tables.document((await replace(id, next)).id)).original).toBeNull();
+  });
+
+  test("works in the app's data process, which gets only the keys that it needs", async () => {
+    const worker = new FileWorker({ hash: await loadPoseidon(), closeTables: async () => undefined });
+    const context = { signal: new AbortController().signal, onProgress: () => undefined };
+    const call = async (_: string, value: unknown) =>
+      structuredClone(await worker.handlers['tables.work'](structuredClone(value), context));
+    const remote = await remoteWorkers(async () => ({ call }) as unknown as Link).openTables(home, testKeys);
+    openHome = { ...openHome, tables: Promise.resolve(remote) };
+    const { id } = await imported(file('a.csv', csv(0, 5)), { morePaths: [file('b.csv', csv(5, 10))] });
+    await expect(add(id, file('c.csv', csv(8, 20)))).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
+    expect((await add(id, file('c.csv', csv(10, 20)))).changes?.after.rows).toBe(20);
+    expect([foldersInHome().length, (await remote.identify(join(folder, 'c.csv'), {})).header]).toEqual([2, ['time', 'flow', 'speed']]);
+  });
+
+  test('continues the sensors of a file with one row for each reading', async () => {
+    const rows = (day: number, sensors: string[]) =>
+      [8, 9, 10].flatMap((hour) => sensors.map((sensor) => `2026-01-${day} ${hour}:00,${sensor},${hour}.${day}\n`)).join('');
+    const { id } = await imported(file('a.csv', `time,sensor,value\n${rows(11, ['north', 'south'])}`));
+    const { changes } = await add(id, file('b.csv', `time,sensor,value\n${rows(12, ['east', 'south', 'north'])}`));
+    expect(changes).toMatchObject({ after: { rows: 6 }, addedColumns: ['east'], readings: { added: 9 }, altersEarlier: false });
+  });
+
+  test('makes only one of two versions that follow the same one', async () => {
+    const { id } = await imported(file('a.csv', csv(0, 10)));
+    const results = await Promise.allSettled([add(id, file('b.csv', csv(10, 20))), add(id, file('c.csv', csv(20, 30)))]);
+    expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'DATASET_BUSY' } }]);
+    expect([await numbersOf(id), foldersInHome().length]).toEqual([[1, 2], 2]);
+  });
+});
+
+test('a replacement keeps only the corrected file, and reports its columns, units and readings', async () => {
+  const { id } = await imported(file('a.csv', csv(0, 10)), { units: { flow: 'l/s' } });
+  const corrected = csv(2, 11, { header: 'time,flow,rpm' }).replace('105.5', '105.51');
+  const next = await replace(id, file('b.csv', corrected), { units: { flow: 'l/min' } });
+  expect(next.changes).toMatchObject({
+    addedColumns: ['rpm'],
+    removedColumns: ['speed'],
+    units: [{ title: 'flow', after: expect.stringContaining('min') }],
+    readings: { added: 10, overlapping: 8, changed: 1, removed: 12 },
+  });
+  expect((await tables.document(next.id)).original).toMatchObject({ name: 'b.csv', size: corrected.length });
+});
+
+test('a history stays in order when its first, middle or newest version goes', async () => {
+  const first = (await imported(file('a.csv', csv(0, 10)))).id;
+  const ids = [first];
+  for (const from of [10, 20, 30]) ids.push((await add(first, file(`${from}.csv`, csv(from, from + 10)))).id);
+  await removeDataset(openHome, first);
+  await deleteDataset(ids[1] as Hex);
+  await deleteDataset(ids[3] as Hex);
+  expect(await numbersOf(first)).toEqual([3]);
+  const next = await add(first, file('again.csv', csv(30, 35)));
+  expect([await numbersOf(next.id), next.changes?.before.rows]).toEqual([[3, 5], 30]);
+  expect((await histories(openHome))(next.id).firstId).toBe(first);
+});
+
+describe('two versions', () => {
+  /** Returns what the rules for exclusive sales and for sealed readings say, each in both directions. */
+  async function overlapOf(left: Hex, right: Hex): Promise<boolean[]> {
+    const find = await overlapFinder(openHome);
+    const [one, other] = [await lineageOf(openHome, left), await lineageOf(openHome, right)];
+    expect([...find(one).unknown, ...find(other).unknown]).toEqual([]);
+    return [find(one).yes.includes(right), find(other).yes.includes(left), haveSameReadings(one, other), haveSameReadings(other, one)];
+  }
+  const yes = [true, true, true, true];
+  const no = [false, false, false, false];
+
+  test.each([
+    ['renames a column', csv(0, 10, { header: 'time,throughput,speed' }), { columns: [1] }],
+    ['swaps two columns', csv(0, 10, { header: 'time,speed,flow' }), { columns: [1] }],
+    ['shifts the times', csv(0, 10, { shift: 240 }), { columns: [1] }],
+    ['drops the times', csv(0, 10).replace(/^[^,\n]*,/gm, ''), { columns: [0] }],
+    [
+      'keeps a column, and repeats it under another name',
+      csv(0, 10)
+        .replace(/^(.*,(.*),.*)$/gm, '$1,$2')
+        .replace(/flow$/m, 'copy'),
+      { columns: [3] },
+    ],
+  ])('overlap in their parts if a correction %s', async (_, corrected, choice) => {
+    const first = (await imported(file('a.csv', csv(0, 10)), { original: false })).id;
+    const second = (await replace(first, file('b.csv', corrected))).id;
+    expect(await overlapOf(first, second)).toEqual(yes);
+    expect(await overlapOf(await cut(first, { columns: [1] }), await cut(second, choice))).toEqual(yes);
+  });
+
+  test('overlap if an import option shifts the times, also after more readings are added and the versions between are gone', async () => {
+    const local = (from: number, to: number) => csv(from, to).replaceAll('Z', '');
+    const first = (await imported(file('a.csv', local(0, 5)))).id;
+    const sold = await cut(first, { columns: [1] });
+    const shifted = { answers: { zone: '-10:00' } };
+    const second = (await add(first, file('b.csv', local(5, 10)), shifted, true)).id;
+    const third = (await add(first, file('c.csv', local(10, 15)), shifted)).id;
+    await removeDataset(openHome, second);
+    await deleteDataset(first);
+    expect(await overlapOf(sold, await cut(third, { columns: [1], ...hours(10, 15) }))).toEqual(yes);
+  });
+
+  test('overlap only in their common readings if one continues the other', async () => {
+    const first = (await imported(file('a.csv', csv(0, 10)))).id;
+    const second = (await add(first, file('b.csv', csv(10, 20)))).id;
+    const third = (await replace(first, file('c.csv', csv(0, 30)))).id;
+    expect(await overlapOf(first, third)).toEqual(yes);
+    expect(await overlapOf(first, await cut(third, hours(9, 30)))).toEqual(yes);
+    expect(await overlapOf(first, await cut(third, hours(10, 30)))).toEqual(no);
+    expect(await overlapOf(await cut(second, { columns: [1] }), await cut(third, { columns: [2] }))).toEqual(no);
+    const { files } = await lineageOf(openHome, third);
+    expect(files).toEqual(expect.arrayContaining([...(await lineageOf(openHome, second)).files]));
+  });
+
+  test('overlap if a deleted version is made again with other times', async () => {
+    const first = (await imported(file('a.csv', csv(0, 10)))).id;
+    const second = (await add(first, file('b.csv', csv(10, 20)))).id;
+    const sold = await cut(second, hours(10, 20));
+    await deleteDataset(second);
+    const again = (await add(first, file('b.csv', csv(10, 20, { shift: 240 })))).id;
+    expect(await overlapOf(sold, await cut(again, hours(250, 260)))).toEqual(yes);
+  });
+
+  test('overlap if the first comes from a release that stored neither lineage nor settings', async () => {
+    const first = (await imported(file('a.csv', csv(0, 10)))).id;
+    for (const document of [lineageDocument(first), importSettingsDocument(first)]) await openHome.documents.remove(document);
+    const second = (await replace(first, file('b.csv', csv(0, 10, { shift: 240 })))).id;
+    expect(await overlapOf(await cut(first, { columns: [1] }), await cut(second, { columns: [1] }))).toEqual(yes);
+  });
+});
+
+test('a file is recognised by its content, its name or its columns', async () => {
+  const similarTo = async (name: string, content: string | Buffer) => {
+    const identity = await tables.identify(file(name, content), {});
+    return (await similarFinder(openHome))(identity).map(({ datasetId, reason }) => [datasetId, reason]);
+  };
+  const first = (await imported(file('boiler.csv', csv(0, 10)), { name: 'boiler' })).id;
+  const second = (await replace(first, file('fixed.csv', csv(0, 11)))).id;
+  const third = (await add(first, file('more.csv', csv(11, 20)))).id;
+  expect(await similarTo('copy.csv', csv(0, 10))).toEqual([[first, 'file']]);
+  expect(await similarTo('copy.csv', csv(0, 11))).toEqual([[third, 'file']]);
+  expect(await similarTo('boiler.txt', 'a,b\n1,2\n')).toEqual([[third, 'name']]);
+  expect(await similarTo('other.csv', csv(50, 60))).toEqual([[third, 'columns']]);
+  expect(await similarTo('other.csv', csv(50, 60, { header: 'time,level,speed' }))).toEqual([]);
+  expect(await similarTo('broken.zip', Buffer.from('PK\x03\x04'))).toEqual([]);
+  expect(await tables.identify(join(folder, 'missing.csv'), {})).toEqual({ name: 'missing.csv', hashes: [], header: [] });
+
+  // The file of a deleted version is no longer there, and a dataset of an earlier release is compared by its titles.
+  await deleteDataset(first);
+  await deleteDataset(third);
+  expect(await similarTo('copy.csv', csv(0, 10))).toEqual([[second, 'columns']]);
+  await openHome.documents.remove(importSettingsDocument(second));
+  expect((await imported(file('other.csv', csv(50, 60)))).similar).toMatchObject([{ datasetId: second, reason: 'columns' }]);
+});
+
+describe('the comparison', () => {
+  const readingsAfter = async (before: string, after: string) => {
+    const update = { datasetId: (await imported(file('a.csv', before))).id, mode: 'replace' } as const;
+    return (await previewImport(openHome, { path: file('b.csv', after), columns: null, update }, {})).changes.readings;
+  };
+
+  test('matches rows across blocks, and numbers with other decimals', async () => {
+    const after = csv(3, 17_000).replace(',16500.5,', ',16500.25,').replace(',16600.5,', ',,');
+    expect(await readingsAfter(csv(0, 16_990), after)).toEqual({ added: 20, overlapping: 0, changed: 1, removed: 7 });
+  });
+
+  test('matches the rows of tables without times by their numbers, and compares texts', async () => {
+    const readings = await readingsAfter('part,size\nbolt,1\nnut,2\n', 'part,size\nbolt,1\nscrew,2\nwasher,3\n');
+    expect(readings).toEqual({ added: 2, overlapping: 0, changed: 1, removed: 0 });
+  });
+
+  test('counts a repeated last time as overlapping, and earlier rows as new', async () => {
+    const after = csv(0, 10) + csv(9, 12).replace(/.*\n/, '');
+    expect(await readingsAfter(csv(2, 10), after)).toEqual({ added: 10, overlapping: 2, changed: 0, removed: 0 });
+  });
+});
