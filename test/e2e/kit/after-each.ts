@@ -14,7 +14,8 @@ afterEach(async ({ task }) => {
 
 async function reportFailure({ app, window }: RunningApp, name: string): Promise<void> {
   await savePicture(app, name);
-  const logs = await ask(window, 'app.logs', { service: null });
+  // A recorded screen has only the logs of its recording.
+  const logs = window.url().includes('?load=') ? [] : await ask(window, 'app.logs', { service: null });
   const lines = logs.filter(({ service }) => !/^(validator|proxy)/.test(service)).map(({ service, text }) => `${service}: ${text}`);
   const text = (await window.locator('body').innerText()).replaceAll(/\n+/g, ' | ');
   process.stdout.write(`build/screenshots/${name}.png\n${text}\n${lines.slice(-20).join('\n')}\n`);

@@ -56,14 +56,9 @@ function waitFor<Value>(what: string, question: () => Promise<Value>, wanted: (v
   return until(what, question, wanted, WAIT_MS_MAX);
 }
 
-/** The sample starts its feed and lists its dataset when its sources are first listed. */
 async function openMarket(window: Page, datasetId: string) {
-  await ask(window, 'source.list', {});
-  const { items } = await waitFor(
-    'the listing',
-    () => ask(window, 'listing.mine', { datasetId }),
-    ({ total }) => total > 0,
-  );
+  await ask(window, 'profile.startSampleMachine', {});
+  const { items } = await ask(window, 'listing.mine', { datasetId });
   const [feed] = await ask(window, 'feed.list', {});
   const [source] = await ask(window, 'source.list', {});
   return {

@@ -66,7 +66,7 @@ export async function show(route: string, { as = 'owner', app: changes, language
   responders.set(page, responder);
   onTestFinished(() => {
     window.off('pageerror', noteError);
-    expect([...responder.problems].join('\n')).toBe('');
+    if (responder.problems.size > 0) throw new Error([...responder.problems].join('\n'));
   });
   await load(running, `app://vouchsafe/index.html${page}#${route}`);
 

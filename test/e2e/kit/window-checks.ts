@@ -2,7 +2,6 @@
  * Checks a window's accessibility and layout at the window's smallest width. The light and the dark theme must pass the accessibility
  * check of axe-core. No content may overflow in English or in German, at 100 % or 200 % zoom. German has the longer texts, so at 100 % it
  * also gets the window's smallest height. A variant with a problem is saved as a screenshot.
- * A screen in repeated-screens.ts gets only the first variant: light, English and 100 %.
  */
 
 import { readFileSync } from 'node:fs';
@@ -13,7 +12,6 @@ import { smallestWindow } from '../../../electron/main/windows/window-state-file
 import { picture, type RunningApp, savePicture, wantsPictures } from './app.ts';
 import { ask } from './bridge.ts';
 import { inMain } from './in-main.ts';
-import { isRepeatedScreen } from './repeated-screens.ts';
 import { settled } from './settled.ts';
 
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -84,16 +82,14 @@ async function checkPage({ app, window }: Seen, name: string, page: Page, shorte
   await page.mouse.move(0, 0);
   await show('light', 'en');
   await check('light', [primaryButtons, ...layout, accessibilityFaults]);
-  if (!isRepeatedScreen(name)) {
-    await zoom(app, page, 2);
-    await check('light-200', zoomedLayout);
-    // A theme changes only colours, so the dark theme shares its variants with the second language.
-    await show('dark', 'de');
-    await check('dark-200', zoomedLayout);
-    await zoom(app, page, 1);
-    await shorten?.();
-    await check('dark', [...layout, squeezedAreas, () => accessibilityFaults(page, colourRules)]);
-  }
+  await zoom(app, page, 2);
+  await check('light-200', zoomedLayout);
+  // A theme changes only colours, so the dark theme shares its variants with the second language.
+  await show('dark', 'de');
+  await check('dark-200', zoomedLayout);
+  await zoom(app, page, 1);
+  await shorten?.();
+  await check('dark', [...layout, squeezedAreas, () => accessibilityFaults(page, colourRules)]);
   await show(before.theme, before.language);
   // The setting may be `system`, which the page does not show.
   if (page === window) await ask(window, 'app.settings', { language: settings.language });

@@ -11,6 +11,7 @@ import { handsAt } from '../kit/hands.ts';
 import { launchSample } from '../kit/sample-app.ts';
 import { importFewRows, offered, record } from '../kit/small-trade.ts';
 import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { hearShell } from '../kit/system-words.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
 const PATIENCE_MS = 600_000;
@@ -104,19 +105,27 @@ test('the buyer finds the dataset in the catalogue and asks for it', async () =>
   await sees('Request published');
 });
 
-test('the buyer compares two offers, and can buy only after agreeing to the terms', async () => {
+test('the buyer is notified of two offers, compares them, and can buy only after agreeing to the terms', async () => {
   const { window } = running;
   const requestId = (await ask(window, 'requirement.mine', {})).items[0]?.requestId ?? '';
   await hands.become('Ada');
+  const shell = await hearShell(running.app);
+  await ask(window, 'app.settings', { language: 'de' });
   for (const datasetId of datasets)
     await offered(
       window,
       (await ask(window, 'offer.make', { requestId, datasetId, columns: null, preview: datasetId === datasets[0] ? 'rows' : 'chart' }))
         .offerId,
     );
-  await hands.become('Carl');
+  await expect
+    .poll(async () => (await shell.notices()).at(-1))
+    .toBe('Ein Angebot ist eingegangen: Die Daten erfüllen Ihre Anfrage: Der Nachweis wurde geprüft. Sie können sie kaufen.');
+  await ask(window, 'app.settings', { language: 'en' });
+  // The notification opens the offer in the buyer's profile.
+  await shell.followNotice();
+  await hands.profile('Carl').waitFor();
+  await hands.button('Buy').first().waitFor();
   await hands.open('My requests');
-  await check('requests');
   await hands.choose(/hydraulic press/);
   const cells = (row: RegExp) => window.getByRole('region', { name: 'Offers' }).getByRole('row', { name: row }).locator('> td');
   for (const condition of [/between 50 and 110/, /never flat for more than 60 readings/])
@@ -196,7 +205,6 @@ test('the buyer saves all purchases of the request as one table', async () => {
 test('the history shows the payment, and a copy of the request shows the price of the earlier sale', async () => {
   await hands.open('Coins & history');
   await sees('The locked price of 5 coins went to the owner.');
-  await check('history');
   await hands.open('My requests');
   await hands.choose(/hydraulic press/);
   await hands.press('Duplicate');
@@ -345,6 +353,27 @@ test('the owner renames, archives and deletes datasets, and sees what each stora
   await hands.choose(/Old press/);
   await sees(/^(\d) of \1 storage nodes have confirmed/);
   await check('deleted');
+});
+
+test("the operator saves the buyer's statement with a letterhead, as a page and as PDF", async () => {
+  const { app, window } = running;
+  const networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
+  const members = await ask(window, 'ownNetwork.applications', { networkId });
+  const recipients = { [members.find(({ name }) => name === 'Carl')?.applicationId ?? '']: 'Carl <b>GmbH</b>\nKöln' };
+  const letterhead = { issuer: 'Alder Ltd\n1 Mill Road', closing: 'Payable within 30 days.', recipients };
+  await ask(window, 'ownNetwork.setLetterhead', { networkId, ...letterhead });
+  await hands.become('Operator');
+  await hands.open('Settlement');
+  await hands.choose(/Carl.*Owes/);
+  const saved = async (format: string) => {
+    const path = join(newFolder(), 'statement');
+    await willSaveTo(app, path);
+    await hands.pick('Save statement', format);
+    await sees(path);
+    return readFileSync(path, 'utf8');
+  };
+  expect(await saved('Page to print')).toMatch(/Alder Ltd<br>1 Mill Road.*Köln.*Payable within 30 days/s);
+  expect(await saved('PDF')).toMatch(/^%PDF-.*\/Title \(Statement/s);
 });
 
 test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {

@@ -165,7 +165,6 @@ test('the search finds requests, settings and people, and the earnings statement
   await hands.press('Save the name');
   await hands.open('Earnings');
   await window.getByRole('row', { name: /Waterworks/ }).waitFor();
-  await check('earnings');
   for (const [format, line] of [
     ['CSV for a spreadsheet', new RegExp(`North pump,${wanted},Waterworks,#\\d+,12.5\r\n$`)],
     ['Page to print', />Total<.*>12.5</],

@@ -1,4 +1,7 @@
-/** Tests that messages from core/ and from Electron's main process appear in German as soon as the language setting changes. */
+/**
+ * Tests what the main process shows outside the page: the menu, the tray, message boxes and the secret window's errors.
+ * All of it appears in German as soon as the language setting changes. The tests run in order, and need no network.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -8,7 +11,6 @@ import { ask, until } from '../kit/bridge.ts';
 import { drop } from '../kit/drop.ts';
 import { readMessageBoxes } from '../kit/message-boxes.ts';
 import { answered, secretPage } from '../kit/secret-page.ts';
-import { importFewRows, offered, record, requireFewRows } from '../kit/small-trade.ts';
 import { hearShell } from '../kit/system-words.ts';
 
 let running: RunningApp;
@@ -22,6 +24,18 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
+/** Chooses an entry of the Help menu, and waits until the manual shows this heading. */
+async function opensHelp(label: string, heading: string): Promise<void> {
+  const { app, window } = running;
+  await app.evaluate(({ Menu }, text) => {
+    const entries = Menu.getApplicationMenu()?.items.at(-1)?.submenu?.items ?? [];
+    entries.find((entry) => entry.label === text)?.click();
+  }, label);
+  await window.getByRole('dialog').getByRole('heading', { name: heading, exact: true }).and(window.locator(':focus')).waitFor();
+  await window.keyboard.press('Escape');
+  await window.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
 test('the menu and the tray use the language that is chosen in the settings', async () => {
   const { window } = running;
   expect(await shell.menu()).toEqual(['Datei', 'Bearbeiten', 'Ansicht', 'Gehe zu', 'Fenster', 'Hilfe']);
@@ -30,6 +44,13 @@ test('the menu and the tray use the language that is chosen in the settings', as
   expect(await shell.menu()).toEqual(['File', 'Edit', 'View', 'Go', 'Window', 'Help']);
   expect(await shell.tray()).toEqual(['Open Vouchsafe', 'Lock now', 'Quit']);
   await ask(window, 'app.settings', { language: 'de' });
+});
+
+test('the Help menu opens the manual on the first screen', async () => {
+  await ask(running.window, 'app.settings', { language: 'en' });
+  await opensHelp('Sell data', 'Sell data');
+  await opensHelp('Manual', 'Start');
+  await ask(running.window, 'app.settings', { language: 'de' });
 });
 
 test('an invalid link shows a German error', async () => {
@@ -54,44 +75,25 @@ test('the passphrase window shows its question and its errors in German', async 
   await answered(page, () => fill('acht genügen'));
 });
 
-test('errors and notices are German', async () => {
+test("the main process's errors are German in the window", async () => {
   const { app, window } = running;
-  await window.getByRole('button', { name: 'Einrichten' }).click();
-  await window.getByRole('heading', { name: 'Hallo, Ada' }).waitFor({ timeout: 250_000 });
-  const { profiles } = await ask(window, 'app.get', {});
-  const [owner = '', consumer = ''] = ['Ada', 'Carl'].map((person) => profiles.find(({ name }) => name === person)?.id);
-  await window.evaluate(() => {
-    location.hash = '/datasets/import';
-  });
+  await window.getByRole('button', { name: 'Zurück' }).click();
+  await window.getByRole('button', { name: /^Wiederherstellen/ }).click();
   const empty = join(newFolder(), 'leer.csv');
   writeFileSync(empty, '');
-  await drop(window, 'Dateien oder einen Ordner hierher ziehen', empty);
+  await drop(window, 'Legen Sie die Sicherung hier ab', empty);
   expect(await alertOf(window, 'FILE_EMPTY')).toBe(
     'Die Datei leer.csv ist leer. Es wurde nichts daraus gelesen und nichts geändert. Wählen Sie eine Datei, die Daten enthält.',
   );
   await picture(app, 'german-error');
+});
 
-  await ask(window, 'profile.switch', { profileId: consumer });
-  const requestId = await requireFewRows(window);
-  await ask(window, 'profile.switch', { profileId: owner });
-  const datasetId = await importFewRows(running, 'Wenige Zeilen');
-  await record(window, datasetId);
-  const { offerId } = await ask(window, 'offer.make', { requestId, datasetId, columns: null });
-  await offered(window, offerId);
-  const notices = await until(
-    'the notice of the offer',
-    shell.notices,
-    (message) => message.some((text) => text.startsWith('Ein Angebot')),
-    120_000,
-  );
-  // Check only the last notification, because Ada may have been notified of the request earlier.
-  expect(notices.slice(-1)).toEqual([
-    'Ein Angebot ist eingegangen: Die Daten erfüllen Ihre Anfrage: Der Nachweis wurde geprüft. Sie können sie kaufen.',
-  ]);
-
-  await shell.followNotice();
-  // The notification opens the offer in the buyer's profile.
-  await window.getByRole('button', { name: 'Kaufen' }).waitFor();
-  expect((await ask(window, 'app.get', {})).activeProfile).toBe(consumer);
-  await picture(app, 'german-offer');
+test('the Help menu opens the manual while the app is locked', async () => {
+  // With a passphrase, the lock screen would open its prompt over the manual.
+  await running.close();
+  running = await launch();
+  await ask(running.window, 'lock.begin', { withPassphrase: false });
+  await ask(running.window, 'lock.lock', {});
+  await running.window.getByRole('button', { name: 'Unlock' }).waitFor();
+  await opensHelp('Back up and restore', 'Back up and restore');
 });
