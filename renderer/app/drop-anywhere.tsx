@@ -15,8 +15,8 @@ const onlyFiles = (handler: DragEventHandler<HTMLElement> | undefined) => (event
   if (event.dataTransfer.types.includes('Files')) handler?.(event);
 };
 
-/** Returns a function that opens what was dropped. With a `datasetId`, data files are for a new version of that dataset. */
-export function useTakeDrop(isSettingUp = false): (items: readonly DropItem[], datasetId?: string) => Promise<void> {
+/** `take` opens what was dropped. With a `datasetId`, data files are for a new version of that dataset. */
+export function useTakeDrop(isSettingUp = false) {
   const t = useTexts('app');
   const isLocked = useApp().lock === 'locked';
   const profile = useProfile();
@@ -28,7 +28,7 @@ export function useTakeDrop(isSettingUp = false): (items: readonly DropItem[], d
     if (profile.roles.includes('owner')) return null;
     return { text: t('drop.no-role', { name: profile.name }), action: { label: t('drop.add-role'), to: '/datasets' } };
   };
-  return async (items, datasetId) => {
+  const take = async (items: readonly DropItem[], datasetId?: string) => {
     if (!isLocked && items.some(isInvitation)) {
       const [{ token }] = await droppedFile(items);
       await call('link.openFile', { file: token });
@@ -38,11 +38,12 @@ export function useTakeDrop(isSettingUp = false): (items: readonly DropItem[], d
     if (refused === null) openImport(await droppedDataFiles(items), datasetId);
     else toast(refused);
   };
+  return { take, refusal };
 }
 
 export function DropAnywhere({ isSettingUp, children }: { readonly isSettingUp: boolean; readonly children: ReactNode }) {
   const t = useTexts('app');
-  const take = useTakeDrop(isSettingUp);
+  const { take, refusal } = useTakeDrop(isSettingUp);
   const ref = useRef<HTMLDivElement>(null);
   const { dropProps, isDropTarget } = useDrop({
     ref,

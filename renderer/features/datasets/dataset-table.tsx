@@ -39,7 +39,7 @@ export function DatasetTable({ scope, ...table }: DatasetTableProps) {
   const t = useTexts('library');
   const ofDatasets = useTexts('datasets');
   const [, navigate] = useLocation();
-  const takeDrop = useTakeDrop();
+  const drop = useTakeDrop();
   const [selection, setSelection] = useState<{ readonly scope: string; readonly datasets: Datasets }>({ scope, datasets: [] });
   const select = (datasets: Datasets) => setSelection({ scope, datasets });
   if (selection.scope !== scope) select([]);
@@ -58,7 +58,7 @@ export function DatasetTable({ scope, ...table }: DatasetTableProps) {
         selection={{ rows: chosen, onChange: select }}
         actionsOf={actions.actionsOf}
         onOpen={({ datasetId }) => navigate(`/datasets/${datasetId}`)}
-        onDrop={({ datasetId }, items) => takeDrop(items, datasetId).catch(toastError)}
+        onDrop={({ datasetId }, items) => drop.take(items, datasetId).catch(toastError)}
       />
       {chosen.length > 0 && (
         <section aria-label={t('selection')} className={styles.selection}>
