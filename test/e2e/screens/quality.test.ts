@@ -13,7 +13,7 @@ test('an offer that lacks the tests cannot be bought, and a failed test is named
   const [offer] = recorded('buyer', 'requirement.offers', { requestId });
   if (offer === undefined || request.words === null) throw new Error('The recorded request lacks its offer or its conditions.');
   const tests = [{ test: 'flat', readings: 60 } as const];
-  const words = { ...request.words, slots: request.words.slots.map((slot) => ({ ...slot, tests })) };
+  const words = { ...request.words, slots: request.words.slots.map((slot) => (slot.kind === 'number' ? { ...slot, tests } : slot)) };
   const screen = await show(`/requirements/${requestId}`, {
     as: 'buyer',
     responses: {
