@@ -3,9 +3,12 @@
 import { isMissingMark } from './columns/cell-class.ts';
 import { markOf } from './columns/decimal-marks.ts';
 import { parserOf } from './columns/durations.ts';
+import { plainDecimal } from './columns/numbers.ts';
+import { roundedIn } from './columns/precision.ts';
+import { sensorFinder } from './columns/series.ts';
 import { toNumber } from './columns/summary.ts';
 import type { Plan, Row } from './plan.ts';
-import type { ColumnRecipe, Reading } from './recipe.ts';
+import type { ColumnRecipe, Reading, Recipe } from './recipe.ts';
 import { Gaps } from './rows/gaps.ts';
 import { TimeReader } from './time/reader.ts';
 
@@ -47,7 +50,8 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
       line,
       cells: columns.map((column) => {
         const text = (cells[column.position] ?? '').trim();
-        return { text, kind: kept[column.position] === '' ? 'missing' : kindOf(text, column, plan, hasTime) };
+        const kind = kept[column.position] === '' ? 'missing' : kindOf(text, column, plan, hasTime);
+        return { text: kind === 'number' ? storedText(text, storedColumn(recipe, column, cells), plan) : text, kind };
       }),
     };
   };
@@ -67,6 +71,20 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
     first: data.slice(0, FIRST_ROWS).map(shown),
     troubles: [...found.values()],
   };
+}
+
+/** Returns the column of the table that gets a cell. If the rows belong to sensors or machines, each has its own column. */
+function storedColumn({ plan, series }: Recipe, column: ColumnRecipe, cells: readonly string[]): ColumnRecipe {
+  const sensors = plan.series === null ? [] : sensorFinder(plan.series)(cells);
+  return sensors.map((key) => series.get(key)).find((sensor) => sensor?.position === column.position) ?? column;
+}
+
+/** Returns a number as the file has it, or as the table will hold it if it gets rounded. */
+function storedText(text: string, column: ColumnRecipe, plan: Plan): string {
+  const mark = markOf(plan, column.position);
+  const number = parserOf(plan, column.position)(text, mark);
+  const stored = number && roundedIn(column, number.value);
+  return number === null || stored === null ? text : `${plainDecimal(stored).replace('.', mark)} ${number.unit}`.trim();
 }
 
 function kindOf(

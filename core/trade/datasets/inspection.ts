@@ -6,16 +6,20 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { LocalizedText } from '../../base/sentence.ts';
+import type { Decimal } from '../../dataset/decimal.ts';
 import type { NumberSummary } from '../../dataset/import/columns/numbers.ts';
 import { plainDecimal } from '../../dataset/import/columns/numbers.ts';
+import { roundedIn } from '../../dataset/import/columns/precision.ts';
 import type { Sketch } from '../../dataset/import/columns/sketch.ts';
 import { fileUnitOf } from '../../dataset/import/columns/units.ts';
 import { nameOf } from '../../dataset/import/decisions.ts';
 import { topicsOf } from '../../dataset/import/doubts.ts';
 import { type PreviewRow, previewOf } from '../../dataset/import/preview.ts';
 import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
+import { countTableRows } from '../../dataset/import/rows/filled-table.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { isFineRounding } from '../../dataset/table/rounding.ts';
+import { withScratchFile } from '../../platform/tables/import/scratch-file.ts';
 import { titleLengthMax, unitLengthMax } from '../operations/datasets.ts';
 import type { ContentView } from '../operations/inspection.ts';
 import { clipped } from './column-view.ts';
@@ -28,8 +32,8 @@ const OPTION_LENGTH_MAX = 1000;
 /** The main process adds the file's token, the id by which a window refers to the file. */
 type Inspection = ContentView & { readonly file: { name: string; path: string; bytes: number } };
 
-export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
-  return { file: { name: basename(path), path, bytes: (await stat(path)).size }, ...(await contentView(reading)) };
+export async function inspectionOf(path: string, reading: Reading, signal?: AbortSignal): Promise<Inspection> {
+  return { file: { name: basename(path), path, bytes: (await stat(path)).size }, ...(await contentView(reading, signal)) };
 }
 
 /**
@@ -37,17 +41,17 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
  * are warnings about rounding. `series` lists the sensors if the file has one row for each sensor and time. If a faulty row lies far from
  * the start of the file, this function reads the file again to show that row in the preview.
  */
-export async function contentView(reading: Reading): Promise<ContentView> {
-  const { rows, header, columns, series, time, decisions, questions, losses, recipe } = reading;
+export async function contentView(reading: Reading, signal?: AbortSignal): Promise<ContentView> {
+  const { header, columns, series, time, decisions, questions, losses, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
   const recipes = series.length > 0 ? [...recipe.series.values()] : recipe.columns;
   const found = series.length > 0 ? series : columns;
   return {
     header: header.map((name) => clipped(name, titleLengthMax)),
-    rows,
+    rows: await countTableRows(reading, (work) => withScratchFile(work, signal)),
     badValues: recipe.badValues,
     layout: layoutView(recipe),
-    columns: found.map(({ name, unit, kind, missing, min, max }, index) => {
+    columns: found.map(({ name, unit, kind, missing }, index) => {
       const column = recipes[index] as ColumnRecipe;
       const { numbers, sketch, position } = column;
       const isTime = time !== null && kind === 'time' && time.columns.includes(name);
@@ -60,8 +64,8 @@ export async function contentView(reading: Reading): Promise<ContentView> {
         type: typeOf(kind),
         id: column.id.length <= titleLengthMax || series.length > 0 ? clipped(column.id, titleLengthMax) : `(column ${position + 1})`,
         missing,
-        least: clipFigure(isTime ? time.first : min),
-        greatest: clipFigure(isTime ? time.last : max),
+        least: clipFigure(isTime ? time.first : storedFigure(column, numbers.least)),
+        greatest: clipFigure(isTime ? time.last : storedFigure(column, numbers.greatest)),
         mean: kind === 'number' ? meanOf(numbers) : null,
         // A dataset has at most COLUMNS_MAX columns, so further columns get no chart.
         sketch: kind === 'number' && index < COLUMNS_MAX ? rangesOf(sketch) : [],
@@ -113,6 +117,11 @@ function layoutView({ source, plan: { layout, time, series, zone, qualities } }:
     split: series?.values === undefined ? [] : keys,
     quality: qualities.filter(({ scheme }) => scheme !== 'data').map(({ column }) => column),
   };
+}
+
+/** Returns a value of a number column as the table will hold it. */
+function storedFigure(column: ColumnRecipe, value: Decimal | null): string | null {
+  return column.kind !== 'number' || value === null ? null : plainDecimal(roundedIn(column, value) ?? value);
 }
 
 function clipFigure(text: string | null): string | null {

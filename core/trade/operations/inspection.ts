@@ -21,6 +21,7 @@ const previewRow = z.strictObject({
 export const contentView = z.strictObject({
   /** The names of all columns. The app uses these names to find matching saved import settings (a preset). */
   header: z.array(line(titleLengthMax)),
+  /** The rows that the dataset will have. The file has more if it has one row for each sensor and time. */
   rows: z.int(),
   /** The number of values that count as missing because of their quality. */
   badValues: z.int(),

@@ -60,6 +60,7 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       return inspectionOf(
         path,
         await inspectTable([path, ...more], { signal: context.signal, onProgress: progressForStep('read', context).report }, answers),
+        context.signal,
       );
     },
     'file.try': (value: unknown) => {

@@ -22,6 +22,7 @@ import { type NumberSummary, plainDecimal } from './numbers.ts';
 const DECIMALS_LEAST = -11;
 const DECIMALS_MOST = 27;
 const NANO_DECIMALS = 9;
+const FLOAT_DIGITS = 15;
 const UNIT_BYTES_MAX = 100;
 /** A column is stored as text if the absolute value of any of its numbers reaches this limit. */
 const NUMBER_END = powerOfTen(20);
@@ -40,6 +41,12 @@ export function decimalOf({ seconds, nanos }: Moment): Decimal {
 export function keptDecimals(column: ColumnRecipe): number | null {
   const range = valueRangeOf(column);
   return range === null ? null : fittingDecimals(...range, (column.times ?? column.numbers).decimals);
+}
+
+/** Returns what the table holds for a value of a number column, or null if it holds the value unchanged. */
+export function roundedIn(column: ColumnRecipe, value: Decimal): Decimal | null {
+  const decimals = column.kind === 'number' ? keptDecimals(column) : null;
+  return decimals === null ? null : rounded(value, decimals);
 }
 
 /**
@@ -108,8 +115,8 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   if (times !== null) return decimals === null ? null : timeLoss(name, times, decimals);
   const { least, greatest, smallest, finest } = numbers;
   if (column.kind !== 'number' || least === null || greatest === null || smallest === null || finest === null) return null;
-  const from = exact(least);
-  const to = exact(greatest);
+  const from = exact(withoutFloatNoise(least));
+  const to = exact(withoutFloatNoise(greatest));
   if (decimals === null)
     return {
       topic: ['too-large', name],
@@ -120,16 +127,24 @@ export function lossOf(column: ColumnRecipe): Loss | null {
   const value = rounded(smallest, decimals) === null ? finest : smallest;
   const stored = rounded(value, decimals);
   if (stored === null) return null;
+  // The example keeps all its digits if only the last ones change.
+  const example = exact(compareDecimals(withoutFloatNoise(value), stored) === 0 ? value : withoutFloatNoise(value));
   if (decimals > STEP_DECIMALS_MAX)
     return {
       topic: ['rounded-to-places', name],
-      ...say`The column "${name}" is rounded to ${decimals} decimal places: ${exact(value)} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`,
+      ...say`The column "${name}" is rounded to ${decimals} decimal places: ${example} becomes ${exact(stored)}. More places do not fit its range from ${from} to ${to}.`,
     };
   const step = { decimal: decimalText(1n, decimals) };
   return {
     topic: ['rounded-to-steps', name],
-    ...say`The column "${name}" is rounded to the nearest ${step}: ${exact(value)} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`,
+    ...say`The column "${name}" is rounded to the nearest ${step}: ${example} becomes ${exact(stored)}. More digits do not fit its range from ${from} to ${to}.`,
   };
+}
+
+/** Drops the decimal places after the 15th digit. They are the noise of floating point, which writes 0.3 as 0.30000000000000004. */
+function withoutFloatNoise(value: Decimal): Decimal {
+  const wholeDigits = String(value.digits).replace('-', '').length + value.exponent;
+  return rounded(value, Math.max(0, FLOAT_DIGITS - wholeDigits)) ?? value;
 }
 
 /** Like {@link lossOf}, for a column of times that keeps `decimals` decimal places of a second. */

@@ -15,7 +15,7 @@ import { tooManyColumns, tooManyRows } from '../refusals.ts';
 import type { Moment } from '../time/times.ts';
 import { RowSorter } from './row-sorter.ts';
 import { eachRow } from './rows.ts';
-import { memoryScratch, type Scratch } from './scratch.ts';
+import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
 
 export interface TableChoices {
   /**
@@ -92,6 +92,25 @@ export async function fillTable(
   });
   blocks.end();
   return { columns: all.map((column) => column.describe()), rows: blocks.rows, outliers: [...outliers.values()] };
+}
+
+/**
+ * Returns the number of rows that {@link fillTable} will write. It differs from the rows of the file if readings with the same time share
+ * a row, and the file is then read once more. Passes on any error from reading the file.
+ */
+export async function countTableRows({ recipe, rows }: Reading, withScratch: WithScratch): Promise<number> {
+  const { plan, series, hasSides } = recipe;
+  if (plan.series === null && hasSides === undefined) return rows;
+  const sensors = series.size > 0 ? plan.series : null;
+  const shared = new SharedRows();
+  let count = 0;
+  await withScratch((scratch) =>
+    eachRowInOrder(recipe, scratch, (cells, moment) => {
+      const row = sensors === null ? count : shared.rowFor(moment, sensorOf(cells, sensors), count);
+      count = Math.max(count, row + 1);
+    }),
+  );
+  return count;
 }
 
 function addOutlier(outliers: Map<number, ColumnOutliers>, position: number, row: number, isExact: boolean): void {
