@@ -10,6 +10,7 @@ import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 
 export type FoundColumn = InspectionView['columns'][number];
+export type SeenColumn = Pick<FoundColumn, 'name' | 'unit'>;
 type Found = Pick<InspectionView, 'columns' | 'layout'>;
 
 export interface ColumnChoice {
@@ -34,16 +35,16 @@ export function choicesFor({ columns, layout }: Found, preset: Preset | undefine
 }
 
 /** Returns the choices after the file was read again. They start afresh if the file now has other columns. */
-export function choicesAfter(choices: readonly ColumnChoice[], before: Found, now: Found, preset: Preset | undefined) {
-  const namesOf = ({ columns }: Found) => JSON.stringify(columns.map(({ name }) => name));
-  if (namesOf(before) !== namesOf(now)) return choicesFor(now, preset);
+export function choicesAfter(choices: readonly ColumnChoice[], before: readonly SeenColumn[], now: Found, preset: Preset | undefined) {
+  const namesOf = (columns: readonly SeenColumn[]) => JSON.stringify(columns.map(({ name }) => name));
+  if (namesOf(before) !== namesOf(now.columns)) return choicesFor(now, preset);
   return now.columns.map((column, index): ColumnChoice => {
     const { isRecorded, unit, title } = choices[index] as ColumnChoice;
     // If the detected unit has changed, the user has just answered a question about it.
     // That answer replaces any unit that the user typed earlier.
     return {
       isRecorded: isRecorded || isRowTime(column, now.layout),
-      unit: column.unit === before.columns[index]?.unit ? unit : null,
+      unit: column.unit === before[index]?.unit ? unit : null,
       title,
     };
   });
@@ -78,4 +79,14 @@ export function withChoices(known: ImportOptions, columns: readonly FoundColumn[
   ];
   const importOptions = names.length === 0 ? others : { ...others, names: Object.fromEntries(names) };
   return units.length === 0 ? importOptions : withOptions(importOptions, { units: Object.fromEntries(units) });
+}
+
+/**
+ * Names the columns for Add readings, or returns null for all. The earlier files may have columns that this file lacks, and those stay.
+ */
+export function chosenNames(columns: readonly FoundColumn[], choices: readonly ColumnChoice[], preset: Preset | undefined) {
+  const earlier = preset?.columns ?? null;
+  if (earlier === null && choices.every(({ isRecorded }) => isRecorded)) return null;
+  const lacking = (earlier ?? []).filter((name) => columns.every((column) => !isAmong([name], column)));
+  return [...lacking, ...columns.filter((_, index) => choices[index]?.isRecorded).map(({ id }) => id)];
 }

@@ -5,7 +5,7 @@
 
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Notice, Select, Stack } from '../../ui/index.ts';
+import { Notice, Select, type SelectProps, Stack } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './how-it-was-read.module.css';
 import { Chosen, ImportOptionFields, type OptionsProps } from './import-options.tsx';
@@ -39,7 +39,7 @@ function optionsAsked(questions: readonly OpenQuestion[]): readonly string[] {
   return questions.flatMap(({ choices }) => choices.flatMap(({ answer }) => Object.keys(answer)));
 }
 
-export function Questions({ questions, onChoose }: ReadingProps) {
+export function Questions({ questions, onChoose }: Pick<ReadingProps, 'questions' | 'onChoose'>) {
   const t = useTexts('datasets');
   const localize = useLocalizedText();
   if (questions.length === 0) return null;
@@ -64,6 +64,16 @@ function zoneOption(id: string) {
   return { id, label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id };
 }
 
+interface ZoneProps extends Pick<SelectProps, 'onChange' | 'isDisabled'> {
+  readonly zone: string | null | undefined;
+}
+
+export function ZoneSelect({ zone, ...field }: ZoneProps) {
+  const t = useTexts('datasets');
+  const value = zone ?? 'UTC';
+  return <Select label={t('reading.zone')} value={value} options={[...new Set([...zones, value])].map(zoneOption)} {...field} />;
+}
+
 /** The fields for the sheet, the table and the time zone. Each appears only if the file leaves a choice. */
 export function MainChoices({ inspection: { time, layout }, questions, answers, onChange }: Inspected) {
   const t = useTexts('datasets');
@@ -77,14 +87,7 @@ export function MainChoices({ inspection: { time, layout }, questions, answers, 
       {sheets.length > 1 && <Chosen name="sheet" options={sheets} answers={answers} onChange={onChange} />}
       {tables.length > 1 && !asked.includes('table') && <Chosen name="table" options={tables} answers={answers} onChange={onChange} />}
       {asked.includes('zone') && <Chosen name="zone" options={[...new Set(zones)].map(zoneOption)} answers={answers} onChange={onChange} />}
-      {isLocal && !asked.includes('zone') && (
-        <Select
-          label={t('reading.zone')}
-          value={zone ?? 'UTC'}
-          onChange={(chosen) => onChange({ zone: chosen })}
-          options={[...new Set([...zones, zone ?? 'UTC'])].map(zoneOption)}
-        />
-      )}
+      {isLocal && !asked.includes('zone') && <ZoneSelect zone={zone} onChange={(chosen) => onChange({ zone: chosen })} />}
     </>
   );
 }

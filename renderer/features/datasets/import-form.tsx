@@ -1,5 +1,5 @@
 /**
- * The form that a user reviews before importing a file as a dataset.
+ * The form that a user reviews before importing a file as a dataset, or as a new version of one.
  * At the top are the dataset's name, open questions about how to read the file, and warnings about losses (values that the import would
  * change or drop). Tabs below hold the columns, a preview, the parsing options, the saved settings and notes on privacy.
  */
@@ -8,19 +8,23 @@ import { useState } from 'react';
 import type { ImportOptions } from '../../../core/dataset/import/options.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
-import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { Button, formatCount, Notice, Row, Section, Select, Stack, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
-import { type ColumnChoice, choicesAfter, choicesFor, isRowTime, nameProblems, withChoices } from './column-choices.ts';
+import { type ColumnChoice, chosenNames, isRowTime, nameProblems, withChoices } from './column-choices.ts';
 import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FilePreview } from './file-preview.tsx';
+import { useFormEntries } from './form-entries.ts';
 import { HowItWasRead, MainChoices, Questions, type ReadingProps } from './how-it-was-read.tsx';
+import { fileTokens } from './import-batch.ts';
 import styles from './import-form.module.css';
-import { KeepAsPreset, newPresetName, type PresetChoice } from './presets.tsx';
+import type { GroupProps } from './inspected-file.tsx';
+import { KeepAsPreset, type PresetChoice } from './presets.tsx';
+import { withAnswers } from './reading-choices.ts';
+import { UpdatePreview, useUpdatePreview } from './update-preview.tsx';
 
 /** How many warnings about losses are visible before the user expands the list. */
 const LOSSES_SHOWN = 2;
@@ -62,44 +66,48 @@ export interface KnownOfFile {
   readonly presets: readonly Preset[];
 }
 
-interface FormProps {
+interface FormProps extends GroupProps {
   readonly inspection: InspectionView;
   readonly reading: ReadingProps;
   readonly known: KnownOfFile;
-  /** Further files to import into the same dataset. Each string is a token that stands for a file's path. */
-  readonly more: readonly string[];
   /** True if `inspection` is out of date: the file is being read again, or the latest attempt to read it has failed. */
   readonly isStale: boolean;
   readonly onKind: OnKind;
-  readonly onDone: (dataset: DatasetView) => void;
 }
 
-export function ImportForm({ inspection, reading, known: { answers: known, preset, presets }, more, isStale, onKind, onDone }: FormProps) {
+export function ImportForm({ group, update, inspection, reading, known, isStale, onKind, onChange, onDone }: FormProps) {
   const t = useTexts('datasets');
   const language = useLanguage();
-  const { columns, file, header, rows, badValues } = inspection;
-  const [choices, setChoices] = useChoices(inspection, preset);
-  const [name, setName] = useState(() => file.name.replace(/\.[^.]+$/, ''));
-  const [keeping, setKeeping] = useState(() => ({ isKept: true, name: preset?.name ?? newPresetName(file.name, header, presets) }));
-  const [pseudonym, setPseudonym] = useState('0');
+  const { columns, rows, badValues } = inspection;
+  const { entries, enter, setChoices } = useFormEntries({ group, onChange }, inspection, known);
+  const { choices, keeping, pseudonym, answered } = entries;
+  const name = update?.dataset.name ?? entries.name;
   const [tab, setTab] = useState('columns');
   const importing = useTask('dataset.import');
   const recorded = choices.flatMap(({ isRecorded }, index) => (isRecorded ? [index] : []));
   const losses = inspection.losses.filter(
     ({ column }) => columns.every(({ name }) => name !== column) || recorded.some((index) => columns[index]?.name === column),
   );
-  const problem = problemOf(inspection, choices, name, keeping);
-  const accepted = [...new Set([...(preset?.accepted ?? []), ...inspection.topics])];
+  const ownProblem = problemOf(inspection, choices, name, keeping);
+  const isAdding = update?.mode === 'add';
+  const content = {
+    ...fileTokens(group),
+    columns: isAdding ? chosenNames(columns, choices, known.preset) : recorded,
+    answers: withAnswers(withChoices(known.answers, columns, choices), isAdding ? answered : []),
+  };
+  const target = update && { datasetId: update.dataset.datasetId, mode: update.mode };
+  const preview = useUpdatePreview(target && ownProblem === null && !isStale ? { ...content, update: target } : null);
+  const problem = ownProblem ?? preview.problem;
+  const isReady = problem === null && !isStale && (update === undefined || preview.result !== undefined);
+  const accepted = [...new Set([...(known.preset?.accepted ?? []), ...inspection.topics])];
   const start = () =>
     importing
       .run({
-        file: file.token,
-        more: [...more],
+        ...content,
         name: name.trim(),
-        columns: recorded,
         pseudonymIndex: Number(pseudonym),
-        answers: withChoices(known, columns, choices),
-        ...(keeping.isKept ? { savePreset: { name: keeping.name.trim(), accepted } } : {}),
+        ...(target && { update: { ...target, acceptsChanges: preview.isAccepted } }),
+        ...(keeping.isKept && !target ? { savePreset: { name: keeping.name.trim(), accepted } } : {}),
       })
       .then(onDone, () => undefined); // TaskProgress shows the error
   const table = <ColumnTable inspection={inspection} choices={choices} onChange={setChoices} onKind={onKind} />;
@@ -108,21 +116,35 @@ export function ImportForm({ inspection, reading, known: { answers: known, prese
     { id: 'columns', label: t('columns.title'), count: recorded.length, content: table },
     { id: 'preview', label: t('preview.title'), content: <FilePreview preview={inspection.preview} /> },
     { id: 'reading', label: t('reading.title'), content: howRead },
-    { id: 'preset', label: t('preset.title'), content: <KeepAsPreset keeping={keeping} onChange={setKeeping} /> },
+    { id: 'preset', label: t('preset.title'), content: <KeepAsPreset keeping={keeping} onChange={(keeping) => enter({ keeping })} /> },
     { id: 'privacy', label: t('privacy.tab'), content: <WhoSeesWhat /> },
-  ];
+  ].filter(({ id }) => id !== 'preset' || update === undefined);
+  // While the file is read again, the number of rows is unknown.
+  const importLabel = isStale ? t('import') : t('import.start', { count: rows, rows: formatCount(rows, language) });
+  const hint = update === undefined ? 'columns.lead' : 'update.hint';
   return (
     <Stack gap={4}>
-      <div className={styles.fields}>
-        <TextField
-          label={t('naming.name')}
-          value={name}
-          onChange={setName}
-          isRequired
-          problem={name.trim() === '' ? t('naming.name-empty') : null}
+      {update !== undefined && (
+        <UpdatePreview
+          dataset={update.dataset}
+          preview={preview}
+          asked={reading.questions}
+          answered={isAdding ? answered : []}
+          onAnswered={(answered) => enter({ answered })}
         />
+      )}
+      <div className={styles.fields}>
+        {update === undefined && (
+          <TextField
+            label={t('naming.name')}
+            value={name}
+            onChange={(name) => enter({ name })}
+            isRequired
+            problem={name.trim() === '' ? t('naming.name-empty') : null}
+          />
+        )}
         <MainChoices inspection={inspection} {...reading} />
-        <Pseudonym value={pseudonym} onChange={setPseudonym} />
+        {update === undefined && <Pseudonym value={pseudonym} onChange={(pseudonym) => enter({ pseudonym })} />}
       </div>
       <Questions {...reading} />
       {badValues > 0 && (
@@ -135,27 +157,16 @@ export function ImportForm({ inspection, reading, known: { answers: known, prese
           <TaskProgress task={importing} title={t('import.running', { name: name.trim() })} />
         )}
         <Row align="center" gap={4} wrap>
-          <Button kind="primary" isDisabled={problem !== null || isStale} busy={importing.running} onPress={start}>
-            {t('import.start', { count: rows, rows: formatCount(rows, language) })}
+          <Button kind="primary" isDisabled={!isReady} busy={importing.running} onPress={start}>
+            {update === undefined ? importLabel : t(`update.${update.mode}`)}
           </Button>
           <Text tone={problem === null ? 'quiet' : 'danger'} size="small">
-            {t(problem ?? (losses.length > 0 ? 'losses.reminder' : 'columns.lead'), { count: COLUMNS_MAX - 1 })}
+            {t(problem ?? (losses.length > 0 ? 'losses.reminder' : hint), { count: COLUMNS_MAX - 1 })}
           </Text>
         </Row>
       </div>
     </Stack>
   );
-}
-
-/** Holds one choice for each column of the latest inspection. */
-function useChoices(inspection: InspectionView, preset: Preset | undefined) {
-  const [choices, setChoices] = useState(() => choicesFor(inspection, preset));
-  const [read, setRead] = useState(inspection);
-  if (read === inspection) return [choices, setChoices] as const;
-  const next = choicesAfter(choices, read, inspection, preset);
-  setRead(inspection);
-  setChoices(next);
-  return [next, setChoices] as const;
 }
 
 /** Returns the key of the text that says why the import cannot start, or null if it can. */

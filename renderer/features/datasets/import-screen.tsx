@@ -1,45 +1,57 @@
-/** The import screen. Several files can be imported as one dataset, or one by one as separate datasets. */
+/** The import screen. It shows an overview of several files, or the form for the files of one dataset. */
 
 import type { TFunction } from 'i18next';
 import { Sparkles } from 'lucide-react';
+import { useState } from 'react';
 import { useRoute } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useNextScreen } from '../../app/next-screen.ts';
+import { useArrivingFiles } from '../../app/open-import.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Stack, toast } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';
-import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
+import { useGroupImports } from './batch-work.ts';
+import { FileGroups } from './file-groups.tsx';
+import {
+  type Batch,
+  type FileGroup,
+  groupId,
+  groupOf,
+  replaceGroup,
+  splitGroup,
+  useBatch,
+  withFiles,
+  withoutGroup,
+} from './import-batch.ts';
+import { InspectedFile } from './inspected-file.tsx';
+import { SimilarDatasets } from './similar-datasets.tsx';
 
-/**
- * `batch` holds the selected files.
- * The parent component stores `batch`, so the files stay selected if the user opens the dataset list and comes back.
- * If the user imports the files to make an offer for a request, `requestId` identifies that request.
- */
-export function ImportScreen({
-  batch,
-  onBatch,
-  requestId,
-}: {
-  readonly batch: Batch | null;
-  readonly onBatch: (batch: Batch | null) => void;
-  readonly requestId: string | null;
-}) {
+/** If the user imports the files to make an offer for a request, `requestId` identifies that request. */
+export function ImportScreen({ requestId }: { readonly requestId: string | null }) {
   const t = useTexts('datasets');
   const language = useLanguage();
   const openNext = useNextScreen();
   const [isForShare] = useRoute('/datasets/import/share');
   const sample = useAction('file.sample');
-  const remaining = batch === null ? null : afterFirst(batch);
-  const done = (dataset: DatasetView) => {
-    onBatch(remaining);
+  const [batch, setBatch] = useBatch();
+  const [responses] = useState(() => new Map<string, unknown>());
+  const imports = useGroupImports();
+  const [group] = batch.groups;
+  const add = (files: readonly FileView[]) => setBatch((before) => withFiles(before, files));
+  const remove = (done: FileGroup) => setBatch((before) => withoutGroup(before, done));
+  useArrivingFiles(add);
+  const announce = ([first, ...others]: readonly DatasetView[], isLast: boolean) => {
+    if (first === undefined) return;
+    const one = { name: first.name, count: first.rows, rows: formatCount(first.rows, language) };
     toast({
       kind: 'success',
-      text: t('import.done', { name: dataset.name, count: dataset.rows, rows: formatCount(dataset.rows, language) }),
+      text: others.length === 0 ? t('import.done', one) : t('groups.done', { count: others.length + 1 }),
       ...(requestId === null ? {} : { action: { label: t('import.back-to-requirement'), to: `/open-requirements/${requestId}` } }),
     });
-    if (remaining === null) openNext(`/datasets/${dataset.datasetId}${isForShare ? '/share' : ''}`);
+    if (isLast) openNext(others.length > 0 ? '/datasets' : `/datasets/${first.datasetId}${isForShare ? '/share' : ''}`);
   };
   return (
     <Page width="full">
@@ -50,17 +62,17 @@ export function ImportScreen({
             ? { to: '/datasets', label: t('title') }
             : { to: `/open-requirements/${requestId}`, label: t('import.requirement') }
         }
-        actions={batch === null ? null : <BatchActions batch={batch} onBatch={onBatch} />}
+        actions={group && imports.step === null && <BatchActions group={group} />}
       />
       <Stack gap={6}>
-        {requestId === null ? null : <AskedFor requestId={requestId} isOpen={batch === null} />}
-        {batch === null ? (
+        {requestId === null ? null : <AskedFor requestId={requestId} isOpen={group === undefined} />}
+        {group === undefined ? (
           <>
             <DropZone
               kind="data"
               title={t('import.drop')}
               detail={t('import.formats')}
-              onFile={(...dropped) => onBatch(batchOf(dropped))}
+              onFile={(...dropped) => add(dropped)}
               extra={
                 <Button
                   kind="quiet"
@@ -68,7 +80,7 @@ export function ImportScreen({
                   busy={sample.running}
                   onPress={() =>
                     sample.run({}).then(
-                      (found) => onBatch(batchOf([found])),
+                      (found) => add([found]),
                       () => undefined,
                     )
                   } // the panel below shows the error
@@ -79,8 +91,20 @@ export function ImportScreen({
             />
             <ErrorPanel error={sample.error} />
           </>
+        ) : batch.showsAll || imports.step !== null ? (
+          <FileGroups responses={responses} imports={imports} onImported={announce} />
         ) : (
-          <InspectedFile key={`${batch.files[0].token} ${batch.isTogether}`} batch={batch} onDone={done} />
+          <Stack key={groupId(group)} gap={4}>
+            <SimilarDatasets group={group} onMoved={() => remove(group)} />
+            <InspectedFile
+              group={group}
+              onChange={(choices) => setBatch((before) => replaceGroup(before, group, (present) => [{ ...present, ...choices }]))}
+              onDone={(dataset) => {
+                remove(group);
+                announce([dataset], batch.groups.length === 1);
+              }}
+            />
+          </Stack>
         )}
       </Stack>
     </Page>
@@ -88,29 +112,36 @@ export function ImportScreen({
 }
 
 /** Returns the page's title and introduction for the current files. */
-function pageHeading(batch: Batch | null, t: TFunction): { readonly title: string; readonly lead: string } {
-  if (batch === null) return { title: t('import.title'), lead: t('import.lead') };
-  const { files, isTogether } = batch;
-  const title = t('import.title-of', { file: files[0].name });
-  if (files.length === 1) return { title, lead: t('import.lead') };
-  if (isTogether) return { title: t('import.title-together', { count: files.length }), lead: t('import.together') };
-  return { title, lead: t('import.others', { count: files.length - 1 }) };
+function pageHeading({ groups: [group, ...others], showsAll }: Batch, t: TFunction): { readonly title: string; readonly lead: string } {
+  if (group === undefined) return { title: t('import.title'), lead: t('import.lead') };
+  const following = others.flatMap(({ files }) => files).length;
+  const count = group.files.length;
+  if (showsAll) return { title: t('import.title-together', { count: count + following }), lead: t('groups.lead') };
+  const title = count === 1 ? t('import.title-of', { file: group.files[0].name }) : t('import.title-together', { count });
+  const lead = [count > 1 && t('import.together'), following > 0 && t('import.others', { count: following })].filter(Boolean).join(' ');
+  return { title, lead: lead || t('import.lead') };
 }
 
-function BatchActions({ batch, onBatch }: { readonly batch: Batch; readonly onBatch: (batch: Batch | null) => void }) {
+/** `group` is the first of the batch. */
+function BatchActions({ group }: { readonly group: FileGroup }) {
   const t = useTexts('datasets');
-  const { files, isTogether, hasBegun } = batch;
+  const [batch, setBatch, discard] = useBatch();
+  const { groups, showsAll } = batch;
+  const joinAll = () => setBatch({ groups: groupOf(groups.flatMap(({ files }) => files)), showsAll: false });
+  const split = () => setBatch({ ...replaceGroup(batch, group, splitGroup), showsAll: true });
   return (
     <>
-      {files.length === 1 || isTogether ? null : (
-        <Button kind="quiet" onPress={() => onBatch(afterFirst(batch))}>
-          {t('import.skip')}
-        </Button>
+      {showsAll && <Button onPress={joinAll}>{t('import.as-one')}</Button>}
+      {!showsAll && groups.length > 1 && (
+        <>
+          <Button kind="quiet" onPress={() => setBatch(withoutGroup(batch, group))}>
+            {t('import.skip', { count: group.files.length })}
+          </Button>
+          <Button onPress={() => setBatch({ ...batch, showsAll: true })}>{t('groups.show')}</Button>
+        </>
       )}
-      {files.length === 1 || hasBegun ? null : (
-        <Button onPress={() => onBatch({ ...batch, isTogether: !isTogether })}>{t(isTogether ? 'import.each' : 'import.as-one')}</Button>
-      )}
-      <Button kind="quiet" onPress={() => onBatch(null)}>
+      {!showsAll && group.files.length > 1 && <Button onPress={split}>{t('import.each')}</Button>}
+      <Button kind="quiet" onPress={discard}>
         {t('import.other-file')}
       </Button>
     </>

@@ -18,19 +18,32 @@ export function newPresetName(file: string, header: readonly string[], known: re
   }
 }
 
+interface NoticeProps {
+  readonly preset: Preset;
+  readonly isUsed: boolean;
+  readonly onUse: (isUsed: boolean) => void;
+}
+
+/** Says whether the file of a new version is read with the settings of the version before. */
+export function SettingsNotice({ isUsed, onUse }: NoticeProps) {
+  const t = useTexts('datasets');
+  const toggle = (
+    <Button size="small" onPress={() => onUse(!isUsed)}>
+      {t(isUsed ? 'update.settings-off' : 'update.settings-on')}
+    </Button>
+  );
+  return (
+    <Notice kind="neutral" action={toggle}>
+      {t(isUsed ? 'update.settings-used' : 'update.settings-unused')}
+    </Notice>
+  );
+}
+
 /**
  * A notice that suggests a preset. The preset was saved for an earlier file with the same columns as the current file.
  * Once the user applies the preset, the notice says that the preset is in use.
  */
-export function PresetNotice({
-  preset: { name },
-  isUsed,
-  onUse,
-}: {
-  readonly preset: Preset;
-  readonly isUsed: boolean;
-  readonly onUse: (isUsed: boolean) => void;
-}) {
+export function PresetNotice({ preset: { name }, isUsed, onUse }: NoticeProps) {
   const t = useTexts('datasets');
   const remove = useAction('preset.remove');
   return (

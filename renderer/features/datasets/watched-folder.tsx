@@ -3,7 +3,7 @@
  * The screen shows the status of each file, and lists the presets (saved import settings).
  */
 import { FolderSync } from 'lucide-react';
-import { Link } from 'wouter';
+import { Link, useLocation } from 'wouter';
 import type { WatchedFolderView } from '../../../core/trade/operations/datasets.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { CallError, useAction, useCall, useIsStandalone } from '../../api/client.ts';
@@ -24,6 +24,7 @@ import {
   Text,
   type Tone,
 } from '../../ui/index.ts';
+import { useBatch, withFiles } from './import-batch.ts';
 import { PresetList } from './presets.tsx';
 import styles from './watched-folder.module.css';
 
@@ -36,12 +37,7 @@ const tones: Readonly<Record<WatchedFolderView['files'][number]['state'], Tone>>
   failed: 'danger',
 };
 
-interface ByHand {
-  /** Opens the import screen with a file of the folder. */
-  readonly onFile: (file: FileView) => void;
-}
-
-export function WatchedFolder({ onFile }: ByHand) {
+export function WatchedFolder() {
   const t = useTexts('watched-folder');
   const watched = useCall('watch.get', {});
   const lead = t(useIsStandalone() ? 'standalone:watched' : 'lead');
@@ -53,7 +49,7 @@ export function WatchedFolder({ onFile }: ByHand) {
           {({ folder, files }) => (
             <>
               <Folder folder={folder} />
-              {files.length === 0 ? null : <Files files={files} onFile={onFile} />}
+              {files.length === 0 ? null : <Files files={files} />}
             </>
           )}
         </Query>
@@ -112,20 +108,20 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
   );
 }
 
-function Files({ files, onFile }: Pick<WatchedFolderView, 'files'> & ByHand) {
+function Files({ files }: Pick<WatchedFolderView, 'files'>) {
   const t = useTexts('watched-folder');
   return (
     <Section title={t('files')}>
       <ul className={styles.files}>
         {files.map((file) => (
-          <FileEntry key={file.name} file={file} onFile={onFile} />
+          <FileEntry key={file.name} file={file} />
         ))}
       </ul>
     </Section>
   );
 }
 
-function FileEntry({ file, onFile }: { readonly file: WatchedFolderView['files'][number] } & ByHand) {
+function FileEntry({ file }: { readonly file: WatchedFolderView['files'][number] }) {
   const { name, state, cameUnwatched, datasetId, repeats, error } = file;
   const t = useTexts('watched-folder');
   const localize = useLocalizedText();
@@ -135,7 +131,13 @@ function FileEntry({ file, onFile }: { readonly file: WatchedFolderView['files']
     ...(repeats === null ? [] : [t('repeats', { name: repeats })]),
     ...(error === null ? [] : [[error.what, error.consequence, error.remedy].map(localize).join(' ')]),
   ];
-  const byHand = () => choose.run({ name }).then(onFile, () => undefined); // the panel below shows the error
+  const [, setBatch] = useBatch();
+  const [, navigate] = useLocation();
+  const openWithPreset = (chosen: FileView) => {
+    setBatch((before) => withFiles(before, [chosen], true));
+    navigate('/datasets/import');
+  };
+  const byHand = () => choose.run({ name }).then(openWithPreset, () => undefined); // the panel below shows the error
   return (
     <li>
       <Row justify="between" wrap>

@@ -136,11 +136,10 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   await window.getByText('Change how the file is read').click();
   await window.getByRole('textbox', { name: 'Range' }).fill('A1:C3');
   await window.keyboard.press('Enter');
-  const start = window.getByRole('button', { name: 'Import 2 rows' });
-  await start.waitFor();
+  await window.getByRole('button', { name: 'Import 2 rows' }).waitFor();
   await choose(/Column with the time$/, 'pump');
   expect(await alertOf(window, 'DATASET_ANSWER_UNFIT')).toMatch(/do not form a time/);
-  expect(await start.isDisabled()).toBe(true);
+  expect(await window.getByRole('button', { name: 'Import', exact: true }).isDisabled()).toBe(true);
   await choose(/Column with the time$/, 'when');
   await choose(/Column with the sensor$/, 'pump');
   expect(await checkWindow(running, 'import-options')).toEqual([]);
@@ -149,7 +148,7 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   await choose(/Type of south/, 'Text');
   await window.getByRole('row', { name: /^south .*Text/ }).waitFor();
   await picture(running.app, 'import-kinds');
-  await start.click();
+  await window.getByRole('button', { name: 'Import 1 row' }).click();
   await window.getByRole('heading', { name: 'plant', exact: true }).waitFor();
   const [dataset] = (await ask(window, 'dataset.list', {})).items;
   expect(dataset).toMatchObject({ rows: 1, columns: [{ type: 'time' }, { name: 'north', unit: 'm3/h' }, { name: 'south', type: 'text' }] });
@@ -167,6 +166,7 @@ test("a folder's files are imported in turn, and files with the same columns reu
   await drop(window, dropData, join(folder, 'tanks'));
   await window.getByRole('heading', { name: 'Import 3 files' }).waitFor();
   await window.getByRole('button', { name: 'Import each by itself' }).click();
+  await window.getByRole('button', { name: 'Review one by one' }).click();
   await window.getByRole('heading', { name: 'Import tank 2.csv' }).waitFor();
   await window.getByText('2 more files follow.').waitFor();
   await window.getByRole('button', { name: /written with the month first or the day first/ }).click();
@@ -246,7 +246,7 @@ test('columns with equal names are told apart and renamed, and the preset repeat
   expect(await imported()).toEqual(expected);
 });
 
-test('files with the same columns become one dataset', async () => {
+test('files with the same columns become one dataset, to which a later file is added', async () => {
   const { window } = running;
   const days = ['day 1.csv', 'day 2.csv'].map((name, day) => {
     const path = join(folder, name);
@@ -264,10 +264,16 @@ test('files with the same columns become one dataset', async () => {
   expect(dataset).toMatchObject({ rows: 4, fileName: 'day 1 (2 files).zip' });
   await openImport();
   writeFileSync(join(folder, 'other.csv'), 'time,speed\n2026-02-01 00:00,1\n');
-  await drop(window, dropData, days[0] as string, join(folder, 'other.csv'));
-  expect(await alertOf(window, 'DATASET_COLUMNS_DIFFER')).toMatch(/has no column/);
-  await window.getByRole('button', { name: 'Import each by itself' }).click();
-  await window.getByRole('button', { name: 'Import 2 rows' }).waitFor();
+  writeFileSync(join(folder, 'day 3.csv'), 'time,depth\n2026-01-03 00:00,3.5\n');
+  await drop(window, dropData, days[0] as string, join(folder, 'day 3.csv'), join(folder, 'other.csv'));
+  await window.getByRole('listitem').filter({ hasText: 'day 1.csv' }).getByText('Imported already').waitFor();
+  await window.getByRole('button', { name: 'Import 1 dataset' }).click();
+  await window.getByText('“other” is imported: 1 row.').waitFor();
+  await window.getByText('The dataset “day 1” has the same columns.').waitFor();
+  await window.getByRole('button', { name: 'Add readings' }).click();
+  await window.getByText('Before: 4', { exact: true }).waitFor();
+  await window.getByRole('button', { name: 'Add readings' }).click();
+  await window.getByText('“day 1” now has version 2: 5 rows.').waitFor();
 });
 
 test('new files in a watched folder are imported and recorded, but only while the app is unlocked', async () => {
@@ -355,7 +361,7 @@ test('an archive with one file for each tag raises questions about the files and
   await window.getByRole('button', { name: 'Import 4 rows' }).waitFor();
   await choose(/cover the same time/, /^other sensors/);
   await window.getByRole('row', { name: /^TI101 .*Number/ }).waitFor();
-  await window.getByRole('button', { name: 'Import 8 rows' }).click();
+  await window.getByRole('button', { name: 'Import 4 rows' }).click();
   await window.getByText(/tags.* is imported: 4 rows/).waitFor();
 });
 

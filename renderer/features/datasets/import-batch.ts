@@ -1,0 +1,77 @@
+/** The state of an unfinished import: the chosen files, how they form datasets, and what the user has chosen so far. It is a draft. */
+import type { FileView } from '../../../electron/views.ts';
+import { useDraft } from '../../app/drafts.tsx';
+import type { FormEntries } from './form-entries.ts';
+import type { ReadingChoices } from './reading-choices.ts';
+
+/** Files that become one dataset. */
+export interface FileGroup {
+  readonly files: readonly [FileView, ...FileView[]];
+  /** If true, a matching preset is applied without a question. */
+  readonly usesPreset?: boolean;
+  /** The zone to start with, for times that have none. */
+  readonly zone?: string | undefined;
+  readonly reading?: ReadingChoices;
+  readonly entries?: FormEntries;
+}
+
+export interface Batch {
+  readonly groups: readonly FileGroup[];
+  /** Whether the screen lists all groups. Otherwise it shows the form of the first. */
+  readonly showsAll: boolean;
+  /** The zone that the user has chosen for all files whose times have none. */
+  readonly zone?: string | undefined;
+}
+
+const emptyBatch: Batch = { groups: [], showsAll: false };
+
+export function useBatch() {
+  return useDraft('import', emptyBatch);
+}
+
+/** Returns a list with one group of `files`, or an empty list if there are none. */
+export function groupOf([first, ...others]: readonly FileView[]): readonly FileGroup[] {
+  return first === undefined ? [] : [{ files: [first, ...others] }];
+}
+
+export function splitGroup({ files }: FileGroup): readonly FileGroup[] {
+  return files.map((file) => ({ files: [file] }));
+}
+
+export function groupId({ files }: FileGroup): string {
+  return `${files[0].token} ${files.length}`;
+}
+
+export function hasChoices({ reading, entries }: FileGroup): boolean {
+  return reading !== undefined || entries !== undefined;
+}
+
+/** The fields with which a call names the files of a group. */
+export function fileTokens({ files: [first, ...others] }: FileGroup) {
+  return { file: first.token, more: others.map(({ token }) => token) };
+}
+
+export function defaultName({ files: [{ name }] }: FileGroup): string {
+  return name.replace(/(?<=.)\.[^.]+$/, '');
+}
+
+/** Puts new files first. Earlier files stay, unless they are chosen again, or the user has only looked at a single one. */
+export function withFiles(batch: Batch, files: readonly FileView[], usesPreset = false): Batch {
+  const paths = new Set(files.map(({ path }) => path));
+  const isUnfinished = batch.groups.flatMap((group) => group.files).length > 1 || batch.groups.some(hasChoices);
+  const earlier = (isUnfinished ? batch.groups : []).flatMap((group) =>
+    groupOf(group.files.filter(({ path }) => !paths.has(path))).map((rest) => ({ ...group, ...rest })),
+  );
+  const added = groupOf(files).map((group) => ({ ...group, usesPreset }));
+  const { showsAll, zone } = earlier.length > 0 ? batch : emptyBatch;
+  return { groups: [...added, ...earlier], showsAll: showsAll || files.length > 1, zone };
+}
+
+/** Puts other groups, or none, in the place of `group`. */
+export function replaceGroup(batch: Batch, group: FileGroup, replace: (present: FileGroup) => readonly FileGroup[]): Batch {
+  return { ...batch, groups: batch.groups.flatMap((each) => (groupId(each) === groupId(group) ? replace(each) : each)) };
+}
+
+export function withoutGroup(batch: Batch, group: FileGroup): Batch {
+  return replaceGroup(batch, group, () => []);
+}

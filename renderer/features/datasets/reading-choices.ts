@@ -1,0 +1,95 @@
+/** The user's input on how to parse a file: a preset, changed options, and answers to questions. */
+
+import {
+  type ImportOptions,
+  tableLocationOptions,
+  withExpectedUnits,
+  withExplicit,
+  withOptions,
+} from '../../../core/dataset/import/options.ts';
+import { optionsOfPreset, type Preset } from '../../../core/dataset/import/preset.ts';
+import type { InspectionView } from '../../../electron/views.ts';
+import type { OpenQuestion } from './how-it-was-read.tsx';
+import type { Changed } from './import-options.tsx';
+
+export interface ReadingChoices {
+  readonly preset: Preset | undefined;
+  readonly questions: readonly OpenQuestion[];
+  /** The preset's options, overridden by `changed`. They are kept, because a draft cannot store that a change has unset an option. */
+  readonly options: ImportOptions;
+  readonly changed: Changed;
+}
+
+/** Returns the choices before the user has changed anything. `zone` applies unless the preset has one. */
+export function firstChoices(preset?: Preset, zone?: string): ReadingChoices {
+  const saved = withExpectedUnits(optionsOfPreset(preset), Object.entries(preset?.units ?? {}));
+  return { preset, questions: [], options: zone === undefined ? saved : { zone, ...saved }, changed: {} };
+}
+
+export function importOptionsOf({ questions, options, changed }: ReadingChoices): ImportOptions {
+  return withAnswers(withExplicit(options, changed), questions);
+}
+
+export function withAnswers(options: ImportOptions, questions: readonly OpenQuestion[]): ImportOptions {
+  return questions.reduce((merged, { choices, chosen }) => withOptions(merged, choices[chosen]?.answer ?? {}), options);
+}
+
+function withChanged(choices: ReadingChoices, questions: readonly OpenQuestion[], change: Changed): ReadingChoices {
+  const options = Object.fromEntries(Object.entries({ ...choices.options, ...change }).filter(([, value]) => value !== undefined));
+  return { ...choices, questions, options, changed: { ...choices.changed, ...change } };
+}
+
+/** Returns the names of the options that are set in `importOptions`. Each column's kind counts as a separate option. */
+function optionsOf(...importOptions: readonly Changed[]): readonly string[] {
+  return importOptions.flatMap(({ kinds, ...others }) => [
+    ...Object.keys(others),
+    ...Object.keys(kinds ?? {}).map((column) => `kind ${column}`),
+  ]);
+}
+
+function optionsAsked({ choices }: OpenQuestion): readonly string[] {
+  return optionsOf(...choices.map(({ answer }) => answer));
+}
+
+/**
+ * Some options, such as the sheet, can give the table different columns.
+ * If one of them changes, this function resets the user's choices and answers about the columns.
+ */
+function withoutStale(choices: ReadingChoices, changed: readonly string[]): ReadingChoices {
+  const moved = tableLocationOptions.findIndex((name) => changed.includes(name));
+  const ofSensors = ['kinds', 'units', 'names', 'outliers'];
+  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'split', 'quality', ...ofSensors];
+  const renames = ['sensor', 'split', 'overlap'].some((name) => changed.includes(name));
+  const stale = moved >= 0 ? [...tableLocationOptions.slice(moved + 1), ...ofColumns] : renames ? ofSensors : [];
+  const namesNoStale = (question: OpenQuestion) => question.choices.every(({ answer }) => stale.every((name) => !(name in answer)));
+  const stillHolds = (question: OpenQuestion) =>
+    tableLocationOptions.slice(0, moved + 1).some((name) => optionsAsked(question).includes(name));
+  const questions = choices.questions.filter(moved < 0 ? namesNoStale : stillHolds);
+  return withChanged(choices, questions, Object.fromEntries(stale.map((name) => [name, undefined])));
+}
+
+/** Applies a change of a field. The field replaces any question about the same option. */
+export function withChange(choices: ReadingChoices, change: Changed): ReadingChoices {
+  const options = optionsOf(change);
+  const fresh = withoutStale(choices, options);
+  const others = fresh.questions.filter((question) => !optionsAsked(question).some((option) => options.includes(option)));
+  return withChanged(fresh, others, change);
+}
+
+export function withChoice(choices: ReadingChoices, id: string, chosen: number): ReadingChoices {
+  const questions = choices.questions.map((question) => (question.id === id ? { ...question, chosen } : question));
+  return withoutStale({ ...choices, questions }, questions.filter((question) => question.id === id).flatMap(optionsAsked));
+}
+
+/**
+ * Each inspection of the files can raise questions about how to parse them. This function adds the new questions to the `known` ones.
+ * Answered questions stay in the list, so that the user can change the answers.
+ */
+export function withNewQuestions(known: readonly OpenQuestion[], questions: InspectionView['questions']): readonly OpenQuestion[] {
+  const found = questions.map((question) => ({
+    ...question,
+    id: JSON.stringify(question.about),
+    chosen: question.choices.findIndex(({ words }) => JSON.stringify(words) === JSON.stringify(question.suggested)),
+  }));
+  return [...known, ...found.filter(({ id }) => known.every((each) => each.id !== id))];
+}

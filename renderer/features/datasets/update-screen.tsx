@@ -1,0 +1,113 @@
+/** The screen of Add readings and Replace, which make a new version of a dataset from files. */
+import { useLocation } from 'wouter';
+import type { ErrorView } from '../../../core/platform/operations/shapes.ts';
+import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+
+import type { FileView } from '../../../electron/views.ts';
+import { useCall } from '../../api/client.ts';
+import { useDraft } from '../../app/drafts.tsx';
+import { useNextScreen } from '../../app/next-screen.ts';
+import { useArrivingFiles } from '../../app/open-import.ts';
+import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
+import { Button, DropZone, formatCount, Notice, Page, PageHeader, Query, RadioCards, Stack, toast } from '../../ui/index.ts';
+import { type FileGroup, groupId, groupOf, useBatch, withFiles } from './import-batch.ts';
+import { InspectedFile } from './inspected-file.tsx';
+import type { Update } from './update-preview.tsx';
+
+const modes = ['add', 'replace'] as const;
+
+/** `mode` is null until the user has chosen one. `datasetId` can name any version. */
+export function UpdateScreen({ datasetId, mode }: { readonly datasetId: string; readonly mode: Update['mode'] | null }) {
+  const t = useTexts('datasets');
+  const language = useLanguage();
+  const [, navigate] = useLocation();
+  const openNext = useNextScreen();
+  const [batch, setBatch] = useBatch();
+  const [group, setGroup, discard] = useDraft<FileGroup | null>(`update ${datasetId}`, null);
+  const stored = useCall('dataset.importSettings', { datasetId });
+  const newest = useCall('dataset.get', { datasetId: stored.data?.datasetId ?? '' }, { enabled: stored.isSuccess });
+  // Other files keep the user's choices, because they are for the same dataset.
+  const take = (files: readonly FileView[]) => setGroup((before) => groupOf(files).map((added) => ({ ...before, ...added }))[0] ?? null);
+  useArrivingFiles(take);
+  const importAsNew = ({ files }: FileGroup) => {
+    setBatch((before) => withFiles(before, files));
+    discard();
+    navigate('/datasets/import', { replace: true });
+  };
+  const done = ({ datasetId, name, rows, versions }: DatasetView) => {
+    discard();
+    toast({
+      kind: 'success',
+      text: t('update.done', { name, number: versions.at(-1)?.number, count: rows, rows: formatCount(rows, language) }),
+    });
+    openNext(batch.groups.length > 0 ? '/datasets/import' : `/datasets/${datasetId}`, { replace: true });
+  };
+  const name = newest.data?.name ?? '…';
+  return (
+    <Page width="full">
+      <PageHeader
+        title={t(`update.title.${mode ?? 'open'}`, { name })}
+        lead={group === null ? t('update.lead') : t('update.lead-files', { file: group.files[0].name, count: group.files.length })}
+        back={{ to: `/datasets/${datasetId}`, label: name }}
+        actions={
+          group && (
+            <>
+              <Button onPress={() => importAsNew(group)}>{t('update.as-new')}</Button>
+              <Button kind="quiet" onPress={discard}>
+                {t('import.other-file')}
+              </Button>
+            </>
+          )
+        }
+      />
+      <Stack gap={4}>
+        <RadioCards
+          label={t('update.mode')}
+          hideLabel
+          columns={2}
+          value={mode}
+          onChange={(chosen) => navigate(`/datasets/${datasetId}/${chosen}`, { replace: true })}
+          options={modes.map((id) => ({ id, title: t(`update.${id}`), detail: t(`update.${id}-help`) }))}
+        />
+        {mode !== null && (
+          <Query result={stored}>
+            {({ settings, refusals }) => (
+              <Query result={newest}>
+                {(dataset) => {
+                  const refusal = refusals[mode];
+                  if (refusal !== null) return <Refusal {...refusal} />;
+                  if (group === null)
+                    return (
+                      <DropZone kind="data" title={t('import.drop')} detail={t('import.formats')} onFile={(...files) => take(files)} />
+                    );
+                  return (
+                    <>
+                      {settings === null && <Notice>{t('update.no-settings')}</Notice>}
+                      <InspectedFile
+                        key={groupId(group)}
+                        group={settings === null ? { ...group, zone: dataset.zone ?? undefined } : group}
+                        update={{ dataset, mode, settings: settings ?? undefined }}
+                        onChange={(choices) => setGroup((before) => before && { ...before, ...choices })}
+                        onDone={done}
+                      />
+                    </>
+                  );
+                }}
+              </Query>
+            )}
+          </Query>
+        )}
+      </Stack>
+    </Page>
+  );
+}
+
+/** Explains why the dataset cannot get such a version. Nothing has failed, so this is not shown as an error. */
+function Refusal({ what, remedy }: ErrorView) {
+  const localize = useLocalizedText();
+  return (
+    <Notice kind="warning" title={localize(what)}>
+      {localize(remedy)}
+    </Notice>
+  );
+}
