@@ -20,6 +20,7 @@ export const channelsOf: Record<Topic, readonly string[]> = {
     'offer.',
     'dataset.trades',
     'dataset.historyTrades',
+    'dataset.holders',
     'deletion.plan',
     'purchase.',
     'market.stated',
@@ -30,8 +31,8 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   received: ['received.', 'order.list'],
   activity: ['activity.'],
   catalogue: ['catalogue.', 'listing.search', 'terms.attached', 'offer.contents'],
-  listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits', 'person.usesCoins'],
-  shares: ['share.list', 'invitation.list', 'supply.list', 'supply.sent', 'health.list', 'person.names'],
+  listings: ['listing.search', 'listing.get', 'listing.mine', 'listing.deposits', 'dataset.holders', 'person.usesCoins'],
+  shares: ['share.list', 'invitation.list', 'supply.list', 'supply.sent', 'health.list', 'person.names', 'dataset.holders'],
   orders: ['order.'],
   sources: ['source.list', 'source.get', 'source.series'],
   // The query that plans a feed is left out, because it is expensive: it reads up to 48 periods of the source's readings.

@@ -1,6 +1,7 @@
 /** Makes the whole window a drop target for data files and invitations. A drop zone on the screen takes its own files first. */
 import { type DragEvent, type DragEventHandler, type ReactNode, useRef } from 'react';
 import { type DropItem, isFileDropItem, useDrop } from 'react-aria-components';
+import { useLocation } from 'wouter';
 import { call } from '../api/client.ts';
 import { droppedDataFiles, droppedFile, isDialogOpen, type ToastContent, toast, toastError } from '../ui/index.ts';
 import { useOpenImport } from './open-import.ts';
@@ -44,11 +45,13 @@ export function useTakeDrop(isSettingUp = false) {
 export function DropAnywhere({ isSettingUp, children }: { readonly isSettingUp: boolean; readonly children: ReactNode }) {
   const t = useTexts('app');
   const { take, refusal } = useTakeDrop(isSettingUp);
+  const [path] = useLocation();
+  const openDataset = /^\/datasets\/(0x[0-9a-f]{64})(?:\/sale|\/share)?$/.exec(path)?.[1];
   const ref = useRef<HTMLDivElement>(null);
   const { dropProps, isDropTarget } = useDrop({
     ref,
     getDropOperation: () => 'copy',
-    onDrop: ({ items }) => void take(items).catch(toastError),
+    onDrop: ({ items }) => void take(items, openDataset).catch(toastError),
   });
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the keyboard opens the import through the menu and the search.

@@ -40,7 +40,7 @@ const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
   'dataset add': ['dataset.previewUpdate', 'dataset.importSettings'],
   'dataset list': ['dataset.list', 'dataset.summary', 'dataset.historyTrades'],
   'dataset tag': ['dataset.tag', 'dataset.tags'],
-  'dataset show': ['dataset.get', 'dataset.removedReadings'],
+  'dataset show': ['dataset.get', 'dataset.holders', 'dataset.removedReadings'],
   'dataset save': ['dataset.save'],
   'dataset confirm-gaps': ['dataset.confirm-gaps'],
   'dataset copy': ['dataset.copyWithUnits'],

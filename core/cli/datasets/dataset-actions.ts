@@ -14,15 +14,16 @@ import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
+import { loadHolders } from './holders-text.ts';
 import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 import type { UnsealedOptions } from './unsealed-option.ts';
 
-/** Shows what a dataset holds, and how far it is published. */
+/** Shows what a dataset holds, how far it is published, and who has its data. */
 export async function show(text: string, options: HomeOptions): Promise<void> {
-  const { dataset, removed } = await withMember(options, async (call) => {
+  const { dataset, removed, holders } = await withMember(options, async (call) => {
     const found = await call('dataset.get', { datasetId: id32(text, 'dataset') });
-    return { dataset: found, removed: await removedReadingsOf(call, found) };
+    return { dataset: found, removed: await removedReadingsOf(call, found), holders: await loadHolders(call, found.datasetId) };
   });
   const { datasetId, name, state, publishing, owner, rows, part, hasOriginal, recordedInBlock: block } = dataset;
   // An older `vouchsafe run` that still holds the home does not send these fields.
@@ -30,6 +31,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
   addResult('dataset show', {
     ...dataset,
+    ...holders,
     overallState,
     overallOffers,
     offerParts,
@@ -57,6 +59,7 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   if (versions.some(({ number }) => number > 1))
     print(...versions.map((each) => `version ${each.number}: ${each.datasetId}, ${formatMs(each.createdAtMs)}, ${each.rows} rows`));
   printColumns(dataset);
+  print(...holders.lines);
   print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));
   if (removed.length > 0)
     print(

@@ -79,6 +79,7 @@ import {
   watchedFolderView,
 } from '../../trade/operations/datasets.ts';
 import { deletionView, nodeDeletionView } from '../../trade/operations/deletions.ts';
+import { holderView } from '../../trade/operations/holders.ts';
 import { statedView } from '../../trade/operations/offers.ts';
 import { previewOperations, previewView } from '../../trade/operations/previews.ts';
 import { checksView, leftOutReasons, receivedView } from '../../trade/operations/purchases.ts';
@@ -699,9 +700,10 @@ const declarations = {
       ...pick(datasetView, 'overallState', 'overallOffers', 'offerParts', 'tags', 'versions'),
       ...renamed(datasetView, { recordedInBlock: 'block', misreadUnits: 'warnings' }),
       removedReadings: messages,
+      ...optional({ recipients: list(holderView.shape), onOffer: list(holderView.shape) }),
       obstacle: errorView.nullable(),
     },
-    '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `removedReadings` names readings that an earlier import removed. `obstacle` is an error or null.',
+    '`offers` is the number of offers. `offerParts` lists the parts that Vouchsafe has cut for offers, listings and shares. `overallState` and `overallOffers` count those parts too. `removedReadings` names readings that an earlier import removed. `obstacle` is an error or null. `recipients` lists who has the data, and `onOffer` the open offers, listings and shares. Both cover all versions and parts.',
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },

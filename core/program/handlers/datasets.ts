@@ -32,6 +32,7 @@ import { contentsView, lossesOf } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { readKnownColumns } from '../../trade/owner/requested-part.ts';
 import type { UpdateMode } from '../../trade/rules/datasets/versions.ts';
+import { datasetHolders } from '../history/trades/dataset-holders.ts';
 import { datasetTrades } from '../history/trades/dataset-trades.ts';
 import type { WatchedFolder } from '../watched-folder/watched-folder.ts';
 import { historyTrades, listDatasets } from './dataset-list.ts';
@@ -57,6 +58,7 @@ export function datasetHandlers(
       await changeTags(openHome, request).finally(() => member.changed('datasets'));
       return {};
     },
+    'dataset.holders': ({ datasetId }) => datasetHolders(member, datasetId as Hex),
     'dataset.current': async ({ datasetId }, { signal }) => {
       if (!openHome.isStandalone) requireUpgraded(openHome);
       const work = await tableOfDataset(openHome, datasetId as Hex, { signal });

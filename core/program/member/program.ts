@@ -186,7 +186,7 @@ async function handlersOfAllVersions(member: MemberContext, version2: Version2Ha
 }
 
 /** These operations take a dataset's id only as a filter. */
-const filteringOperations: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine'];
+const filteringOperations: readonly OperationName[] = ['offer.list', 'activity.list', 'deletion.list', 'listing.mine', 'dataset.holders'];
 
 /** Downloads the dataset that a request names, if a restore from the recovery phrase has postponed its download. */
 async function fetchIfPostponed(member: MemberContext, name: OperationName, request: unknown, signal: AbortSignal): Promise<void> {

@@ -12,6 +12,7 @@ export const offlineQueries: readonly OperationName[] = [
   'activity.offer',
   'customer.list',
   'dataset.get',
+  'dataset.holders',
   'dataset.trades',
   'delegate.deliveries',
   'delegate.list',

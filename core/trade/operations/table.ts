@@ -2,6 +2,7 @@
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
 import { deletionOperations } from './deletions.ts';
+import { holderOperations } from './holders.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
@@ -12,6 +13,7 @@ export const tradeOperations = {
   ...catalogueOperations,
   ...datasetOperations,
   ...deletionOperations,
+  ...holderOperations,
   ...offerOperations,
   ...partOperations,
   ...purchaseOperations,

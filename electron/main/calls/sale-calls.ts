@@ -12,6 +12,7 @@ import { pageOf } from '../../../core/platform/operations/page.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
 import type { TradeRef } from '../../../core/program/operations/protection.ts';
 import { type DeletionView, mergeDeletions } from '../../../core/trade/operations/deletions.ts';
+import { type HoldersView, newestFirst } from '../../../core/trade/operations/holders.ts';
 import { type ChannelName, contract, type RequestOf as WindowRequest } from '../../ipc-contract.ts';
 import type { SavedInvitations } from '../links/saved-invitations.ts';
 import type { Copies } from '../profiles/copies.ts';
@@ -94,6 +95,7 @@ const handlers: { readonly [Name in ChannelName]?: (homes: Homes, request: Windo
     return path === null ? { path } : askHomeOfTrade(homes, 'evidence.save', { ...request, path });
   },
   'dataset.delete': deleteDataset,
+  'dataset.holders': datasetHolders,
   'deletion.list': async (homes, request) => {
     if (!(await hasCopy(homes, request.datasetId))) return homes.vault('deletion.list', request);
     const { offset, limit, unfinished, ...filter } = request;
@@ -244,6 +246,17 @@ function endInDelegate<Name extends OperationName>({ delegates, delegate, profil
 async function afterReconciling<Name extends OperationName>({ copies, profile, vault }: Homes, name: Name, request: RequestOf<Name>) {
   if ((await copies.list(profile)).some(({ isOnSale }) => isOnSale)) await copies.reconcile(profile);
   return vault(name, request);
+}
+
+/** The vault reads the sales of the delegate's copies from the chain, but only the delegate knows their listings and shares. */
+async function datasetHolders(homes: Homes, request: RequestOf<'dataset.holders'>): Promise<HoldersView> {
+  const own = await homes.vault('dataset.holders', request);
+  for (const dataset of own.covered) {
+    if (!(await hasCopy(homes, dataset.datasetId))) continue;
+    const { onOffer } = await homes.delegate('dataset.holders', { datasetId: dataset.datasetId });
+    own.onOffer.push(...onOffer.filter(({ offerId }) => offerId === null).map((listed) => ({ ...listed, ...dataset })));
+  }
+  return { ...own, onOffer: newestFirst(own.onOffer) };
 }
 
 async function deleteDataset(homes: Homes, request: RequestOf<'dataset.delete'>): Promise<ResponseOf<'dataset.delete'>> {

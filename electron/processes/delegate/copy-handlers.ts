@@ -26,6 +26,7 @@ export const listingNames: readonly OperationName[] = [
   'listing.approve',
   'listing.deposits',
   'listing.limitDeposits',
+  'dataset.holders',
 ];
 
 /** Runs `work` with the delegate's open home, the encrypted folder of its keys and data. */
@@ -41,7 +42,7 @@ async function originalIdsByCopy(program: ReopeningProgram): Promise<ReadonlyMap
  */
 export function withProfileIds(program: ReopeningProgram, call: Call): Call {
   return async (name, request, caller) => {
-    if (!name.startsWith('listing.') && !name.startsWith('share.')) return call(name, request, caller);
+    if (!listingNames.includes(name) && !name.startsWith('share.')) return call(name, request, caller);
     const { datasetId } = request as { readonly datasetId?: string };
     const copyId = datasetId && (await inHome(program, (home) => copyOf(home, datasetId)));
     const response = await call(name, copyId ? { ...request, datasetId: copyId } : request, caller);

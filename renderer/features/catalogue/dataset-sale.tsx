@@ -1,4 +1,4 @@
-/** The tab with a dataset's price, buyers, terms of use and catalogue entry. */
+/** A dataset's price, buyers, terms of use and catalogue entry. */
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { Stack } from '../../ui/index.ts';
 import { DatasetPrice } from '../listings/dataset-price.tsx';

@@ -38,7 +38,6 @@ export function useDatasetActions(onTagged: () => void) {
         label: ofDeleting('delete'),
         icon: <Trash2 />,
         danger: true,
-        isDisabled: others.length > 0,
         onAction: () => setDialog({ kind: 'delete', datasets }),
       },
     ];
@@ -55,7 +54,7 @@ export function useDatasetActions(onTagged: () => void) {
       <>
         {dialog?.kind === 'tags' && <TagDialog datasets={dialog.datasets} onClose={onClose} onSaved={onTagged} />}
         {dialog?.kind === 'rename' && <RenameDialog dataset={dialog.datasets[0] as DatasetView} onClose={onClose} />}
-        {dialog?.kind === 'delete' && <DeleteDialog dataset={dialog.datasets[0] as DatasetView} onClose={onClose} />}
+        {dialog?.kind === 'delete' && <DeleteDialog datasets={dialog.datasets} onClose={onClose} />}
       </>
     ),
   };

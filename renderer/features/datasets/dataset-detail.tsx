@@ -1,6 +1,6 @@
 /** The detail pane of a dataset: its status, the next action and the tabs. */
 
-import { Lock, Pause, Play, Search, Tag } from 'lucide-react';
+import { Lock, Pause, Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { type DatasetView, resumesAutomatically } from '../../../core/trade/operations/datasets.ts';
@@ -11,11 +11,11 @@ import {
   Button,
   DetailPane,
   ErrorPanel,
-  LinkButton,
   Notice,
   ProgressList,
   Query,
   Row,
+  Section,
   Stack,
   Tabs,
   TaskProgress,
@@ -25,22 +25,24 @@ import { DatasetSale } from '../catalogue/dataset-sale.tsx';
 import { AskingBuyers } from '../listings/buyers.tsx';
 import { useOwnListing } from '../listings/dataset-price.tsx';
 import { useConnectionState } from '../network/use-connection-state.ts';
-import { MakePart } from '../parts/make-part.tsx';
 import { SourceLink } from '../parts/part-names.tsx';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { QueueCard } from '../queue/queue-list.tsx';
 import { isSale } from '../queue/use-queue.ts';
-import { ShareButton, ShareDataset } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
+import type { PartialView } from '../viewer/viewer.tsx';
 import { DatasetState, useAccess } from './dataset-access.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
-import { DatasetMenu } from './dataset-menu.tsx';
+import { DatasetHolders } from './dataset-holders.tsx';
+import { DatasetMenu, isTable } from './dataset-menu.tsx';
 import { datasetSteps, nextAction } from './dataset-progress.ts';
 import { DatasetReadings } from './dataset-readings.tsx';
-import { DatasetSharing } from './dataset-sharing.tsx';
+import { DatasetTags } from './dataset-tags.tsx';
+import { DatasetVersions, EarlierVersionNotice, newestIdOf, versionNumberOf } from './dataset-versions.tsx';
 import { DeletionDetail } from './deletions.tsx';
 import { MisreadUnits } from './misread-units.tsx';
 import { RemovedReadings } from './removed-readings.tsx';
+import { SellAndShare } from './sell-and-share.tsx';
 
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('datasets');
@@ -61,75 +63,66 @@ export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
 
 function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly onClose: () => void }) {
   const t = useTexts('datasets');
-  const [, navigate] = useLocation();
-  const { datasetId, name, state, publishing, sealed } = dataset;
+  const ofHolders = useTexts('holders');
+  const { datasetId, name, state, sealed, versions } = dataset;
   const publish = useTask('dataset.publish');
-  const pause = useAction('dataset.pause');
-  const ofListings = useTexts('listings');
   const [showsSale] = useRoute('/datasets/:datasetId/sale');
-  const [isSharing] = useRoute('/datasets/:datasetId/share');
-  const [tab, setTab] = useState(showsSale && !sealed ? 'terms' : 'overview');
-  // A sealed dataset exists only for its share, which records it. It cannot be offered to anybody else, so it has no next action.
-  const next = sealed ? null : nextAction(dataset);
+  const [tab, setTab] = useState(showsSale ? 'holders' : 'overview');
+  const [view, setView] = useState<PartialView | null>(null);
   const { listed } = useOwnListing(datasetId);
-  const buyers = listed?.buyers ?? [];
-  const isTable = dataset.columns.length > 0 && !dataset.isOfVersion1;
-  const offers = useCall('offer.list', { side: 'owner', datasetId, limit: 0 }).data?.total ?? dataset.overallOffers;
+  const holders = useCall('dataset.holders', { datasetId });
+  const number = versionNumberOf(dataset);
+  const isNewest = newestIdOf(dataset) === datasetId;
+  const showHolders = () => setTab('holders');
+  const holdersTab = (
+    <Stack gap={6}>
+      <Query result={holders}>{(found) => <DatasetHolders dataset={dataset} holders={found} />}</Query>
+      {/* A sealed dataset exists only for its share, and cannot be offered to anybody else. */}
+      {!sealed && <Sale dataset={dataset} publish={publish} />}
+    </Stack>
+  );
+  const versionsTab = { id: 'versions', label: t('tab.versions'), count: versions.length, content: <DatasetVersions dataset={dataset} /> };
+  const isSellNext = isNewest && listed === null && nextAction(dataset) !== 'continue';
   return (
     <DetailPane
       wide
       title={name}
       badge={
         <>
+          {(number > 1 || !isNewest) && <Badge>{ofHolders('versions.number', { number })}</Badge>}
           <DatasetState dataset={dataset} />
           {listed?.obstacle === null && <ListedBadge />}
+          <DatasetTags dataset={dataset} />
         </>
       }
       lead={dataset.part === null ? undefined : <SourceLink part={dataset.part} />}
       onClose={onClose}
       actions={
         <>
-          {isTable && !sealed && (
-            <LinkButton
-              to={`/datasets/${datasetId}/sell`}
-              kind={listed === null && next !== 'continue' ? 'primary' : 'secondary'}
-              icon={<Tag />}
-            >
-              {ofListings(listed === null ? 'sell' : 'sell.change')}
-            </LinkButton>
-          )}
-          {isTable && <ShareButton startsOpen={isSharing} dialog={(close) => <ShareDataset dataset={dataset} onClose={close} />} />}
-          {next === 'offer' || next === 'publish' ? (
-            <Button
-              kind={isTable && listed === null ? 'secondary' : 'primary'}
-              icon={<Search />}
-              onPress={() => navigate(`/open-requirements/for/${datasetId}`)}
-            >
-              {t('action.offer')}
-            </Button>
-          ) : null}
-          {isTable && <MakePart dataset={dataset} />}
-          {next === 'continue' ? (
-            <Button kind="primary" icon={<Play />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
-              {t('action.continue')}
-            </Button>
-          ) : null}
-          {publishing && state !== 'ready' && !dataset.isQueued ? (
-            <Button kind="secondary" icon={<Pause />} busy={pause.running} onPress={() => pause.start({ datasetId })}>
-              {t('action.pause')}
-            </Button>
-          ) : null}
+          {isTable(dataset) && <SellAndShare dataset={dataset} view={view} sellKind={isSellNext ? 'primary' : 'secondary'} />}
           <DatasetMenu dataset={dataset} />
         </>
       }
     >
       <Stack gap={5}>
+        <EarlierVersionNotice dataset={dataset} />
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
-        <ErrorPanel error={pause.error} />
         {sealed && <Notice>{t('sealed')}</Notice>}
         <MisreadUnits dataset={dataset} />
         <RemovedReadings dataset={dataset} />
-        {tab !== 'terms' && <AskingBuyers buyers={buyers} onShow={() => setTab('terms')} />}
+        {tab !== 'holders' && <AskingBuyers buyers={listed?.buyers ?? []} onShow={showHolders} />}
+        {tab !== 'holders' && isNewest && holders.data?.onOffer.some(({ version }) => version < number) && (
+          <Notice
+            title={ofHolders('versions.on-offer')}
+            action={
+              <Button size="small" onPress={showHolders}>
+                {ofHolders('show')}
+              </Button>
+            }
+          >
+            {ofHolders('versions.stay')}
+          </Notice>
+        )}
         <QueueCard of={(entry) => isSale(entry) && entry.subject === datasetId} />
         <Partners of={(share) => share.datasetId === datasetId} />
         <Tabs
@@ -137,9 +130,9 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
           selected={tab}
           onSelect={setTab}
           tabs={[
-            { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} /> },
-            { id: 'sharing', label: t('tab.sharing'), count: offers, content: <DatasetSharing dataset={dataset} /> },
-            ...(sealed ? [] : [{ id: 'terms', label: t('tab.terms'), content: <Sale dataset={dataset} publish={publish} /> }]),
+            { id: 'overview', label: t('tab.overview'), content: <DatasetReadings dataset={dataset} onPartialView={setView} /> },
+            { id: 'holders', label: t('tab.holders'), content: holdersTab },
+            ...(versions.length > 1 ? [versionsTab] : []),
             { id: 'details', label: t('tab.details'), content: <DatasetFacts dataset={dataset} /> },
           ]}
         />
@@ -154,14 +147,14 @@ interface Recording {
 }
 
 /**
- * The tab for selling, with a button that records the whole dataset on the chain.
+ * The settings for selling this version, with a button that records the whole dataset on the chain.
  * Only a catalogue entry needs that step, because an offer records its own data automatically.
  */
 function Sale({ dataset, publish }: Recording) {
   const t = useTexts('datasets');
   const { isOffered } = useAccess(dataset.datasetId);
   return (
-    <Stack gap={3}>
+    <Section title={t(dataset.versions.length > 1 ? 'sale.version' : 'sale')}>
       <DatasetSale dataset={dataset} />
       {nextAction(dataset) === 'publish' && !isOffered && (
         <Row wrap gap={3}>
@@ -171,15 +164,16 @@ function Sale({ dataset, publish }: Recording) {
           <Text tone="quiet">{t(dataset.hasOriginal ? 'action.publish-file' : 'action.publish-help')}</Text>
         </Row>
       )}
-    </Stack>
+    </Section>
   );
 }
 
-/** Shows the progress of recording a dataset on the chain. */
+/** Shows the progress of recording a dataset on the chain, with the buttons that continue and pause it. */
 function Progress({ dataset, publish }: Recording) {
   const t = useTexts('datasets');
   const network = useCall('network.status', {});
-  const { obstacle, publishing } = dataset;
+  const pause = useAction('dataset.pause');
+  const { datasetId, obstacle, publishing } = dataset;
   const offline = network.data?.connection.state === 'offline';
   const detail = (state: string, waitsFor: string): string | undefined => {
     if (state === 'waiting' && obstacle !== null && resumesAutomatically(dataset))
@@ -206,6 +200,19 @@ function Progress({ dataset, publish }: Recording) {
       {publish.running ? <TaskProgress task={publish} title={t('progress.running')} /> : null}
       {publish.running ? null : <Obstacle error={publish.error === null ? obstacle : errorViewOf(publish.error)} />}
       {offline ? <Notice kind="info">{t(publishing ? 'offline.publishing' : 'offline.idle')}</Notice> : null}
+      <ErrorPanel error={pause.error} />
+      <Row wrap>
+        {nextAction(dataset) === 'continue' && !dataset.sealed && (
+          <Button kind="primary" icon={<Play />} busy={publish.running} onPress={() => publish.start({ datasetId })}>
+            {t('action.continue')}
+          </Button>
+        )}
+        {publishing && (
+          <Button icon={<Pause />} busy={pause.running} onPress={() => pause.start({ datasetId })}>
+            {t('action.pause')}
+          </Button>
+        )}
+      </Row>
     </Stack>
   );
 }

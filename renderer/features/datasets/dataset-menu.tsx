@@ -1,11 +1,15 @@
 /** The menu of a dataset, with the dialog that renames it. */
-import { Archive, ArchiveRestore, Pencil, Trash2 } from 'lucide-react';
+import { Archive, ArchiveRestore, FilePlus, Pencil, Replace, Scissors, Search, Trash2 } from 'lucide-react';
 import { useState } from 'react';
+import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Menu, TextField, toast, toastError } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, Menu, type MenuEntry, TextField, toast, toastError } from '../../ui/index.ts';
+import { NewPart } from '../parts/make-part.tsx';
+import { nextAction } from './dataset-progress.ts';
+import { newestIdOf } from './dataset-versions.tsx';
 import { DeleteDialog } from './delete-dialog.tsx';
 
 interface DialogProps {
@@ -13,21 +17,42 @@ interface DialogProps {
   readonly onClose: () => void;
 }
 
+/** Whether the dataset can be cut into parts, sold and shared. */
+export const isTable = ({ columns, isOfVersion1 }: DatasetView): boolean => columns.length > 0 && !isOfVersion1;
+
 export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('deleting');
+  const ofDatasets = useTexts('datasets');
+  const ofParts = useTexts('parts');
+  const [, navigate] = useLocation();
   const { datasetId, name, archived } = dataset;
   const archive = useAction('dataset.archive');
-  const [dialog, setDialog] = useState<'rename' | 'delete' | null>(null);
+  const [dialog, setDialog] = useState<'part' | 'rename' | 'delete' | null>(null);
   const onClose = () => setDialog(null);
   const toggle = () =>
     archive
       .run({ datasetId, archived: !archived })
       .then(() => toast({ text: t(archived ? 'unarchived' : 'archived', { name }) }), toastError);
+  const link = (id: string, icon: MenuEntry['icon'], route: string) => ({
+    id,
+    label: ofDatasets(`action.${id}`),
+    icon,
+    onAction: () => navigate(route),
+  });
+  // Only the newest version gets new readings, and is matched with requests.
+  const isNewest = newestIdOf(dataset) === datasetId && !dataset.sealed;
+  const next = nextAction(dataset);
+  const updates = [link('add', <FilePlus />, `/datasets/${datasetId}/add`), link('replace', <Replace />, `/datasets/${datasetId}/replace`)];
   return (
     <>
       <Menu
         label={t('more')}
         items={[
+          ...(isNewest && dataset.part === null ? updates : []),
+          ...(isNewest && (next === 'offer' || next === 'publish')
+            ? [link('offer', <Search />, `/open-requirements/for/${datasetId}`)]
+            : []),
+          ...(isTable(dataset) ? [{ id: 'part', label: ofParts('make'), icon: <Scissors />, onAction: () => setDialog('part') }] : []),
           { id: 'rename', label: t('rename'), icon: <Pencil />, onAction: () => setDialog('rename') },
           archived
             ? { id: 'archive', label: t('unarchive'), icon: <ArchiveRestore />, onAction: toggle }
@@ -35,8 +60,9 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
           { id: 'delete', label: t('delete'), icon: <Trash2 />, danger: true, onAction: () => setDialog('delete') },
         ]}
       />
+      {dialog === 'part' && <NewPart dataset={dataset} onClose={onClose} />}
       {dialog === 'rename' && <RenameDialog dataset={dataset} onClose={onClose} />}
-      {dialog === 'delete' && <DeleteDialog dataset={dataset} onClose={onClose} />}
+      {dialog === 'delete' && <DeleteDialog datasets={[dataset]} onClose={onClose} />}
     </>
   );
 }

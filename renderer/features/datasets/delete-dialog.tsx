@@ -1,135 +1,155 @@
 /**
- * Asks before a dataset is deleted. The dialog names each offer, listing and share that ends, who has the data already, and each part that
- * stays. Once the files are gone, a pane with the deletion's progress replaces the dataset's pane and this dialog.
+ * Asks before datasets are deleted, each with all its versions. The dialog names each offer, listing and share that ends, who has the data
+ * already, and each part that stays.
  */
+import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { DatasetTrades, DatasetView } from '../../../core/trade/operations/datasets.ts';
-import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+import type { HolderView } from '../../../core/trade/operations/holders.ts';
+import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, ConfirmDialog, formatTime, KeyValueList, Notice, Query, Stack, usePersonName } from '../../ui/index.ts';
+import { Checkbox, ConfirmDialog, formatTime, KeyValueList, Notice, ProgressBar, Query, Stack, usePersonName } from '../../ui/index.ts';
 import { isSale, useIsOffline, useQueue } from '../queue/use-queue.ts';
-import { useShareFormat } from '../shares/facts.tsx';
-import { isOver } from '../shares/use-shares.ts';
-import { useAccess } from './dataset-access.tsx';
 import styles from './delete-dialog.module.css';
 
-type Plan = ResponseOf<'deletion.plan'>;
+const NAMES_SHOWN = 10;
 
-export function DeleteDialog({ dataset, onClose }: { readonly dataset: DatasetView; readonly onClose: () => void }) {
+interface DeleteDialogProps {
+  readonly datasets: readonly DatasetView[];
+  readonly onClose: () => void;
+}
+
+export function DeleteDialog({ datasets: chosen, onClose }: DeleteDialogProps) {
   const t = useTexts('deleting');
-  const { datasetId, name } = dataset;
+  // Each deleted dataset drops out of the caller's list, but the question must stay the same.
+  const [datasets] = useState(chosen);
   const [withParts, setWithParts] = useState(false);
-  const plan = useCall('deletion.plan', { datasetId, withParts }, { keepPrevious: true });
-  const parts = plan.data?.parts ?? [];
-  const datasetIds = [datasetId, ...parts.map((part) => part.datasetId)];
-  const trades = useCall('dataset.trades', { datasetIds }, { enabled: plan.data !== undefined });
-  const deleting = useTask('dataset.delete');
+  const [deleted, setDeleted] = useState(0);
+  const ids = datasets.map(({ datasetId }) => datasetId);
+  const deleting = useMutation({
+    mutationFn: async () => {
+      for (const [index, datasetId] of ids.entries()) {
+        setDeleted(index);
+        await call('dataset.delete', { datasetId, withParts });
+      }
+    },
+  });
+  const plan = useQuery({
+    queryKey: ['deletion.plan', ids, withParts],
+    queryFn: () => loadPlan(ids, withParts),
+    // Otherwise each deletion would reload the plans of all datasets.
+    enabled: !deleting.isPending,
+    placeholderData: keepPreviousData,
+    gcTime: 0,
+  });
+  const partCount = plan.data?.parts.length ?? 0;
   return (
     <ConfirmDialog
       isOpen
       onClose={onClose}
-      title={t('ask.title', { name })}
+      title={t('ask.title', { name: datasets[0]?.name, count: ids.length })}
       confirmLabel={t('delete')}
       danger
       size="medium"
-      isDisabled={trades.isPending && plan.error === null}
-      onConfirm={() => deleting.run({ datasetId, withParts })}
+      isDisabled={plan.isPending}
+      onConfirm={() => deleting.mutateAsync()}
     >
       <Query result={plan}>
         {(planned) => (
-          <Query result={trades}>
-            {(found) => (
-              <Stack gap={4}>
-                <Consequences dataset={dataset} plan={planned} trades={found} withParts={withParts} />
-                {parts.length > 0 && (
-                  <Checkbox isSelected={withParts} onChange={setWithParts} help={t('ask.parts-help')}>
-                    {t('ask.parts', { count: parts.length })}
-                  </Checkbox>
-                )}
-              </Stack>
+          <Stack gap={4}>
+            <Consequences datasets={datasets} plan={planned} withParts={withParts} />
+            {partCount > 0 && (
+              <Checkbox isSelected={withParts} onChange={setWithParts} help={t('ask.parts-help')}>
+                {t(ids.length > 1 ? 'ask.their-parts' : 'ask.parts', { count: partCount })}
+              </Checkbox>
             )}
-          </Query>
+            {deleting.isPending && ids.length > 1 && <ProgressBar label={t('state.deleting')} value={deleted / ids.length} />}
+          </Stack>
         )}
       </Query>
     </ConfirmDialog>
   );
 }
 
+type Plan = Awaited<ReturnType<typeof loadPlan>>;
+
+/** Joins the plans and the trades of all datasets. */
+async function loadPlan(datasetIds: readonly string[], withParts: boolean) {
+  const each = [];
+  for (const datasetId of datasetIds)
+    each.push({ ...(await call('deletion.plan', { datasetId, withParts })), ...(await call('dataset.holders', { datasetId })) });
+  const parts = new Map(each.flatMap((plan) => plan.parts).map((part) => [part.datasetId, part]));
+  return {
+    isOffline: each.some(({ offers }) => offers === null),
+    keptUntil: Math.max(...each.map(({ offers }) => offers?.keptUntil ?? 0)),
+    deletedIds: new Set(each.flatMap((plan) => plan.deletedIds)),
+    parts: [...parts.values()].filter(({ datasetId }) => !datasetIds.includes(datasetId)),
+    recipients: each.flatMap((plan) => plan.recipients),
+    onOffer: each.flatMap((plan) => plan.onOffer),
+  };
+}
+
 interface ConsequencesProps {
-  readonly dataset: DatasetView;
+  readonly datasets: readonly DatasetView[];
   readonly plan: Plan;
-  /** The trades of the dataset, and then those of each part in the plan. */
-  readonly trades: readonly DatasetTrades[];
   readonly withParts: boolean;
 }
 
-function Consequences({ dataset, plan: { offers, parts }, trades, withParts }: ConsequencesProps) {
+function Consequences({ datasets, plan, withParts }: ConsequencesProps) {
   const t = useTexts('deleting');
+  const ofHolders = useTexts('holders');
   const language = useLanguage();
   const nameOf = usePersonName();
-  const { isOffered } = useAccess(dataset.datasetId);
-  const isOffline = useIsOffline() || offers === null;
-  const recipients = [...new Set(trades.flatMap((each) => each.recipients))];
-  const isSent = dataset.headerHash !== null || dataset.offerParts.length > 0 || isOffered || recipients.length > 0 || withParts;
-  const until = offers?.keptUntil == null ? null : formatTime(offers.keptUntil * 1000, language);
-
-  const items = [
-    { label: t('here'), value: t('ask.here') },
-    { label: t('ask.ends'), value: <Sales datasetId={dataset.datasetId} trades={trades[0]} /> },
-    ...(isSent ? [{ label: t('nodes'), value: until === null ? t('ask.nodes') : t('ask.nodes-later', { until }) }] : []),
-    {
-      label: t('ask.recipients'),
-      value: recipients.map((address) => nameOf(address, 'consumer')).join(', ') || t('ask.nobody'),
-    },
-    { label: t('ask.stays'), value: t(isSent ? 'ask.stays-recorded' : 'ask.stays-local') },
-  ];
-  const partList = parts.map((part, index) => (
+  const { keptUntil, deletedIds, parts, recipients, onOffer } = plan;
+  const isOffline = useIsOffline() || plan.isOffline;
+  const count = datasets.length;
+  const versions = datasets.reduce((sum, dataset) => sum + dataset.versions.length, 0);
+  // Only the newest version's view is at hand, so an earlier version may have been sent.
+  const mayBeSent = versions > count || datasets.some(({ headerHash, offerParts }) => headerHash !== null || offerParts.length > 0);
+  const isSent = mayBeSent || onOffer.length + recipients.length > 0 || withParts;
+  const names = datasets.slice(0, NAMES_SHOWN).map(({ name }) => name);
+  const shown = names.join(', ');
+  const members = new Set(recipients.map(({ member }) => (member === null ? t('ask.buyer') : nameOf(member, 'consumer'))));
+  const isEnded = (id: string) => deletedIds.has(id) && !parts.some(({ datasetId }) => datasetId === id);
+  const nodes = keptUntil === 0 ? t('ask.nodes') : t('ask.nodes-later', { until: formatTime(keptUntil * 1000, language) });
+  const partList = parts.map((part) => (
     <div key={part.datasetId}>
       <strong>{part.name}</strong>
-      <Sales datasetId={part.datasetId} trades={trades[index + 1]} endedWith={dataset.datasetId} />
+      <Sales onOffer={onOffer} of={(id) => id === part.datasetId} />
     </div>
   ));
-  if (parts.length > 0)
-    items.push({ label: t(withParts ? 'ask.parts-deleted' : 'ask.parts-stay'), value: <Stack gap={2}>{partList}</Stack> });
+
+  const items = [
+    count > 1 && { label: t('ask.datasets'), value: count > NAMES_SHOWN ? ofHolders('more', { shown, more: count - NAMES_SHOWN }) : shown },
+    { label: t('here'), value: t('ask.here', { count }) },
+    versions > count && { label: t('ask.versions'), value: t('ask.all-versions', { versions }) },
+    { label: t('ask.ends'), value: <Sales onOffer={onOffer} of={isEnded} /> },
+    isSent && { label: t('nodes'), value: nodes },
+    { label: t('ask.recipients'), value: [...members].join(', ') || t('ask.nobody') },
+    { label: t('ask.stays'), value: t(isSent ? 'ask.stays-recorded' : 'ask.stays-local') },
+    parts.length > 0 && { label: t(withParts ? 'ask.parts-deleted' : 'ask.parts-stay'), value: <Stack gap={2}>{partList}</Stack> },
+  ];
   return (
     <>
       {isOffline && (isSent || parts.length > 0) && <Notice kind="warning">{t('ask.offline')}</Notice>}
-      <KeyValueList items={items} />
+      <KeyValueList items={items.filter((item) => item !== false)} />
     </>
   );
 }
 
-interface SalesProps {
-  readonly datasetId: string;
-  readonly trades: DatasetTrades | undefined;
-  /** For a part, the dataset that is deleted. Its listing and shares end with it even if they deliver this part, so they are left out. */
-  readonly endedWith?: string;
-}
-
-/** Lists the open offers, the listing and the shares of a dataset, including the queued ones. */
-function Sales({ datasetId, trades, endedWith = datasetId }: SalesProps) {
+/** Lists the open offers, the listings and the shares of some datasets, including the queued ones. */
+function Sales({ onOffer, of }: { readonly onOffer: readonly HolderView[]; readonly of: (datasetId: string) => boolean }) {
   const t = useTexts('deleting');
   const nameOf = usePersonName();
-  const shareTexts = useShareFormat();
-  const { listings, shares } = useAccess(datasetId);
-  const ending = useAccess(endedWith);
-  const isPart = endedWith !== datasetId;
-  const subjects = [datasetId, ...(trades?.offerParts ?? [])];
-  const queued = useQueue().entries.filter((entry) => isSale(entry) && subjects.includes(entry.subject) && entry.share === null);
+  const queued = useQueue().entries.filter((entry) => isSale(entry) && of(entry.subject) && entry.share === null);
 
-  const lines = new Map<string, string>();
-  for (const { offerId, buyer, title } of trades?.openOffers ?? []) {
-    const name = buyer === null ? t('ask.buyer') : nameOf(buyer, 'consumer');
-    lines.set(offerId, title ? t('ask.offer-for', { name, title }) : t('ask.offer', { name }));
+  const lines = new Map<string | null, string>();
+  for (const { offerId, listingId, shareId, member, title } of onOffer.filter(({ datasetId }) => of(datasetId))) {
+    const name = member === null ? t('ask.buyer') : nameOf(member, 'consumer');
+    if (offerId !== null) lines.set(offerId, title ? t('ask.offer-for', { name, title }) : t('ask.offer', { name }));
+    else if (shareId !== null) lines.set(shareId, t('ask.share', { name: title ?? name }));
+    else lines.set(listingId, t('ask.listing', { title }));
   }
-  for (const { priced, title } of listings) {
-    const endsWithDataset = isPart && ending.listings.some((each) => each.priced.listingId === priced.listingId);
-    if (!endsWithDataset) lines.set(priced.listingId, t('ask.listing', { title }));
-  }
-  for (const share of shares)
-    if (!isOver(share) && !(isPart && share.datasetId === endedWith))
-      lines.set(share.shareId, t('ask.share', { name: shareTexts.party(share) }));
   for (const { id, partner, title } of queued)
     lines.set(id, partner === null ? t('ask.listing', { title }) : t('ask.share', { name: partner }));
 

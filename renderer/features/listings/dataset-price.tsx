@@ -14,6 +14,7 @@ import {
   ErrorPanel,
   formatCoins,
   KeyValueList,
+  LinkButton,
   Row,
   Stack,
   Text,
@@ -59,6 +60,7 @@ export function DatasetPrice({ dataset }: { readonly dataset: DatasetView }) {
             <Text tone="warning">{ofCatalogue('own.otherTerms')}</Text>
           )}
         </div>
+        {listed !== null && <LinkButton to={`/datasets/${dataset.datasetId}/sell`}>{t('sell.change')}</LinkButton>}
         {listed !== null && <Button onPress={() => setEnding(true)}>{t('end')}</Button>}
       </div>
       <ErrorPanel error={result.error} compact />

@@ -15,6 +15,7 @@ import { Button, Notice, Page, PageHeader, Query, Select, Stack, TaskProgress, T
 import { useConsentFacts } from '../authorities/trust.tsx';
 import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { ListingBody } from '../catalogue/listing-body.tsx';
+import { EarlierVersionNotice } from '../datasets/dataset-versions.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { suggestedTitle } from '../parts/part-names.tsx';
 import { Together } from '../previews/preview-choice.tsx';
@@ -46,7 +47,10 @@ export function SellPage({ datasetId }: { readonly datasetId: string }) {
         back={{ to: `/datasets/${datasetId}`, label: found.data?.name ?? ofDatasets('detail') }}
       />
       <DraftForm>
-        <Query result={result}>{() => <Query result={found}>{form}</Query>}</Query>
+        <Stack gap={4}>
+          {found.data && <EarlierVersionNotice dataset={found.data} />}
+          <Query result={result}>{() => <Query result={found}>{form}</Query>}</Query>
+        </Stack>
       </DraftForm>
     </Page>
   );

@@ -1,10 +1,8 @@
 /**
- * The button and dialog with which an owner extracts chosen columns and a time range from a dataset.
+ * The dialog with which an owner extracts chosen columns and a time range from a dataset.
  * The extract, called a part, is saved as a dataset of its own.
  */
 
-import { Scissors } from 'lucide-react';
-import { useState } from 'react';
 import type { CutChoice } from '../../../core/dataset/table/cut-choice.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/trade/rules/datasets/dataset-record.ts';
@@ -12,22 +10,9 @@ import { useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, TaskProgress, TextField, toast } from '../../ui/index.ts';
+import { TaskProgress, TextField, toast } from '../../ui/index.ts';
 import { fixedColumns, PartDialog } from './part-dialog.tsx';
 import { emptyPartDraft, type PartDraft } from './part-draft.ts';
-
-export function MakePart({ dataset }: { readonly dataset: DatasetView }) {
-  const t = useTexts('parts');
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <>
-      <Button icon={<Scissors />} onPress={() => setOpen(true)}>
-        {t('make')}
-      </Button>
-      {isOpen && <NewPart dataset={dataset} onClose={() => setOpen(false)} />}
-    </>
-  );
-}
 
 interface NewPartProps {
   readonly dataset: DatasetView;

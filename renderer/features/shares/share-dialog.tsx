@@ -63,14 +63,9 @@ interface Opened {
   readonly onClose: () => void;
 }
 
-interface ButtonProps {
-  readonly dialog: (onClose: () => void) => ReactNode;
-  readonly startsOpen?: boolean;
-}
-
-export function ShareButton({ dialog, startsOpen = false }: ButtonProps) {
+export function ShareButton({ dialog }: { readonly dialog: (onClose: () => void) => ReactNode }) {
   const t = useTexts('shares');
-  const [isOpen, setOpen] = useState(startsOpen);
+  const [isOpen, setOpen] = useState(false);
   return (
     <>
       <Button icon={<Share2 />} onPress={() => setOpen(true)}>

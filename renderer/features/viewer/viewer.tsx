@@ -5,7 +5,7 @@
  */
 import { useQuery } from '@tanstack/react-query';
 import { ChartLine, Plus, Share2, Tag } from 'lucide-react';
-import { type CSSProperties, type ReactNode, useRef, useState } from 'react';
+import { type CSSProperties, type ReactNode, useEffect, useRef, useState } from 'react';
 import type { ViewerOutline, ViewerSeries } from '../../../core/platform/operations/viewer.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -38,7 +38,14 @@ export interface ViewForSale {
   readonly hasAllRows: boolean;
 }
 
+/** A selection that leaves out some series or rows. `description` names what it has. */
+export interface PartialView extends ViewForSale {
+  readonly description: string;
+}
+
 interface ViewerProps extends ViewOptions {
+  /** Reports the selection to a page that has its own buttons for selling and sharing. It gets null while nothing is left out. */
+  readonly onPartialView?: (view: PartialView | null) => void;
   /** Returns the dialog of "Sell this view". Only an owner has one. */
   readonly sell?: ((view: ViewForSale, onClose: () => void) => ReactNode) | undefined;
   /** The same for "Share this view". */
@@ -68,6 +75,7 @@ function OpenViewer({
   nowMs,
   sell,
   share,
+  onPartialView,
   seriesChoice,
   ...options
 }: ViewerProps & { readonly outline: ViewerOutline; readonly nowMs: number }) {
@@ -84,7 +92,17 @@ function OpenViewer({
   const heading = view.isFleet && lines[0] ? `${columnName(lines[0])} · ${rangeText}` : rangeText;
   const exporting = useExport(view, element, heading);
   const numbers = own.all.filter(({ kind }) => kind === 'number').length;
-  const shown = { series: own.shown, range, hasAllRows: view.choice === 'all' || outline.axis === 'row' };
+  const coversAll = !own.extent || (range.from <= own.extent.from && range.to >= own.extent.to);
+  const shown = { series: own.shown, range, hasAllRows: view.choice === 'all' || outline.axis === 'row' || coversAll };
+  const isPartial = own.ids.length > 0 && (!shown.hasAllRows || own.ids.length < numbers);
+  const seriesText = t('series', { shown: own.ids.length, all: formatCount(numbers, language) });
+  const description = shown.hasAllRows ? seriesText : `${seriesText} · ${rangeText}`;
+  // Each render makes new objects, so the effect depends on their JSON.
+  const partialView = JSON.stringify(isPartial ? { ...shown, description } : null);
+  useEffect(() => {
+    onPartialView?.(JSON.parse(partialView));
+    return () => onPartialView?.(null);
+  }, [partialView, onPartialView]);
   const rows = <Rows view={view} />;
   return (
     <section ref={element} aria-label={t('viewer')} aria-busy={view.isLoading} className={styles.viewer}>
@@ -95,7 +113,7 @@ function OpenViewer({
             <>
               {(numbers > 1 || own.ids.length < numbers) && (
                 <Button icon={<ChartLine />} onPress={() => setDialog('series')}>
-                  {t('series', { shown: own.ids.length, all: formatCount(numbers, language) })}
+                  {seriesText}
                 </Button>
               )}
               <Button icon={<Plus />} onPress={() => setDialog('compare')}>

@@ -168,8 +168,8 @@ test('a comparison shows which press ran hotter, and is saved as a picture', asy
   await picture(running.app, 'viewer-comparison');
 });
 
-test('"Sell this view" makes a part without the compared data', async () => {
-  await hands.press('Sell this view');
+test('selling the present view makes a part without the compared data', async () => {
+  await hands.pick('Sell', 'The present view');
   await hands.agree('Continue to the price');
   await window.waitForURL(/\/sell$/);
   expect(await datasetOnSale()).toMatchObject({ rows: 1440, columns: [{ type: 'time' }, { unit: 'Cel' }] });

@@ -258,7 +258,7 @@ test('the owner sees the price of the dataset, and the coins that are set aside'
   await hands.become('Ada');
   await hands.open('My data');
   await hands.choose(/Machine temperature/);
-  await tab('Sale');
+  await tab('Who has this data?');
   await hands.button('Stop selling').waitFor();
   await check('priced-dataset');
   await hands.press('Change the sale');

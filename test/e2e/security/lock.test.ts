@@ -352,6 +352,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'dataset.archive': { datasetId: id, archived: true },
   'dataset.delete': { datasetId: id },
   'deletion.plan': { datasetId: id },
+  'dataset.holders': { datasetId: id },
   'dataset.trades': { datasetIds: [id] },
   'deletion.list': {},
   'received.delete': { offerId },

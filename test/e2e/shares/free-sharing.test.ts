@@ -205,7 +205,7 @@ test('readings that the delegate has sealed leave the vault only if the owner ag
 
   await open('My data');
   await choose(/Drying/);
-  await window.getByRole('tab', { name: 'Sale' }).click();
+  await window.getByRole('tab', { name: 'Who has this data?' }).click();
   await press('Upload encrypted copy');
   await agree('Send without a seal');
   await expect.poll(() => ask(window, 'dataset.get', drying), patience).toMatchObject({ state: 'ready' });

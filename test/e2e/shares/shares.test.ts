@@ -236,11 +236,11 @@ test('ending a share lists its deliveries and notifies the partner, who keeps th
   await expectGoodLayout(partner, 'share-ended');
 });
 
-test('a view with a price needs the partner’s consent and coins, and My data shows both shares in one row', async () => {
+test('a share with a price needs the partner’s consent and coins, and My data shows both shares in one row', async () => {
   const { open, choose, press, type, row } = handsAt(owner.window);
   await open('My data');
   await choose(/Pump 7/);
-  await press('Share this view');
+  await press('Share');
   await owner.window.getByText('Time, price and more').click();
   await type({ Partner: 'Maker', Price: '2' });
   await says(owner, 'Your other share with Maker goes on unchanged');

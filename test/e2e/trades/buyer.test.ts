@@ -31,7 +31,7 @@ async function openTermsOfPress(): Promise<void> {
   await hands.become('Ada');
   await hands.open('My data');
   await hands.choose(/Press 4/);
-  await tab('Sale');
+  await tab('Who has this data?');
 }
 
 beforeAll(async () => {

@@ -41,7 +41,7 @@ async function openSale(): Promise<void> {
   const hands = handsAt(running.window);
   await hands.open('My data');
   await hands.choose(/Press line/);
-  await running.window.getByRole('tab', { name: 'Sale' }).click();
+  await running.window.getByRole('tab', { name: 'Who has this data?' }).click();
 }
 
 beforeAll(async () => {

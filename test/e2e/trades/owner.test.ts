@@ -108,7 +108,7 @@ test('the app keeps the chosen dataset as a filter while the owner goes from the
   await window.getByRole('button', { name: /Request shown in the chart/ }).click();
   await window.getByRole('option', { name: 'Low pressure' }).click();
   await see('Asked for: at most 3 bar');
-  await hands.press('See open requests');
+  await hands.pick('More actions', 'See open requests');
   await hands.choose(/Water pressure/);
   await hands.press('Yes, use this column');
   expect(await window.getByRole('row', { name: /fit/ }).count()).toBe(1);
@@ -250,7 +250,7 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
   await willChoose(running.app, path);
   await hands.press('Choose files');
   await hands.press('Import 2 rows');
-  await hands.button('Make a part').waitFor();
+  await hands.button('More actions').waitFor();
   await hands.become('Carl');
   await publish('Fresh air', 'CO2', '', '1000');
   await publish('As typed', 'Energy', 'kWh', '1000');
@@ -328,7 +328,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await hands.press('Choose files');
   await hands.press('Import 960 rows');
 
-  await hands.press('Make a part');
+  await hands.pick('More actions', 'Make a part');
   const dialog = window.getByRole('dialog');
   const tick = (name: string) => dialog.getByRole('listitem').getByText(name, { exact: true }).click();
   await hands.agree('None');
@@ -365,7 +365,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   expect(boxes.slice(1).filter(({ top }, index) => Math.abs(top - (boxes[index]?.bottom ?? 0)) > 1.5)).toEqual([]);
 
   await hands.choose(/^Plant/);
-  await hands.press('See open requests');
+  await hands.pick('More actions', 'See open requests');
   await hands.choose(/Flow of a plant/);
   await see('2 of 61 columns: time, Flow (m3/h)');
   await window.getByText('Add a preview or the original file').click();
@@ -374,7 +374,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   await check('original');
 
   await search('five', /Five days/);
-  await hands.press('See open requests');
+  await hands.pick('More actions', 'See open requests');
   await hands.choose(/Flow of a plant/);
   await hands.press('Change the part');
   await tick('Temperature (°C)');
@@ -397,7 +397,7 @@ test('the owner makes a part of a wide file with the mouse, and its buyer gets o
   const offerId = /\/grants\/(\d+)/.exec(window.url())?.[1] ?? '';
   await hands.open('My data');
   await hands.choose(/^Plant/);
-  await hands.press('See open requests');
+  await hands.pick('More actions', 'See open requests');
   await hands.choose(/Flow once more/);
   await choosePreview('Chart');
   await see('You have sent another preview that may show the same readings');
@@ -427,7 +427,7 @@ test('a column that the owner chooses by hand gets its missing unit', async () =
   await willChoose(running.app, path);
   await hands.press('Choose files');
   await hands.press('Import 2 rows');
-  await hands.button('Make a part').waitFor();
+  await hands.button('More actions').waitFor();
   await hands.open('Requests');
   await hands.choose(/Gentle cuts/);
   // The datasets of the earlier tests come first in the list.
@@ -460,7 +460,7 @@ test('the chart marks where a sensor was stuck, and one click offers the part wi
   await willChoose(running.app, path);
   await hands.press('Choose files');
   await hands.press('Import 400 rows');
-  await hands.button('Make a part').waitFor();
+  await hands.button('More actions').waitFor();
   await hands.open('Requests');
   await hands.choose(/A live mixer.*Does not fit/);
   await see('Yours: flat for 90 readings');

@@ -206,6 +206,7 @@ export async function startAnvil(): Promise<Service & { readonly url: string }> 
   return {
     url,
     async stop() {
+      if (child.killed) return;
       const exit = once(child, 'exit');
       child.kill('SIGTERM');
       await exit;

@@ -112,6 +112,7 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
     folder,
     lock,
     network,
+    anvil,
     services: { pkg: folders.pkg, proxies: folders.proxies },
     start,
     stop,

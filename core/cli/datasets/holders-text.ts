@@ -1,0 +1,49 @@
+/** Loads and prints the answer to "Who has this data?" for `dataset show`. */
+
+import { isAppError } from '../../base/app-error.ts';
+import type { Call } from '../../platform/member/work/member-context.ts';
+import type { HolderView } from '../../trade/operations/holders.ts';
+import { formatMs, warn } from '../output/output.ts';
+import { partyNames } from '../output/party-names.ts';
+import { describePrice } from '../output/price-text.ts';
+
+export async function loadHolders(call: Call, datasetId: string) {
+  const holders = await call('dataset.holders', { datasetId }).catch((error: unknown) => {
+    if (!isAppError(error, 'RUN_OTHER_VERSION')) throw error;
+    warn('To see who has this data, restart `vouchsafe run`.');
+    return null;
+  });
+  if (holders === null) return { lines: [] };
+  const { recipients, onOffer } = holders;
+  const members = [...recipients, ...onOffer].flatMap(({ member }) => member ?? []);
+  const names = members.length === 0 ? undefined : await partyNames(call, members);
+  const linesOf = (heading: string, list: readonly HolderView[], empty: string) => [
+    list.length === 0 ? `${heading}: ${empty}` : `${heading}:`,
+    ...list.flatMap((holder) => holderLines(holder, holder.member && `${holder.member}, ${names?.label(holder.member)}`)),
+  ];
+  return {
+    recipients,
+    onOffer,
+    lines: [...linesOf('Who has this data', recipients, 'nobody'), ...linesOf('On offer now', onOffer, 'nothing')],
+  };
+}
+
+function holderLines(holder: HolderView, member: string | null): string[] {
+  const { offerId, listingId, shareId, state, title, version, partName, columns, hasOriginal, period, atMs, price, terms } = holder;
+  const how = shareId
+    ? `share ${shareId}`
+    : offerId
+      ? `offer ${offerId} (${state === 'none' ? 'not sent yet' : state})`
+      : `listing ${listingId}`;
+  const facts = {
+    to: member,
+    [shareId ? 'partner' : 'title']: title,
+    version: partName === null ? version : `${version}, in "${partName}"`,
+    columns: `${columns?.join(', ') ?? 'unknown'}${hasOriginal ? '; with the original file' : ''}`,
+    period: period && `${formatMs(period.firstMs)} to ${formatMs(period.lastMs)}`,
+    date: atMs && formatMs(atMs),
+    price: price && describePrice(price),
+    'terms of use': terms === null ? 'none specified' : (terms.licence ?? terms.hash),
+  };
+  return [`  ${how}`, ...Object.entries(facts).flatMap(([label, value]) => (value === null ? [] : `    ${label}: ${value}`))];
+}
