@@ -19,7 +19,7 @@ import { importPresets, savePreset } from './import-presets.ts';
 import { unitsForLater } from './import-settings.ts';
 import { similarFinder } from './similar.ts';
 import { importWithReport } from './tables.ts';
-import { previewUpdate, updateDataset } from './updates.ts';
+import { updateDataset, withNextVersion } from './updates.ts';
 
 type ImportResponse = Pick<ResponseOf<'dataset.import'>, 'report' | 'changes' | 'similar'>;
 
@@ -60,13 +60,13 @@ export async function importDataset(
 }
 
 /** Works out what a new version would add and change, and stores nothing. @throws AppError `DATASET_*` */
-export async function previewImport(
+export function previewImport(
   openHome: LocalHome,
   request: RequestOf<'dataset.previewUpdate'>,
   watch: Watch,
 ): Promise<ResponseOf<'dataset.previewUpdate'>> {
-  const imported = await previewUpdate(openHome, { files: filesOf(request), choices: choicesOf(request), update: request.update }, watch);
-  return { changes: imported.changes, report: describeImport(imported) };
+  const next = { files: filesOf(request), choices: choicesOf(request), update: request.update };
+  return withNextVersion(openHome, next, watch, async (imported) => ({ changes: imported.changes, report: describeImport(imported) }));
 }
 
 type FileChoices = Omit<ImportRequest, 'pseudonymIndex'>;

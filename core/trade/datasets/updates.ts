@@ -57,11 +57,11 @@ export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode
 }
 
 /** Imports the next version into a temporary folder, and calls `use`. Deletes the folder unless `use` has added the dataset. */
-async function withNextVersion<Result>(
+export async function withNextVersion<Result>(
   openHome: LocalHome,
   { files, choices, update }: NextVersion,
   watch: Watch,
-  use: (earlier: DatasetWork, work: DatasetWork, imported: ImportedVersion) => Promise<Result>,
+  use: (imported: ImportedVersion, earlier: DatasetWork, work: DatasetWork) => Promise<Result>,
 ): Promise<Result> {
   const earlier = await requireNewest(openHome, update.datasetId as Hex);
   const refusal = await updateRefusal(openHome, earlier, update.mode);
@@ -81,15 +81,10 @@ async function withNextVersion<Result>(
   try {
     const options = transferOf(openHome, watch);
     const imported = await tables.importVersion(files, datasetId, earlier.datasetId, update.mode, { ...choices, original }, options);
-    return await use(earlier, work, imported);
+    return await use(imported, earlier, work);
   } finally {
     if (!(await hasDocument(openHome.documents, datasetDocument(datasetId)))) await tables.discardImport(datasetId);
   }
-}
-
-/** Works out what a new version would change, and stores nothing. @throws AppError `DATASET_*` */
-export function previewUpdate(openHome: LocalHome, next: NextVersion, watch: Watch): Promise<ImportedVersion> {
-  return withNextVersion(openHome, next, watch, async (_earlier, _work, imported) => imported);
 }
 
 /** Makes a new version. Works offline. @throws AppError `DATASET_*` */
@@ -99,7 +94,7 @@ export function updateDataset(
   watch: Watch,
 ): Promise<ImportedVersion & { readonly work: DatasetWork }> {
   const { choices, update } = next;
-  return withNextVersion(openHome, next, watch, async (earlier, draft, imported) => {
+  return withNextVersion(openHome, next, watch, async (imported, earlier, draft) => {
     if (update.mode === 'add') requireSafeAddition(earlier, imported.changes, update);
     // A deletion takes the same turn, so it cannot miss the new version.
     return betweenCuts(openHome, async () => {
