@@ -41,7 +41,7 @@ export async function requireNewest(openHome: LocalHome, datasetId: Hex): Promis
 /** Returns why a dataset cannot get a new version in this way, or null if it can. */
 export async function updateRefusal(openHome: LocalHome, work: DatasetWork, mode: UpdateMode): Promise<AppError | null> {
   const lineage = work.version === 2 && isPlainDataset(work) ? await lineageOf(openHome, work.datasetId) : null;
-  // The rules for exclusive sales and sealed readings connect versions through their files.
+  // Versions are connected through their files (originOf), so an exclusive sale of one could otherwise miss the others.
   if (lineage === null || lineage.part !== null || lineage.files.length === 0)
     return new AppError('DATASET_NOT_UPDATABLE', {
       what: say`The dataset "${work.name}" cannot have versions, because it is a part, has the old data format, or its file is unknown.`,

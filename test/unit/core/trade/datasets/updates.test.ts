@@ -197,7 +197,7 @@ describe('adding readings', () => {
     const call = async (_: string, value: unknown) =>
       structuredClone(await worker.handlers['tables.work'](structuredClone(value), context));
     const remote = await remoteWorkers(async () => ({ call }) as unknown as Link).openTables(home, testKeys);
-    openHome = { ...openHome, tables: Promise.resolve(remote) };
+    Object.assign(openHome, { tables: Promise.resolve(remote) });
     const { id } = await imported(file('a.csv', csv(0, 5)), { morePaths: [file('b.csv', csv(5, 10))] });
     await expect(add(id, file('c.csv', csv(8, 20)))).rejects.toMatchObject({ code: 'DATASET_READINGS_CONFLICT' });
     expect((await add(id, file('c.csv', csv(10, 20)))).changes?.after.rows).toBe(20);
