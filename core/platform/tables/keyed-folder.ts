@@ -31,6 +31,7 @@ type DescriptionName = (typeof descriptionNames)[number];
  */
 const SEALED = 'Update Vouchsafe to open this encrypted data';
 const SEALED_VERSION = 3;
+const sealedShape = z.object({ version: z.literal(SEALED_VERSION), [SEALED]: z.string() });
 const keyShape = z.custom<Hex>((value) => isHex(value) && value.length === 66).optional();
 /** A description of an earlier release. It holds the keys of the files that are not plaintext. */
 const plainShape = z.object({ version: z.literal([1, 2]), key: keyShape, original: z.object({ key: keyShape }).nullish() });
@@ -106,7 +107,7 @@ export async function writeDescription(folder: KeyedFolder, name: DescriptionNam
 /** Parses the text of a description's file. Returns undefined if it is not JSON. @throws AppError `STORED_DATA_DAMAGED` */
 export function openDescription(folder: KeyedFolder, name: DescriptionName, text: string): unknown {
   const json = tryParseJson(text);
-  const sealed = z.object({ version: z.literal(SEALED_VERSION), [SEALED]: z.string() }).safeParse(json).data?.[SEALED];
+  const sealed = sealedShape.safeParse(json).data?.[SEALED];
   if (sealed === undefined) return json;
   const { path, key } = fileIn(folder, name);
   const plain = openBytes(key, Buffer.from(sealed, 'base64'));

@@ -2,6 +2,7 @@
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
+import { readTableDocument } from '../../platform/tables/table-folder.ts';
 import type { DatasetView } from '../operations/datasets.ts';
 import { lineageDocument } from '../rules/datasets/lineage.ts';
 
@@ -20,7 +21,8 @@ function cachedFact<Fact>(read: (openHome: LocalHome, datasetId: Hex) => Promise
   };
 }
 
-export const rowCountOf = cachedFact(async (openHome, datasetId) => (await (await openHome.tables).document(datasetId)).rows);
+/** Reads in this process, because thousands of calls to the table worker cost more than the reading itself. */
+export const rowCountOf = cachedFact(async ({ folders }, datasetId) => (await readTableDocument(folders.ownFiles(datasetId))).rows);
 
 /** The lineage of a restored dataset, or of one from an earlier release, lacks the period. The table is then opened. */
 export const periodOf = cachedFact<DatasetView['period']>(async (openHome, datasetId) => {

@@ -24,6 +24,8 @@ export function DatasetList({ selected }: { readonly selected: string | null }) 
   const [shelf, setShelf] = useState<(typeof shelves)[number]>('current');
   const [sort, setSort] = useState<SortOrder<DatasetSortKey>>(newestFirst);
   const { result: datasets, pager } = usePage('dataset.list', { search, sort, archived: shelf === 'archived', withoutOfferParts: true });
+  // The first sorting by rows reads a file of every dataset. A long list asks for it in the background, before the owner does.
+  useCall('dataset.list', { sort: { by: 'rows', descending: true }, limit: 0 }, { enabled: pager.total > pager.limit });
   const hasNone = useCall('dataset.summary', {}).data?.total === 0;
   return (
     <SplitView

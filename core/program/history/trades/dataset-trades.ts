@@ -21,11 +21,14 @@ export async function datasetTrades(member: MemberContext, datasetIds: readonly 
   const { openHome } = member;
   const readOr = <Value>(read: () => Promise<Value>, otherwise: Value) => whileOnline(() => orStoredIndex(openHome, read), otherwise);
   const unended = (await sales(openHome)).filter(({ state }) => state !== 'ended');
+  const tradedIds: Hex[][] = [];
+  for (const datasetId of datasetIds) tradedIds.push(await tradedIdsOf(openHome, datasetId));
+  // One read serves all datasets, because each read may first try to reach the chain.
+  const readOffers = () =>
+    openHome.index.read((tables) => tradedIds.map((ids) => ids.flatMap((id) => tables.offers({ datasetId: id }).items)));
+  const allRecorded = await readOr<IndexedOffer[][]>(readOffers, []);
 
-  const tradesOf = async (datasetId: Hex): Promise<DatasetTrades> => {
-    const ids = await tradedIdsOf(openHome, datasetId);
-    const readOffers = () => openHome.index.read((tables) => ids.flatMap((id) => tables.offers({ datasetId: id }).items));
-    const recorded = await readOr<IndexedOffer[]>(readOffers, []);
+  const tradesOf = async (datasetId: Hex, ids: readonly Hex[], recorded: readonly IndexedOffer[]): Promise<DatasetTrades> => {
     const states = new Map(recorded.map(({ offerId, state }) => [String(offerId), state]));
     // The index lacks a queued offer, and may lack a new one. A draft can also repeat an offer that has ended unsold.
     const unrecorded = unended.filter((sale) => {
@@ -51,7 +54,7 @@ export async function datasetTrades(member: MemberContext, datasetIds: readonly 
   };
 
   const found: DatasetTrades[] = [];
-  for (const datasetId of datasetIds) found.push(await tradesOf(datasetId));
+  for (const [at, datasetId] of datasetIds.entries()) found.push(await tradesOf(datasetId, tradedIds[at] ?? [], allRecorded[at] ?? []));
   return found;
 }
 
