@@ -184,6 +184,7 @@ function Grid<Row, SortKey extends string>(props: DataTableProps<Row, SortKey>) 
               )}
               ref={virtual.measureElement}
               data-index={item.index}
+              data-has-menu={line.key === menu.rowKey || undefined}
               style={{ top: item.start, minHeight: rowHeights[density] }}
               onFocus={() => setActive(item.index)}
               {...(row !== undefined && {

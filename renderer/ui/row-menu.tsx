@@ -15,7 +15,9 @@ export interface RowMenuProps<Row> extends RowSelectionProps<Row> {
 
 export function useRowMenu<Row>({ rowKey, selection, onOpen, actionsOf }: RowMenuProps<Row>) {
   const t = useTexts('ui');
-  const [menu, setMenu] = useState<{ readonly anchor: MenuAnchor; readonly items: readonly MenuEntry[] } | null>(null);
+  const [menu, setMenu] = useState<{ readonly key: string; readonly anchor: MenuAnchor; readonly items: readonly MenuEntry[] } | null>(
+    null,
+  );
   const open = (event: MouseEvent<HTMLElement>, row: Row) => {
     const { currentTarget: element, clientX: x, clientY: y } = event;
     // A dialog that a cell has opened is outside the row in the DOM, but React still bubbles its events to the row.
@@ -26,9 +28,10 @@ export function useRowMenu<Row>({ rowKey, selection, onOpen, actionsOf }: RowMen
       ...(onOpen ? [{ id: 'open', label: t('row.open'), icon: <ArrowRight />, onAction: () => onOpen(row) }] : []),
       { id: 'copy', label: t('row.copy'), icon: <Copy />, onAction: () => copyRow(element) },
     ];
-    setMenu({ anchor: { element, x, y }, items: [...(rows.length === 1 ? common : []), ...(actionsOf?.(rows) ?? [])] });
+    setMenu({ key: rowKey(row), anchor: { element, x, y }, items: [...(rows.length === 1 ? common : []), ...(actionsOf?.(rows) ?? [])] });
   };
-  return { open, element: menu && <ContextMenu label={t('row.menu')} {...menu} onClose={() => setMenu(null)} /> };
+  const element = menu && <ContextMenu label={t('row.menu')} anchor={menu.anchor} items={menu.items} onClose={() => setMenu(null)} />;
+  return { open, element, rowKey: menu?.key };
 }
 
 /** Copies what a row shows, with tabs between its cells. A leading space keeps a spreadsheet from evaluating or unquoting a text. */

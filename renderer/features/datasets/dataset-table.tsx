@@ -2,6 +2,7 @@
 import { X } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
+import type { Language } from '../../../core/platform/operations/shapes.ts';
 import type { DatasetSortKey, DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useCall } from '../../api/client.ts';
@@ -63,8 +64,8 @@ export function DatasetTable({ scope, ...table }: DatasetTableProps) {
       {chosen.length > 0 && (
         <section aria-label={t('selection')} className={styles.selection}>
           <strong role="status">{t('selected', { count: chosen.length })}</strong>
-          {actions.bulkActionsOf(chosen).map(({ id, label, icon, isDisabled = false, onAction }) => (
-            <Button key={id} size="small" icon={icon} isDisabled={isDisabled} onPress={onAction}>
+          {actions.bulkActionsOf(chosen).map(({ id, label, icon, onAction }) => (
+            <Button key={id} size="small" icon={icon} onPress={onAction}>
               {label}
             </Button>
           ))}
@@ -84,8 +85,6 @@ function useColumns(datasets: Datasets) {
   const wanted = useCall('requirement.wanted', { datasetIds }).data;
   const reach = useReach(datasets);
   const localDays = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium' });
-  const daysOf = (zone: string | null) =>
-    dateFormat(localeOf[language], { dateStyle: 'medium', timeZone: zoneName(zoneOfDataset({ zone })) });
   const columns: DataColumn<DatasetView, DatasetSortKey>[] = [
     {
       id: 'name',
@@ -100,7 +99,7 @@ function useColumns(datasets: Datasets) {
       width: '10rem',
       secondary: true,
       sort: { by: 'period', descending: true },
-      cell: ({ period, zone }) => (period === null ? '–' : daysOf(zone).formatRange(period.firstMs, period.lastMs)),
+      cell: (dataset) => periodText(dataset, language),
     },
     {
       id: 'rows',
@@ -143,4 +142,11 @@ function NameCell({ dataset, page, requests }: { readonly dataset: DatasetView; 
       <TagBadges tags={tags} />
     </div>
   );
+}
+
+/** Names the days of the first and the last reading in the dataset's time zone. A line can break only after the dash. */
+function periodText({ period, zone }: DatasetView, language: Language): string {
+  if (period === null) return '–';
+  const days = dateFormat(localeOf[language], { dateStyle: 'medium', timeZone: zoneName(zoneOfDataset({ zone })) });
+  return days.formatRange(period.firstMs, period.lastMs).replace(/(?<!–)\s/g, '\u00a0');
 }

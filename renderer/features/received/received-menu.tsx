@@ -7,7 +7,7 @@ import { useState } from 'react';
 import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { ConfirmDialog, Dialog, Menu, type MenuEntry, Stack, toast } from '../../ui/index.ts';
+import { ConfirmDialog, Dialog, Menu, type MenuEntry, Stack, Text, toast } from '../../ui/index.ts';
 import { receivedName } from './received-name.ts';
 import { OriginWarnings } from './received-origin.tsx';
 import { useSaving } from './saving.tsx';
@@ -48,10 +48,12 @@ interface DialogProps {
 }
 
 function SaveDialog({ received, onClose }: DialogProps) {
+  const t = useTexts('received');
   const { menu, status } = useSaving(received);
   return (
     <Dialog isOpen onClose={onClose} title={receivedName(received)} footer={menu}>
       <Stack gap={3}>
+        <Text tone="quiet">{t('saveLead')}</Text>
         <OriginWarnings offerId={received.offerId} />
         {status}
       </Stack>
