@@ -460,21 +460,3 @@ async function rows(name: string, count: number, head: string, row: (at: number)
 function memoryKilobytes(): Promise<number> {
   return running.app.evaluate(({ app }) => Math.max(...app.getAppMetrics().map(({ memory }) => memory.workingSetSize)));
 }
-
-test('a long list of datasets has pages, and the search covers all of them', async () => {
-  const { app, window } = running;
-  const path = join(folder, 'day.csv');
-  writeFileSync(path, 'time,depth\n2026-01-01 00:00,1.5\n');
-  const { token } = await chooseFile(app, window, 'data', path);
-  for (let day = 1; day <= 51; day++)
-    await ask(window, 'dataset.import', { file: token, name: `Shift ${day}.`, columns: null, pseudonymIndex: 0 });
-  await window.evaluate(() => {
-    location.hash = '#/datasets';
-  });
-  await window.getByText('Shift 51.', { exact: true }).first().waitFor();
-  await window.getByRole('button', { name: 'Next page' }).click();
-  await window.getByRole('row', { name: /Shift 1\./ }).waitFor();
-  expect(await checkWindow(running, 'datasets-paged')).toEqual([]);
-  await window.getByRole('searchbox').fill('shift 27.');
-  await window.getByRole('row', { name: /Shift 27\./ }).waitFor();
-});

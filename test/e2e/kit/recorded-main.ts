@@ -50,6 +50,7 @@ void app.whenReady().then(() => {
   serveApp(session.defaultSession, rendererFolder);
   const { window } = openFrame(app.getPath('userData'));
   let secret: SecretWindow | undefined;
+  let lastQuestion: Promise<boolean> | undefined;
   let secretLanguage: 'en' | 'de' = 'en';
   const openSecret: OpenSecret = async (purpose, language, problem) => {
     const { SecretWindow } = await import('../../../electron/main/windows/secret-window.ts');
@@ -58,7 +59,10 @@ void app.whenReady().then(() => {
       () => window,
       () => secretLanguage,
     );
-    void secret.ask(purpose, () => problem);
+    // The last window may still be closing, and only one question can be open.
+    secret.dismiss();
+    await lastQuestion;
+    lastQuestion = secret.ask(purpose, () => problem);
   };
   Object.assign(globalThis, { openSecret });
 });

@@ -62,6 +62,7 @@ export class Responder {
         return {};
       },
       'profile.switch': ({ profileId }) => change({ activeProfile: profileId }),
+      'dataset.similar': ({ more = [] }) => [[], ...more.map(() => [])],
       'file.dropped': ({ path }) => fileNamed(basename(path)),
     };
   }

@@ -1,7 +1,7 @@
 /** Checks the layout and the accessibility of the command palette, menus, the tasks, confirmation dialogs and the lock screen. */
 import { expect, test } from 'vitest';
 import { failure, pending, type Screen, show } from '../kit/recorded.ts';
-import { ids, recorded } from '../kit/recording.ts';
+import { ids, nowMs, recorded } from '../kit/recording.ts';
 
 /** Checks the open confirmation dialog, then cancels it. */
 async function checkAndCancel({ window, check }: Screen, name: string): Promise<void> {
@@ -111,10 +111,21 @@ test("the operator's dialogs, from the routes of earlier versions", async () => 
 });
 
 test("a dataset's menu and dialogs", async () => {
-  const screen = await show(`/datasets/${ids.dataset}`);
+  const datasetId = ids.dataset;
+  const { offerId, consumer: member, price } = recorded('owner', 'offer.get', { offerId: ids.openOffer });
+  const data = { datasetId, version: 1, partName: null, columns: ['Temperature'], hasOriginal: true, period: null, terms: null };
+  const offer = { ...data, offerId, listingId: null, shareId: null, state: 'open' as const, member, title: null, atMs: nowMs, price };
+  const screen = await show(`/datasets/${datasetId}`, {
+    responses: {
+      'dataset.holders': { covered: [], recipients: [], onOffer: [offer], unsold: [] },
+      'deletion.plan': { ...recorded('owner', 'deletion.plan', { datasetId }), parts: [{ datasetId: ids.newDataset, name: 'Rounded' }] },
+    },
+  });
   await screen.press('More actions');
   await checkMenu(screen, 'dataset-menu');
   await screen.pick('More actions', 'Delete');
+  await screen.sees(/^The offer to /);
+  expect(await screen.window.getByRole('dialog').innerText()).toMatch(/Parts that stay\s+Rounded/);
   await checkAndCancel(screen, 'ask-delete-dataset');
   await screen.pick('More actions', 'Rename');
   await checkAndCancel(screen, 'rename-dataset');

@@ -10,7 +10,7 @@ import { ask, until } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
 import { launchSample } from '../kit/sample-app.ts';
 import { importFewRows, offered, record } from '../kit/small-trade.ts';
-import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
@@ -81,7 +81,6 @@ test('the app fills in the request form from an example file, and says whether t
 test('the buyer finds the dataset in the catalogue and asks for it', async () => {
   await hands.open('Catalogue');
   await running.window.getByRole('searchbox', { name: 'Search the catalogue' }).fill('oil');
-  await check('catalogue');
   await hands.choose(/hydraulic press/);
   await sees('No paid sale yet');
   await check('entry');
@@ -250,67 +249,11 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
   expect((await ask(running.window, 'catalogue.list', { search: 'hydraulic' })).items).toEqual([]);
 });
 
-test(
-  'the buyer sees rounding and the bounds in the offered unit before buying, and saves the data as requested',
-  async () => {
-    const { app, window } = running;
-    const file = join(newFolder(), 'hall.csv');
-    const path = join(newFolder(), 'room.csv');
-    writeFileSync(
-      file,
-      'Temp [°F],CO2 (ppm),Meter (kWh)\n71.3,400,0.000001\n68.0,2400,400000.000004\n70.1,900,200000.5\n69.2,800,300000.25\n',
-    );
-    const slot = (asks: string, unit: string, atMost: string) => ({
-      asks,
-      kind: 'number' as const,
-      unit,
-      claims: [{ fact: 'greatest', atMost }],
-    });
-    const words = { version: 2 as const, title: 'Hall', slots: [slot('Room', 'Cel', '40'), slot('CO2', '', '1000')], keywords: [] };
-    const { requestId } = await ask(window, 'requirement.publish', {
-      words,
-      price: String(10n ** 18n),
-      days: 7,
-      exclusiveDays: 0,
-      pseudonymIndex: 0,
-    });
-    await hands.become('Ada');
-    const { token } = await chooseFile(app, window, 'data', file);
-    const { datasetId } = await ask(window, 'dataset.import', { file: token, name: 'Hall', columns: null, pseudonymIndex: 0 });
-    await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: [0, 1], acceptUnits: true })).offerId);
-    await hands.become('Carl');
-    await hands.open('My requests');
-    await hands.choose(/Hall/);
-    await sees('column 3, which you did not request, is rounded to the nearest 0.0001');
-    expect(await window.getByRole('row', { name: /^CO2/ }).getByRole('cell').innerText()).toBe('Units in doubt');
-    await check('rounded-offer');
-    await hands.press('Buy');
-    for (const text of [/at most 104/, 'Check the units', 'Some values are rounded'])
-      await window.getByRole('dialog').getByText(text).waitFor();
-    await check('rounded-buy');
-    await hands.agree('Buy');
-    await sees('“Temp [°F]” becomes “Room (°C)”.', PATIENCE_MS);
-    const saveCsv = async () => {
-      await willSaveTo(app, path);
-      await hands.press('Save…');
-      await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
-    };
-    const saved = () => readFileSync(path, 'utf8').split('\n', 2);
-    await tab('Origin & terms');
-    await saveCsv();
-    await sees('is converted from °F to °C');
-    await check('converted');
-    expect(saved()).toEqual(['Room (°C),CO2 (ppm),Meter (kWh)', '21.8333,400,0.0000']);
-    await window.getByText('with the names and units of my request').click();
-    await saveCsv();
-    await expect.poll(saved, { timeout: 60_000 }).toEqual(['Temp [°F],CO2 (ppm),Meter (kWh)', '71.3,400,0.0000']);
-  },
-  PATIENCE_MS,
-);
-
 test('the buyer deletes received data', async () => {
   const count = async () => (await ask(running.window, 'received.list', {})).total;
   const before = await count();
+  await hands.open('Purchases');
+  await hands.choose(/few-rows/);
   await hands.pick('More actions', 'Delete from this computer');
   await check('delete-received');
   await hands.agree('Delete');

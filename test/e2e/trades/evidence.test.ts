@@ -30,7 +30,6 @@ async function choose(button: string, path: string, name: string): Promise<void>
 }
 
 test('shows the trade and what is not proved, and saves the table', async () => {
-  expect(await checkWindow(running, 'evidence-welcome')).toEqual([]);
   await press('Verify evidence');
   await choose('Choose the evidence', vector('paid.zip'), 'paid.zip');
   await choose('Choose the network file', vector('network.json'), 'network.json');

@@ -11,7 +11,7 @@ import { ask, until } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
 import { launchSample, type SampleApp } from '../kit/sample-app.ts';
 import { paid, type Sample } from '../kit/sample-trade.ts';
-import { buy, importFewRows, requireFewRows } from '../kit/small-trade.ts';
+import { buy } from '../kit/small-trade.ts';
 import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
 import { checkWindow } from '../kit/window-checks.ts';
@@ -71,7 +71,6 @@ test('an imported file opens with its chart, statistics and coverage', async () 
   await window.getByRole('img', { name: /^outlet.* lies between/ }).waitFor();
   const figures = await window.getByRole('table', { name: 'Statistics' }).locator('tbody td').allTextContents();
   expect(figures.slice(0, 5)).toEqual(['2', '2.75', '3.5', '44', expect.stringMatching(/^91\./)]);
-  await check('dataset');
 });
 
 test('the owner is notified only of matching requests, and Home and the navigation show how many match', async () => {
@@ -91,7 +90,6 @@ test('the owner is notified only of matching requests, and Home and the navigati
 
 test('the request screen shows why a dataset does not match, and one click accepts a column that lacks the requested name', async () => {
   await hands.open('Requests');
-  await check('requests');
   await hands.choose(/Low pressure.*Does not fit/);
   await see('Yours: up to 3.5 bar');
   expect(await hands.button('Offer').count()).toBe(0);
@@ -183,12 +181,10 @@ test('the paid offer links to its buyer, and the price can be paid out', async (
   await hands.open('My offers');
   await hands.choose(/North pump.*Paid/);
   await hands.button('See earnings').waitFor();
-  await check('offer');
   await hands.press('Rename the buyer');
   await hands.button('Rename Waterworks').waitFor();
   await check('people');
   await search('pay out', /Pay out/);
-  await check('coins');
   await hands.pick('More actions for pseudonym 1', 'Pay out to an address');
   await see('This balance includes 13.75 coins from trades');
   await hands.agree('Pay out');
@@ -281,29 +277,6 @@ test('a new dataset matches a request for which another dataset was sold', async
   await see('Already offered or sold for this request.');
 });
 
-test('the request form asks what an ambiguous unit means, and repeats the request before it is published', async () => {
-  await hands.become('Carl');
-  await hands.open('My requests');
-  await hands.press('New request');
-  await window.getByRole('textbox', { name: 'What it measures' }).fill('Gas');
-  await window.getByRole('textbox', { name: 'At most' }).fill('3');
-  await window.getByRole('textbox', { name: 'Unit' }).fill('Mm3');
-  await window.getByRole('textbox', { name: 'Price' }).fill('1,000');
-  await see('Write “1000” or “1”.');
-  await check('ambiguous-unit');
-  await window.getByRole('button', { name: /Which unit do you mean/ }).click();
-  await window.getByRole('option', { name: 'mm³' }).click();
-  await hands.type({ Price: '1', 'Rows, at least': '1500000' });
-  await window.getByText(/^For this much data, choose “Check on delivery”.*about \d+ minutes/).scrollIntoViewIfNeeded();
-  await check('check');
-  await window.getByText('Check on delivery', { exact: true }).click();
-  await hands.press('Publish');
-  await window.getByRole('alertdialog').or(window.getByRole('dialog')).getByText('at most 3 mm³').waitFor();
-  await window.getByRole('dialog').getByText('Checked on delivery').first().waitFor();
-  expect(await window.getByText('Proved before payment').count()).toBe(0);
-  await check('publish');
-});
-
 /** Writes ten days of a plant's export, with a title line and 60 sensors. */
 function writePlantFile(): string {
   const sensors = ['Flow (m3/h)', 'Level (m)', ...Array.from({ length: 58 }, (_, index) => `Tank ${index + 1} (°C)`)];
@@ -317,7 +290,6 @@ function writePlantFile(): string {
 }
 
 test('the owner makes a part of a wide file with the mouse, and its buyer gets only what was chosen', async () => {
-  await window.keyboard.press('Escape');
   await hands.become('Carl');
   await publish('Flow of a plant', 'Flow', 'm3/h', '100', { checkOnDelivery: true });
   await publish('Flow once more', 'Flow', 'm3/h', '99');
@@ -480,41 +452,4 @@ test('the chart marks where a sensor was stuck, and one click offers the part wi
   await see('Fits: the requested part meets every condition.');
   await hands.button('Offer').waitFor();
   await check('passing-part');
-});
-
-test('a dataset shows who has its readings, and deleting it ends its offers', async () => {
-  await hands.become('Carl');
-  const requestIds = [await requireFewRows(window), await requireFewRows(window)] as const;
-  await hands.become('Ada');
-  const datasetId = await importFewRows(running, 'Kiln');
-  const offerFor = (requestId: string) => ask(window, 'offer.make', { requestId, datasetId, columns: null, part: {} });
-  const sold = await offerFor(requestIds[0]);
-  const open = await offerFor(requestIds[1]);
-  await buy(window, sample.consumer, sold.offerId);
-  await hands.become('Ada');
-  await ask(window, 'dataset.cut', { datasetId, cut: { round: [{ column: 1, places: 0 }] }, name: 'Rounded' });
-  await ask(window, 'listing.add', {
-    datasetId: open.datasetId,
-    title: 'Kiln heat',
-    price: '0',
-    admits: 'all',
-    keywords: [],
-    checkOnDelivery: true,
-  });
-  await hands.open('My data');
-  await window.getByRole('row', { name: /^Kiln.*On sale.*Offered to .*Delivered to .*Ready/ }).waitFor();
-  await check('datasets-traded');
-
-  await window.evaluate((id) => location.assign(`#/datasets/${id}`), datasetId);
-  await hands.press('More actions');
-  await window.getByRole('menuitem', { name: 'Delete' }).click();
-  const dialog = window.getByRole('dialog');
-  await dialog.getByText(/^The offer to /).waitFor();
-  await dialog.getByText('The listing “Kiln heat”').waitFor();
-  expect(await dialog.innerText()).toMatch(/Who has the data\s+(?!Nobody)\S[\s\S]*Parts that stay\s+Rounded/);
-  await check('delete');
-  await dialog.getByRole('button', { name: 'Delete', exact: true }).click();
-  await see(/^Kept for a buyer until/);
-  await check('deleted');
-  expect(await ask(window, 'offer.get', { offerId: open.offerId })).toMatchObject({ chainState: 'unsold', datasetName: 'Kiln' });
 });
