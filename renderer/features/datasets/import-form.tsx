@@ -11,7 +11,7 @@ import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, formatCount, Notice, Row, Section, Select, Stack, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, formatCount, Notice, Row, Section, Select, Stack, Tabs, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
 import { type ColumnChoice, chosenNames, isRowTime, nameProblems, withChoices } from './column-choices.ts';
@@ -98,7 +98,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
   const target = update && { datasetId: update.dataset.datasetId, mode: update.mode };
   const preview = useUpdatePreview(target && ownProblem === null && !isStale ? { ...content, update: target } : null);
   const problem = ownProblem ?? preview.problem;
-  const isReady = problem === null && !isStale && (update === undefined || preview.result !== undefined);
+  const isReady = problem === null && !isStale && (update === undefined || preview.isReady);
   const accepted = [...new Set([...(known.preset?.accepted ?? []), ...inspection.topics])];
   const start = () =>
     importing
@@ -121,14 +121,15 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
   ].filter(({ id }) => id !== 'preset' || update === undefined);
   // While the file is read again, the number of rows is unknown.
   const importLabel = isStale ? t('import') : t('import.start', { count: rows, rows: formatCount(rows, language) });
-  const hint = update === undefined ? 'columns.lead' : 'update.hint';
+  const changed = preview.result?.changes.readings;
+  const hints = [changed && t('update.summary', changed), losses.length > 0 && t('losses.reminder')].filter(Boolean);
   return (
     <Stack gap={4}>
       {update !== undefined && (
         <UpdatePreview
           dataset={update.dataset}
           preview={preview}
-          asked={reading.questions}
+          reading={reading}
           answered={isAdding ? answered : []}
           onAnswered={(answered) => enter({ answered })}
         />
@@ -146,7 +147,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
         <MainChoices inspection={inspection} {...reading} />
         {update === undefined && <Pseudonym value={pseudonym} onChange={(pseudonym) => enter({ pseudonym })} />}
       </div>
-      <Questions {...reading} />
+      {update === undefined && <Questions {...reading} />}
       {badValues > 0 && (
         <Notice kind="info">{t('reading.bad-values', { count: badValues, values: formatCount(badValues, language) })}</Notice>
       )}
@@ -156,12 +157,17 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
         {(importing.running || importing.error !== null) && (
           <TaskProgress task={importing} title={t('import.running', { name: name.trim() })} />
         )}
+        {preview.needsConsent && (
+          <Checkbox isSelected={preview.isAccepted} onChange={preview.accept}>
+            {t('update.accept')}
+          </Checkbox>
+        )}
         <Row align="center" gap={4} wrap>
           <Button kind="primary" isDisabled={!isReady} busy={importing.running} onPress={start}>
             {update === undefined ? importLabel : t(`update.${update.mode}`)}
           </Button>
           <Text tone={problem === null ? 'quiet' : 'danger'} size="small">
-            {t(problem ?? (losses.length > 0 ? 'losses.reminder' : hint), { count: COLUMNS_MAX - 1 })}
+            {problem === null ? hints.join(' ') || t('columns.lead') : t(problem, { count: COLUMNS_MAX - 1 })}
           </Text>
         </Row>
       </div>

@@ -8,21 +8,9 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { type LocalizedText, localeOf } from '../../../electron/language.ts';
 import { cancelTasks, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import {
-  Card,
-  Checkbox,
-  ErrorPanel,
-  formatCount,
-  KeyValueList,
-  Notice,
-  Stack,
-  TaskProgress,
-  Text,
-  toastError,
-  useSettled,
-} from '../../ui/index.ts';
+import { Card, ErrorPanel, formatCount, KeyValueList, Stack, TaskProgress, Text, toastError, useSettled } from '../../ui/index.ts';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
-import { type OpenQuestion, Questions } from './how-it-was-read.tsx';
+import { type OpenQuestion, Questions, type ReadingProps } from './how-it-was-read.tsx';
 import { withNewQuestions } from './reading-choices.ts';
 
 export interface Update {
@@ -55,7 +43,8 @@ export function useUpdatePreview(request: RequestOf<'dataset.previewUpdate'> | n
     result,
     needsConsent,
     isAccepted,
-    problem: addsNothing ? 'update.nothing-added' : needsConsent && !isAccepted ? 'update.not-accepted' : null,
+    isReady: result !== undefined && (isAccepted || !needsConsent),
+    problem: addsNothing ? 'update.nothing-added' : null,
     accept: (accepts: boolean) => setAccepted(accepts ? result : undefined),
     retry: () => request && task.start(request),
   };
@@ -64,13 +53,13 @@ export function useUpdatePreview(request: RequestOf<'dataset.previewUpdate'> | n
 interface PreviewProps {
   readonly dataset: DatasetView;
   readonly preview: ReturnType<typeof useUpdatePreview>;
-  /** The questions that the form shows already, and those that the user has answered here. */
-  readonly asked: readonly OpenQuestion[];
+  readonly reading: ReadingProps;
   readonly answered: readonly OpenQuestion[];
   readonly onAnswered: (answered: readonly OpenQuestion[]) => void;
 }
 
-export function UpdatePreview({ dataset, preview, asked, answered, onAnswered }: PreviewProps) {
+/** Shows the questions about the new file together with those about all files, and below them the changes. */
+export function UpdatePreview({ dataset, preview, reading, answered, onAnswered }: PreviewProps) {
   const t = useTexts('datasets');
   const localize = useLocalizedText();
   const { task, result } = preview;
@@ -82,30 +71,23 @@ export function UpdatePreview({ dataset, preview, asked, answered, onAnswered }:
       suggested,
       choices: answers.map((answer, index) => ({ answer, words: choices[index] as LocalizedText })),
     }));
-  const questions = withNewQuestions([...asked, ...answered], raised).slice(asked.length);
-  const answer = (id: string, chosen: number) =>
-    onAnswered(questions.flatMap((each) => (each.id === id ? { ...each, chosen } : answered.includes(each) ? each : [])));
+  const questions = withNewQuestions([...reading.questions, ...answered], raised);
+  const answer = (id: string, chosen: number) => {
+    if (reading.questions.some((each) => each.id === id)) reading.onChoose(id, chosen);
+    else onAnswered(questions.flatMap((each) => (each.id === id ? { ...each, chosen } : answered.includes(each) ? each : [])));
+  };
   return (
-    <Card title={t('update.changes')}>
-      <Stack gap={4}>
-        {task.running ? <TaskProgress task={task} /> : <ErrorPanel error={task.error} onRetry={preview.retry} />}
-        <Questions questions={questions} onChoose={answer} />
-        {result === undefined && !task.running && task.error === null && <Text tone="quiet">{t('update.waiting')}</Text>}
-        {result !== undefined && <ChangeList changes={result.changes} dataset={dataset} />}
-        {preview.needsConsent && (
-          <Notice kind="warning" title={t('update.alters')}>
-            <Stack gap={2}>
-              {result?.report.losses.map(localize).map((loss) => (
-                <p key={loss}>{loss}</p>
-              ))}
-              <Checkbox isSelected={preview.isAccepted} onChange={preview.accept}>
-                {t('update.accept')}
-              </Checkbox>
-            </Stack>
-          </Notice>
-        )}
-      </Stack>
-    </Card>
+    <>
+      <Questions questions={questions} onChoose={answer} />
+      <Card title={t('update.changes')}>
+        <Stack gap={2}>
+          {task.running ? <TaskProgress task={task} /> : <ErrorPanel error={task.error} onRetry={preview.retry} />}
+          {result === undefined && !task.running && task.error === null && <Text tone="quiet">{t('update.waiting')}</Text>}
+          {result !== undefined && <ChangeList changes={result.changes} dataset={dataset} />}
+          {preview.needsConsent && result?.report.losses.map(localize).map((loss) => <Text key={loss}>{loss}</Text>)}
+        </Stack>
+      </Card>
+    </>
   );
 }
 

@@ -47,7 +47,7 @@ export function UpdateScreen({ datasetId, mode }: { readonly datasetId: string; 
     <Page width="full">
       <PageHeader
         title={t(`update.title.${mode ?? 'open'}`, { name })}
-        lead={group === null ? t('update.lead') : t('update.lead-files', { file: group.files[0].name, count: group.files.length })}
+        lead={`${group ? t('update.lead-files', { file: group.files[0].name, count: group.files.length }) : ''} ${t('update.hint')}`}
         back={{ to: `/datasets/${datasetId}`, label: name }}
         actions={
           group && (

@@ -268,10 +268,11 @@ describe('a new version', () => {
       },
       `${route}/add`,
     );
-    const accept = screen.window.getByText('These changes are right');
+    const accept = screen.window.getByText('these changes are right');
     await accept.click();
     await screen.select('The files cover the same time.', 'a correction');
-    await screen.sees('Check the changes to the earlier period above');
+    await expect.poll(() => screen.calls('dataset.previewUpdate').at(-1)?.answers?.overlap).toBe('correction');
+    await screen.sees('Readings: 720 new, 3 changed, 0 removed.');
     expect(await screen.button('Add readings').isDisabled()).toBe(true);
     await screen.check('add-readings-overlap');
     await accept.click();
