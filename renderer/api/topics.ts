@@ -18,7 +18,6 @@ export const channelsOf: Record<Topic, readonly string[]> = {
   requirements: ['requirement.', 'person.'],
   offers: [
     'offer.',
-    'dataset.trades',
     'dataset.historyTrades',
     'dataset.holders',
     'deletion.plan',

@@ -4,6 +4,7 @@ import { Lock, Pause, Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { type DatasetView, resumesAutomatically } from '../../../core/trade/operations/datasets.ts';
+import type { HolderView } from '../../../core/trade/operations/holders.ts';
 import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -17,21 +18,22 @@ import {
   Row,
   Section,
   Stack,
+  StateBadge,
   Tabs,
   TaskProgress,
   Text,
 } from '../../ui/index.ts';
-import { DatasetSale } from '../catalogue/dataset-sale.tsx';
+import { DatasetListing } from '../catalogue/dataset-listing.tsx';
+import { DatasetTerms } from '../catalogue/dataset-terms.tsx';
 import { AskingBuyers } from '../listings/buyers.tsx';
-import { useOwnListing } from '../listings/dataset-price.tsx';
+import { DatasetPrice, useOwnListing } from '../listings/dataset-price.tsx';
 import { useConnectionState } from '../network/use-connection-state.ts';
 import { SourceLink } from '../parts/part-names.tsx';
 import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { QueueCard } from '../queue/queue-list.tsx';
-import { isSale } from '../queue/use-queue.ts';
+import { isSale, useIsOffline, useQueue } from '../queue/use-queue.ts';
 import { Partners } from '../shares/share-links.tsx';
 import type { PartialView } from '../viewer/viewer.tsx';
-import { DatasetState, useAccess } from './dataset-access.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
 import { DatasetHolders } from './dataset-holders.tsx';
 import { DatasetMenu, isTable } from './dataset-menu.tsx';
@@ -71,6 +73,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const [view, setView] = useState<PartialView | null>(null);
   const { listed } = useOwnListing(datasetId);
   const holders = useCall('dataset.holders', { datasetId });
+  const { recipients = [], onOffer = [] } = holders.data ?? {};
   const number = versionNumberOf(dataset);
   const isNewest = newestIdOf(dataset) === datasetId;
   const showHolders = () => setTab('holders');
@@ -78,7 +81,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
     <Stack gap={6}>
       <Query result={holders}>{(found) => <DatasetHolders dataset={dataset} holders={found} />}</Query>
       {/* A sealed dataset exists only for its share, and cannot be offered to anybody else. */}
-      {!sealed && <Sale dataset={dataset} publish={publish} />}
+      {!sealed && <Sale dataset={dataset} publish={publish} isListed={listed !== null} />}
     </Stack>
   );
   const versionsTab = { id: 'versions', label: t('tab.versions'), count: versions.length, content: <DatasetVersions dataset={dataset} /> };
@@ -90,7 +93,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       badge={
         <>
           {(number > 1 || !isNewest) && <Badge>{ofHolders('versions.number', { number })}</Badge>}
-          <DatasetState dataset={dataset} />
+          <DatasetState dataset={dataset} trades={[...recipients, ...onOffer].filter((trade) => trade.datasetId === datasetId)} />
           {listed?.obstacle === null && <ListedBadge />}
           <DatasetTags dataset={dataset} />
         </>
@@ -111,7 +114,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
         <MisreadUnits dataset={dataset} />
         <RemovedReadings dataset={dataset} />
         {tab !== 'holders' && <AskingBuyers buyers={listed?.buyers ?? []} onShow={showHolders} />}
-        {tab !== 'holders' && isNewest && holders.data?.onOffer.some(({ version }) => version < number) && (
+        {tab !== 'holders' && isNewest && onOffer.some(({ version }) => version < number) && (
           <Notice
             title={ofHolders('versions.on-offer')}
             action={
@@ -141,6 +144,18 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   );
 }
 
+/**
+ * Shows a dataset's state as a badge. The state stays `imported` if only a delegate's copy is offered.
+ * The badge is then hidden, because it would wrongly suggest that no data has been sent.
+ */
+function DatasetState({ dataset, trades }: { readonly dataset: DatasetView; readonly trades: readonly HolderView[] }) {
+  const { datasetId, overallState, isQueued } = dataset;
+  const hasQueuedOffer = useIsOffline() && trades.some(({ state }) => state === 'none');
+  const hasQueuedSale = useQueue().entries.some((entry) => entry.subject === datasetId && entry.state === 'queued');
+  if (isQueued || hasQueuedSale || hasQueuedOffer) return <StateBadge state="queued" />;
+  return trades.length > 0 && overallState === 'imported' ? null : <StateBadge state={overallState} />;
+}
+
 interface Recording {
   readonly dataset: DatasetView;
   readonly publish: ReturnType<typeof useTask<'dataset.publish'>>;
@@ -150,13 +165,16 @@ interface Recording {
  * The settings for selling this version, with a button that records the whole dataset on the chain.
  * Only a catalogue entry needs that step, because an offer records its own data automatically.
  */
-function Sale({ dataset, publish }: Recording) {
+function Sale({ dataset, publish, isListed }: Recording & { readonly isListed: boolean }) {
   const t = useTexts('datasets');
-  const { isOffered } = useAccess(dataset.datasetId);
   return (
     <Section title={t(dataset.versions.length > 1 ? 'sale.version' : 'sale')}>
-      <DatasetSale dataset={dataset} />
-      {nextAction(dataset) === 'publish' && !isOffered && (
+      <Stack gap={5}>
+        <DatasetPrice dataset={dataset} />
+        <DatasetTerms datasetId={dataset.datasetId} />
+        <DatasetListing dataset={dataset} />
+      </Stack>
+      {nextAction(dataset) === 'publish' && !isListed && (
         <Row wrap gap={3}>
           <Button icon={<Lock />} busy={publish.running} onPress={() => publish.start({ datasetId: dataset.datasetId })}>
             {t('action.publish')}
