@@ -1,0 +1,204 @@
+/** Tests a dataset's page: its buttons, "Who has this data?", its versions, and the question before deleting. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { PRICE_MIN_WEI } from '../../../core/base/coins.ts';
+import type { HoldersView, HolderView } from '../../../core/trade/operations/holders.ts';
+import { newFolder } from '../kit/app.ts';
+import { drop } from '../kit/drop.ts';
+import { failure, pending, type Responses, type Screen, show } from '../kit/recorded.ts';
+import { ids, nowMs, recorded } from '../kit/recording.ts';
+
+const DAY_MS = 86_400_000;
+const [firstId, secondId] = [ids.sharedDataset, ids.dataset];
+const page = `/datasets/${secondId}`;
+const versions = [
+  { datasetId: firstId, number: 1, createdAtMs: nowMs - 9 * DAY_MS, rows: 48, mode: null },
+  { datasetId: secondId, number: 2, createdAtMs: nowMs - DAY_MS, rows: 2000, mode: 'add' as const },
+];
+const paid = recorded('owner', 'offer.get', { offerId: ids.paidOffer });
+const sale: HolderView = {
+  datasetId: firstId,
+  version: 1,
+  partName: null,
+  offerId: ids.paidOffer,
+  listingId: null,
+  shareId: null,
+  state: 'paid',
+  member: paid.consumer,
+  title: null,
+  columns: ['Temperature', 'Pressure'],
+  hasOriginal: true,
+  period: { firstMs: Date.UTC(2026, 2, 2), lastMs: Date.UTC(2026, 2, 3, 23) },
+  atMs: Date.UTC(2026, 11, 28, 9, 30),
+  price: String(2n * 10n ** 18n),
+  terms: { hash: `0x${'ab'.repeat(32)}`, licence: 'CC-BY-4.0' },
+};
+const listed = { ...sale, offerId: null, state: null, member: null, hasOriginal: false, terms: null };
+const holders: HoldersView = {
+  covered: versions.map(({ datasetId, number }) => ({ datasetId, version: number, partName: null })),
+  recipients: [
+    sale,
+    { ...sale, datasetId: secondId, version: 2, partName: 'Morning', offerId: '7', shareId: ids.share, price: String(PRICE_MIN_WEI) },
+  ],
+  onOffer: [
+    { ...listed, listingId: ids.listing, title: 'Boiler, October' },
+    { ...listed, datasetId: secondId, version: 2, shareId: ids.invitedShare, title: 'Lab', price: String(PRICE_MIN_WEI) },
+  ],
+  unsold: [{ ...sale, offerId: '8', state: 'unsold' }],
+};
+const withVersions: Responses = {
+  'dataset.get': (request) => ({ ...recorded('owner', 'dataset.get', request), name: 'Boiler', versions }),
+  'dataset.holders': holders,
+};
+
+const hash = ({ window }: Screen) => new URL(window.url()).hash.slice(1);
+const rowsOf = async ({ window }: Screen, table: string) =>
+  (await window.getByRole('region', { name: table }).locator('tbody tr').allInnerTexts()).map((text) => text.replace(/\s+/g, ' ').trim());
+
+async function menuEntries(screen: Screen): Promise<string[]> {
+  await screen.press('More actions');
+  await screen.window.getByRole('menu').waitFor();
+  const entries = await screen.window.getByRole('menuitem').allInnerTexts();
+  await screen.window.keyboard.press('Escape');
+  return entries.map((entry) => entry.split('\n')[0] ?? '');
+}
+
+test('one tab lists who has the data and what is on offer, and keeps the settings of the sale', async () => {
+  const screen = await show(`${page}/sale`, { responses: withVersions });
+  expect(await screen.window.getByRole('tab').allInnerTexts()).toEqual([
+    'Overview',
+    'Who has this data?',
+    expect.stringMatching(/^Versions/),
+    'Details',
+  ]);
+  expect(await rowsOf(screen, 'Table of those who have the data')).toEqual([
+    expect.stringMatching(/Offer Paid 1 Temperature, Pressure With the original file .*Mar.*2026.* UTC .*Dec.*2026.* 2 coins CC-BY-4.0/),
+    expect.stringMatching(/Share Delivered 2 .*From “Morning” .* Free CC-BY-4.0/),
+  ]);
+  expect(await rowsOf(screen, 'Table of what is on offer')).toEqual([
+    expect.stringMatching(/^Boiler, October Listing 1 .* 2 coins/),
+    expect.stringMatching(/^Lab Share Invited 2 .* Free/),
+  ]);
+  await screen.sees('stay with the version for which they were made');
+  for (const button of ['Change the sale', 'Stop selling']) await screen.button(button).waitFor();
+  await screen.check('dataset-holders');
+
+  expect(await screen.button('Listing').getAttribute('href')).toContain(`/datasets/${firstId}/sale`);
+  await screen.window.getByText('Offers that ended without a sale').click();
+  expect(await rowsOf(screen, 'Offers that ended without a sale')).toEqual([expect.stringContaining('Not sold')]);
+  await screen.press('Offer');
+  await expect.poll(() => hash(screen)).toBe(`/grants/${ids.paidOffer}`);
+});
+
+test('the newest version leads to the earlier one, which says that it is not the newest', async () => {
+  const screen = await show(page, { responses: withVersions });
+  await screen.sees('An earlier version is still on offer');
+  expect(await menuEntries(screen)).toEqual(['Add readings', 'Replace', 'See open requests', 'Make a part', 'Rename', 'Archive', 'Delete']);
+  await screen.tab(/^Versions/);
+  expect(await rowsOf(screen, 'Table of the versions')).toEqual([
+    expect.stringMatching(/^Version 2 \(this page\) Readings added .* 2,000$/),
+    expect.stringMatching(/^Version 1 First import .* 48$/),
+  ]);
+  await screen.check('dataset-versions');
+
+  await screen.press('Version 1');
+  await screen.sees('Version 1 is not the newest');
+  expect(await menuEntries(screen)).toEqual(['Make a part', 'Rename', 'Archive', 'Delete']);
+  await screen.check('dataset-earlier');
+  await screen.press('Open the newest');
+  await expect.poll(() => hash(screen)).toBe(page);
+});
+
+test('a part of an earlier version says so before it is sold', async () => {
+  const own = recorded('owner', 'dataset.get', { datasetId: ids.newDataset });
+  const part = { ...own, part: { sourceId: firstId, sourceName: 'Boiler', depth: 1, forOffer: false } };
+  const source = { ...recorded('owner', 'dataset.get', { datasetId: firstId }), versions };
+  const screen = await show(`/datasets/${ids.newDataset}/sell`, {
+    responses: { 'dataset.get': ({ datasetId }) => (datasetId === firstId ? source : part) },
+  });
+  await screen.sees('This part is from version 1, which is not the newest');
+  expect(await screen.button('Open the newest').getAttribute('href')).toContain(page);
+});
+
+test('a file that is dropped on the page is for a new version', async () => {
+  const path = join(newFolder(), 'november.csv');
+  writeFileSync(path, 'time,flow\n');
+  const screen = await show(page, {
+    responses: { 'dataset.importSettings': pending },
+  });
+  await drop(screen.window, '(UTC)', path);
+  await expect.poll(() => hash(screen)).toBe(`${page}/update`);
+});
+
+test('Sell and Share ask what to take only if the view leaves something out', async () => {
+  const datasetId = ids.newDataset;
+  const screen = await show(`/datasets/${datasetId}`, { responses: viewing(datasetId) });
+  expect(await screen.window.getByRole('button', { name: /^(Sell|Share)/ }).allInnerTexts()).toEqual(['Sell', 'Share']);
+  await screen.press('Share');
+  await expect.poll(() => screen.calls('share.plan')).toEqual([{ datasetId, original: false, ranges: false }]);
+  await screen.agree('Cancel');
+
+  await screen.press('Zoom in');
+  await screen.press('Share');
+  await screen.check('dataset-share-choice');
+  await screen.window.getByRole('menuitem', { name: /^The present view/ }).click();
+  const narrowed = { datasetId, columns: [1], fromMs: expect.any(Number), untilMs: expect.any(Number) };
+  await expect.poll(() => screen.calls('share.plan').at(-1)).toMatchObject(narrowed);
+  await screen.agree('Cancel');
+
+  await screen.pick('Sell', 'The present view');
+  await screen.button('Continue to the price').waitFor();
+  expect(await screen.window.getByRole('textbox', { name: 'From', exact: true }).inputValue()).toMatch(/^2026-03-02/);
+  await screen.agree('Cancel');
+  await screen.pick('Sell', 'Everything');
+  await expect.poll(() => hash(screen)).toBe(`/datasets/${datasetId}/sell`);
+});
+
+/** Answers the calls for any view of a dataset as for the whole dataset. */
+function viewing(datasetId: string): Responses {
+  const { sealed, readers, kind, title, price, periodSeconds, fromMs, untilMs } =
+    recorded('owner', 'share.list', {})[0] ?? recorded('owner', 'share.plan', {});
+  const shared = { sealed, readers, kind, title, price, periodSeconds, fromMs, untilMs };
+  const { columns, rows } = recorded('owner', 'dataset.get', { datasetId });
+  return {
+    'viewer.read': recorded('owner', 'viewer.read', { subject: { kind: 'dataset', id: datasetId } }),
+    'share.plan': { ...shared, columns: [], isPriceFixed: false, exposure: null, needsConsent: null, becomesPublic: [], warnings: [] },
+    'dataset.contents': { columns: columns.map((column) => ({ ...column, rounded: false })), rows, period: null, firstRows: [], notes: [] },
+  };
+}
+
+test('Delete says that it takes all versions, and names what ends with each', async () => {
+  const plan = { offers: { open: 0, keptUntil: null }, deletedIds: [secondId, firstId], parts: [] };
+  const screen = await show(page, { responses: { ...withVersions, 'deletion.plan': plan } });
+  await screen.pick('More actions', 'Delete');
+  await screen.sees('All versions are deleted, 2 in total.');
+  const dialog = screen.window.getByRole('dialog', { name: 'Delete “Boiler” permanently?' });
+  expect(await dialog.getByRole('listitem').allInnerTexts()).toEqual(['The listing “Boiler, October”', 'The share with Lab']);
+  expect(await dialog.innerText()).toMatch(/Who has the data\s+(?!Nobody)\S/);
+  await screen.check('dataset-delete');
+});
+
+test('deletes several datasets with one question, and stays open if one of them fails', async () => {
+  const { items } = recorded('owner', 'dataset.list', { archived: false, withoutOfferParts: true });
+  const deletion = { name: 'Deleted', askedAtMs: nowMs, state: 'deleted' as const, nodes: [], obstacle: null, parts: [] };
+  const screen = await show('/datasets', {
+    responses: {
+      'deletion.plan': ({ datasetId }) => ({ offers: { open: 0, keptUntil: null }, deletedIds: [datasetId], parts: [] }),
+      'dataset.delete': failure('DATASET_IN_TRADE'),
+    },
+  });
+  await screen.window.getByRole('row').nth(1).focus();
+  await screen.window.keyboard.press('ControlOrMeta+a');
+  await screen.press('Delete');
+  const dialog = screen.window.getByRole('dialog', { name: `Delete ${items.length} datasets permanently?` });
+  await dialog.getByText(items.map(({ name }) => name).join(', ')).waitFor();
+  await screen.agree('Delete');
+  await dialog.getByRole('alert').waitFor();
+  await screen.check('datasets-delete');
+
+  await screen.respond({ 'dataset.delete': ({ datasetId }) => ({ ...deletion, datasetId }) });
+  await screen.agree('Delete');
+  await dialog.waitFor({ state: 'detached' });
+  expect(screen.calls('dataset.delete').slice(1)).toEqual(items.map(({ datasetId }) => ({ datasetId, withParts: false })));
+});
