@@ -63,6 +63,7 @@ export function DeleteDialog({ datasets: chosen, onClose }: DeleteDialogProps) {
                 {t(ids.length > 1 ? 'ask.their-parts' : 'ask.parts', { count: partCount })}
               </Checkbox>
             )}
+            {deleting.isError && deleted > 0 && <Notice kind="warning">{t('ask.partly', { count: deleted })}</Notice>}
             {deleting.isPending && ids.length > 1 && <ProgressBar label={t('state.deleting')} value={deleted / ids.length} />}
           </Stack>
         )}

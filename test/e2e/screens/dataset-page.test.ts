@@ -179,13 +179,13 @@ test('Delete says that it takes all versions, and names what ends with each', as
   await screen.check('dataset-delete');
 });
 
-test('deletes several datasets with one question, and stays open if one of them fails', async () => {
+test('deletes several datasets with one question, and says how far it came if one of them fails', async () => {
   const { items } = recorded('owner', 'dataset.list', { archived: false, withoutOfferParts: true });
   const deletion = { name: 'Deleted', askedAtMs: nowMs, state: 'deleted' as const, nodes: [], obstacle: null, parts: [] };
   const screen = await show('/datasets', {
     responses: {
       'deletion.plan': ({ datasetId }) => ({ offers: { open: 0, keptUntil: null }, deletedIds: [datasetId], parts: [] }),
-      'dataset.delete': failure('DATASET_IN_TRADE'),
+      'dataset.delete': ({ datasetId }) => (datasetId === items[0]?.datasetId ? { ...deletion, datasetId } : failure('DATASET_IN_TRADE')),
     },
   });
   await screen.window.getByRole('row').nth(1).focus();
@@ -195,10 +195,11 @@ test('deletes several datasets with one question, and stays open if one of them 
   await dialog.getByText(items.map(({ name }) => name).join(', ')).waitFor();
   await screen.agree('Delete');
   await dialog.getByRole('alert').waitFor();
+  await screen.sees('The first dataset is deleted.');
   await screen.check('datasets-delete');
 
   await screen.respond({ 'dataset.delete': ({ datasetId }) => ({ ...deletion, datasetId }) });
   await screen.agree('Delete');
   await dialog.waitFor({ state: 'detached' });
-  expect(screen.calls('dataset.delete').slice(1)).toEqual(items.map(({ datasetId }) => ({ datasetId, withParts: false })));
+  expect(screen.calls('dataset.delete').slice(2)).toEqual(items.map(({ datasetId }) => ({ datasetId, withParts: false })));
 });

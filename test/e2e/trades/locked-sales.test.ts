@@ -89,6 +89,11 @@ test('the lock screen names what runs and what waits, and offers to continue aft
   const { app, window } = running;
   await willSaveTo(app, invitation);
   expect(await ask(window, 'share.add', { datasetId, with: 'Maker', inDelegate: true })).toMatchObject({ datasetId, inDelegate: true });
+  // Only the delegate knows the share and the listing of its copy.
+  const { onOffer } = await ask(window, 'dataset.holders', { datasetId });
+  const listed = onOffer.filter(({ offerId }) => offerId === null);
+  expect(listed.map(({ title }) => title).toSorted()).toEqual(['Maker', 'Press line']);
+  expect(listed.map((each) => each.datasetId)).toEqual([datasetId, datasetId]);
   await buyer.cli('share', 'accept', invitation);
   await ask(window, 'lock.lock', {});
   await sees('The lock does not stop your 1 listing and 1 share.');
