@@ -2,7 +2,7 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
-import type { HolderView } from '../../trade/operations/holders.ts';
+import type { HolderView } from '../../program/operations/holders.ts';
 import { formatMs, warn } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';

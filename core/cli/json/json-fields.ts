@@ -65,6 +65,7 @@ import { webhookView } from '../../platform/operations/webhook.ts';
 import { auditorSchema, chainReadersSchema } from '../../platform/rules/chain/auditors.ts';
 import { evidenceView } from '../../program/operations/evidence.ts';
 import { activityView, outboxView, personView } from '../../program/operations/history.ts';
+import { holderView } from '../../program/operations/holders.ts';
 import { checkResult, protectionStep, protectionView } from '../../program/operations/protection.ts';
 import { reconciliationView, unpaidView } from '../../program/operations/reconciliation.ts';
 import { testChecks } from '../../proofs/conditions/requirement.ts';
@@ -79,7 +80,6 @@ import {
   watchedFolderView,
 } from '../../trade/operations/datasets.ts';
 import { deletionView, nodeDeletionView } from '../../trade/operations/deletions.ts';
-import { holderView } from '../../trade/operations/holders.ts';
 import { statedView } from '../../trade/operations/offers.ts';
 import { previewOperations, previewView } from '../../trade/operations/previews.ts';
 import { checksView, leftOutReasons, receivedView } from '../../trade/operations/purchases.ts';

@@ -20,6 +20,7 @@ import { platformOperations } from '../../platform/operations/table.ts';
 import { tradeOperations } from '../../trade/operations/table.ts';
 import { evidenceOperations } from './evidence.ts';
 import { historyOperations } from './history.ts';
+import { holderOperations } from './holders.ts';
 import { protectionOperations } from './protection.ts';
 import { reconciliationOperations } from './reconciliation.ts';
 
@@ -42,6 +43,7 @@ export const operations = {
   ...shareOperations,
   ...invitationOperations,
   ...historyOperations,
+  ...holderOperations,
   ...queueOperations,
   ...reconciliationOperations,
 } as const;

@@ -2,7 +2,6 @@
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
 import { deletionOperations } from './deletions.ts';
-import { holderOperations } from './holders.ts';
 import { offerOperations } from './offers.ts';
 import { partOperations } from './parts.ts';
 import { purchaseOperations } from './purchases.ts';
@@ -13,7 +12,6 @@ export const tradeOperations = {
   ...catalogueOperations,
   ...datasetOperations,
   ...deletionOperations,
-  ...holderOperations,
   ...offerOperations,
   ...partOperations,
   ...purchaseOperations,

@@ -10,9 +10,9 @@ import type { ShareChoice, ShareView } from '../../../core/features/shares/opera
 import { viewOfError } from '../../../core/platform/hosting/link.ts';
 import { pageOf } from '../../../core/platform/operations/page.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
+import { type HoldersView, newestFirst } from '../../../core/program/operations/holders.ts';
 import type { TradeRef } from '../../../core/program/operations/protection.ts';
 import { type DeletionView, mergeDeletions } from '../../../core/trade/operations/deletions.ts';
-import { type HoldersView, newestFirst } from '../../../core/trade/operations/holders.ts';
 import { type ChannelName, contract, type RequestOf as WindowRequest } from '../../ipc-contract.ts';
 import type { SavedInvitations } from '../links/saved-invitations.ts';
 import type { Copies } from '../profiles/copies.ts';

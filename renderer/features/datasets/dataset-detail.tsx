@@ -3,8 +3,8 @@
 import { Lock, Pause, Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
+import type { HolderView } from '../../../core/program/operations/holders.ts';
 import { type DatasetView, resumesAutomatically } from '../../../core/trade/operations/datasets.ts';
-import type { HolderView } from '../../../core/trade/operations/holders.ts';
 import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {

@@ -2,8 +2,8 @@
 import { useState } from 'react';
 import { Link } from 'wouter';
 import { isFree } from '../../../core/base/coins.ts';
+import type { HoldersView, HolderView } from '../../../core/program/operations/holders.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
-import type { HoldersView, HolderView } from '../../../core/trade/operations/holders.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { shareRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';

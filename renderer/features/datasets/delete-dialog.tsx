@@ -4,8 +4,8 @@
  */
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
+import type { HolderView } from '../../../core/program/operations/holders.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
-import type { HolderView } from '../../../core/trade/operations/holders.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Checkbox, ConfirmDialog, formatTime, KeyValueList, Notice, ProgressBar, Query, Stack, usePersonName } from '../../ui/index.ts';

@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { PRICE_MIN_WEI } from '../../../core/base/coins.ts';
-import type { HoldersView, HolderView } from '../../../core/trade/operations/holders.ts';
+import type { HoldersView, HolderView } from '../../../core/program/operations/holders.ts';
 import { newFolder } from '../kit/app.ts';
 import { drop } from '../kit/drop.ts';
 import { failure, pending, type Responses, type Screen, show } from '../kit/recorded.ts';

@@ -19,7 +19,6 @@ import { periodOf } from '../../../trade/datasets/table-facts.ts';
 import { termsOfDataset, termsView } from '../../../trade/datasets/terms-of-use.ts';
 import { histories } from '../../../trade/datasets/versions.ts';
 import { loadPublishedRequest, timeNow } from '../../../trade/market/requests/views.ts';
-import { type CoveredDataset, type HoldersView, type HolderView, newestFirst } from '../../../trade/operations/holders.ts';
 import { isOver, offerFilters } from '../../../trade/operations/offer-states.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { isDraft } from '../../../trade/owner/withdrawal.ts';
@@ -29,6 +28,7 @@ import { isPast } from '../../../trade/rules/deadline.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import type { SaleWork } from '../../../trade/rules/sale-record.ts';
 import { version1Of } from '../../../trade/version-1/index.ts';
+import { type CoveredDataset, type HoldersView, type HolderView, newestFirst } from '../../operations/holders.ts';
 
 type List = Exclude<keyof HoldersView, 'covered'>;
 /** One entry of the answer. `sentId` is the dataset that it delivers, which may be a part that the program has cut. */

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { vault } from '../../platform/operations/operation.ts';
 import { address, datasetRef, id32, line, offerIdText, wei } from '../../platform/operations/shapes.ts';
-import { termsOfUseView } from './catalogue.ts';
+import { termsOfUseView } from '../../trade/operations/catalogue.ts';
 
 /** A version of the dataset, or a part or copy that the owner has made of that version. Only the latter have a `partName`. */
 const coveredDataset = z.strictObject({ datasetId: id32, version: z.int(), partName: line(200).nullable() });
