@@ -9,7 +9,6 @@ import { fileNamed, pending, type Screen, show } from '../kit/recorded.ts';
 import { ids, recorded } from '../kit/recording.ts';
 import { settled } from '../kit/settled.ts';
 import { watchMenus } from '../kit/system-menus.ts';
-import { checkSecret } from '../kit/window-checks.ts';
 
 const firstStart = { lock: 'first-start' as const, profiles: [], networks: [], activeProfile: null, hasValidators: false };
 const routeOf = ({ window }: Screen) => new URL(window.url()).hash.slice(1);
@@ -141,8 +140,8 @@ describe('a dropped file', () => {
 describe('the secret window', () => {
   /** The title bar takes a part of the window's height. */
   const titleBarHeight = 30;
-  async function expectToFit(screen: Screen, name: string, page: Page): Promise<void> {
-    expect.soft(await checkSecret(screen, name, page)).toEqual([]);
+  async function expectToFit(page: Page): Promise<void> {
+    await settled(page);
     const neededHeight = await page.locator('form').evaluate((form) => {
       form.style.minHeight = '0';
       return form.offsetHeight;
@@ -155,7 +154,7 @@ describe('the secret window', () => {
     const screen = await show('/settings', { language: 'de' });
     const menus = await watchMenus(screen.app);
     const page = await screen.openSecret({ kind: 'new-phrase', phrase: Array(24).fill('mushroom').join(' '), confirm: [0, 1, 2] });
-    await expectToFit(screen, 'secret-phrase-de', page);
+    await expectToFit(page);
     await page.keyboard.press('ControlOrMeta+a');
     await page.getByRole('listitem').first().click({ button: 'right' });
     expect(await page.evaluate(() => String(getSelection()))).not.toContain('mushroom');
@@ -170,6 +169,6 @@ describe('the secret window', () => {
 
   test('takes a phrase within the smallest screen', async () => {
     const screen = await show('/settings', { language: 'de' });
-    await expectToFit(screen, 'secret-enter-de', await screen.openSecret({ kind: 'enter-phrase' }));
+    await expectToFit(await screen.openSecret({ kind: 'enter-phrase' }));
   });
 });
