@@ -74,8 +74,11 @@ describe('back and forward', () => {
   });
 
   test("reach neither another profile's screens nor those before the lock", async () => {
-    // Home may draw Ada's feeds once more before the window learns of the switch.
-    const screen = await show('/', { ...linux, responses: { 'viewer.describe': recorded('owner', 'viewer.describe', {}) } });
+    // Home may draw Ada's feeds once more after the switch, and Carl's recording lacks their readings.
+    const screen = await show('/', {
+      ...linux,
+      responses: { 'viewer.describe': { ...recorded('owner', 'viewer.describe', {}), extent: null } },
+    });
     await screen.open('Settings');
     await screen.become('Carl');
     await expect.poll(() => routeOf(screen)).toBe('/');
