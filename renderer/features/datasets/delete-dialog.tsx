@@ -6,7 +6,7 @@ import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { HolderView } from '../../../core/program/operations/holders.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
-import { call } from '../../api/client.ts';
+import { call, useIsStandalone } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Checkbox, ConfirmDialog, formatTime, KeyValueList, Notice, ProgressBar, Query, Stack, usePersonName } from '../../ui/index.ts';
 import { isSale, useIsOffline, useQueue } from '../queue/use-queue.ts';
@@ -102,12 +102,13 @@ function Consequences({ datasets, plan, withParts }: ConsequencesProps) {
   const language = useLanguage();
   const nameOf = usePersonName();
   const { keptUntil, deletedIds, parts, recipients, onOffer } = plan;
-  const isOffline = useIsOffline() || plan.isOffline;
+  const hasNetwork = !useIsStandalone();
+  const isOffline = (useIsOffline() || plan.isOffline) && hasNetwork;
   const count = datasets.length;
   const versions = datasets.reduce((sum, dataset) => sum + dataset.versions.length, 0);
   // Only the newest version's view is at hand, so an earlier version may have been sent.
   const mayBeSent = versions > count || datasets.some(({ headerHash, offerParts }) => headerHash !== null || offerParts.length > 0);
-  const isSent = mayBeSent || onOffer.length + recipients.length > 0 || withParts;
+  const isSent = hasNetwork && (mayBeSent || onOffer.length + recipients.length > 0 || withParts);
   const names = datasets.slice(0, NAMES_SHOWN).map(({ name }) => name);
   const shown = names.join(', ');
   const members = new Set(recipients.map(({ member }) => (member === null ? t('ask.buyer') : nameOf(member, 'consumer'))));
