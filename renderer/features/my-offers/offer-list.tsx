@@ -103,13 +103,14 @@ function OfferTable({
   const [, navigate] = useLocation();
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
+  // The request of a share has no title, and the placeholder would say nothing.
+  const noteOf = ({ consumer, words }: OfferView) =>
+    [nameOf(consumer, 'consumer'), titleOf(words)].filter((text) => text !== titleOf(null)).join(' · ');
   const columns: readonly DataColumn<OfferView>[] = [
     {
       id: 'dataset',
       header: t('detail'),
-      cell: ({ datasetName, consumer, words }) => (
-        <TitleCell title={datasetName ?? t('unnamed')}>{`${nameOf(consumer, 'consumer')} · ${titleOf(words)}`}</TitleCell>
-      ),
+      cell: (offer) => <TitleCell title={offer.datasetName ?? t('unnamed')}>{noteOf(offer)}</TitleCell>,
     },
     {
       id: 'state',

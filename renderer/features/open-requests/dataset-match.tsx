@@ -33,6 +33,7 @@ import {
   TaskProgress,
   usePage,
 } from '../../ui/index.ts';
+import { EarlierVersionNotice } from '../datasets/dataset-versions.tsx';
 import { MisreadUnits } from '../datasets/misread-units.tsx';
 import { fixedColumns, PartDialog } from '../parts/part-dialog.tsx';
 import { emptyPartDraft, readPart, typedTime, zoneOfDataset } from '../parts/part-draft.ts';
@@ -201,6 +202,7 @@ function PartTrial({ match, dataset, onConfirmed, ...asked }: TrialProps & { rea
   );
   return (
     <>
+      <EarlierVersionNotice dataset={dataset} />
       <MisreadUnits dataset={dataset} />
       {noPart !== null && <Fails {...asked} reason={localize(noPart.what)} change={change} />}
       {(noPart === null ? trial : whole).isError && <UntriedConditions words={asked.words} />}
