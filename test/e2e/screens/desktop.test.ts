@@ -147,7 +147,7 @@ describe('the secret window', () => {
     await settled(page);
     const neededHeight = await page.locator('form').evaluate((form) => {
       form.style.minHeight = '0';
-      return form.offsetHeight;
+      return form.clientHeight;
     });
     expect.soft(neededHeight).toBeLessThanOrEqual(560 - titleBarHeight);
     expect(await page.evaluate(() => outerHeight)).toBeLessThanOrEqual(560);
