@@ -2,24 +2,9 @@
 import { useCallback, useEffect, useEffectEvent, useState } from 'react';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import type { InspectionView } from '../../../electron/views.ts';
-import { type ColumnChoice, choicesAfter, choicesFor, type SeenColumn } from './column-choices.ts';
-import type { OpenQuestion } from './how-it-was-read.tsx';
-import { defaultName } from './import-batch.ts';
-import type { GroupProps } from './inspected-file.tsx';
-import { newPresetName, type PresetChoice } from './presets.tsx';
-
-export interface FormEntries {
-  /** The name of the preset from which the entries started. */
-  readonly presetName: string | undefined;
-  readonly name: string;
-  readonly keeping: PresetChoice;
-  readonly pseudonym: string;
-  /** One choice for each column in `seen`. */
-  readonly choices: readonly ColumnChoice[];
-  readonly seen: readonly SeenColumn[];
-  /** The answers to questions that arise only when the new files are read together with a dataset's earlier files. */
-  readonly answered: readonly OpenQuestion[];
-}
+import { type ColumnChoice, choicesAfter, choicesFor } from './column-choices.ts';
+import { defaultName, type FormEntries, type GroupProps } from './import-batch.ts';
+import { newPresetName } from './presets.tsx';
 
 const seenIn = ({ columns }: InspectionView) => columns.map(({ name, unit }) => ({ name, unit }));
 

@@ -1,8 +1,26 @@
 /** The state of an unfinished import: the chosen files, how they form datasets, and what the user has chosen so far. It is a draft. */
+import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useDraft } from '../../app/drafts.tsx';
-import type { FormEntries } from './form-entries.ts';
+import type { ColumnChoice, SeenColumn } from './column-choices.ts';
+import type { OpenQuestion } from './how-it-was-read.tsx';
+import type { PresetChoice } from './presets.tsx';
 import type { ReadingChoices } from './reading-choices.ts';
+import type { Update } from './update-preview.tsx';
+
+/** What the user has entered in the import form. */
+export interface FormEntries {
+  /** The name of the preset from which the entries started. */
+  readonly presetName: string | undefined;
+  readonly name: string;
+  readonly keeping: PresetChoice;
+  readonly pseudonym: string;
+  /** One choice for each column in `seen`. */
+  readonly choices: readonly ColumnChoice[];
+  readonly seen: readonly SeenColumn[];
+  /** The answers to questions that arise only when the new files are read together with a dataset's earlier files. */
+  readonly answered: readonly OpenQuestion[];
+}
 
 /** Files that become one dataset. */
 export interface FileGroup {
@@ -13,6 +31,15 @@ export interface FileGroup {
   readonly zone?: string | undefined;
   readonly reading?: ReadingChoices;
   readonly entries?: FormEntries;
+}
+
+export interface GroupProps {
+  readonly group: FileGroup;
+  /** Set if the files become a new version of a dataset. */
+  readonly update?: Update | undefined;
+  /** Stores what the user has chosen. */
+  readonly onChange: (choices: Pick<FileGroup, 'reading' | 'entries'>) => void;
+  readonly onDone: (dataset: DatasetView) => void;
 }
 
 export interface Batch {

@@ -2,28 +2,17 @@
 
 import { startTransition, useCallback, useEffect, useRef, useState } from 'react';
 import { type Preset, presetFor } from '../../../core/dataset/import/preset.ts';
-import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Stack, TaskProgress } from '../../ui/index.ts';
 import type { OnKind } from './column-table.tsx';
 import { HowItWasRead } from './how-it-was-read.tsx';
-import { type FileGroup, fileTokens } from './import-batch.ts';
+import { fileTokens, type GroupProps } from './import-batch.ts';
 import { ImportForm } from './import-form.tsx';
 import type { Changed } from './import-options.tsx';
 import { PresetNotice, SettingsNotice } from './presets.tsx';
 import { firstChoices, importOptionsOf, type ReadingChoices, withChange, withChoice, withNewQuestions } from './reading-choices.ts';
-import type { Update } from './update-preview.tsx';
-
-export interface GroupProps {
-  readonly group: FileGroup;
-  /** Set if the files become a new version of a dataset. */
-  readonly update?: Update | undefined;
-  /** Stores what the user has chosen. */
-  readonly onChange: (choices: Pick<FileGroup, 'reading' | 'entries'>) => void;
-  readonly onDone: (dataset: DatasetView) => void;
-}
 
 /** Inspects the files on mount, and again each time the import options change. */
 function useReading({ group, update, onChange }: GroupProps) {
