@@ -39,6 +39,9 @@ import { WaitingUpdate } from './waiting-update.tsx';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
 
+/** The routes of My data that sell or share a dataset. */
+const sendingRoutes = /^\/datasets\/[^/]+\/(?:sell|share|for)\b/;
+
 export function Shell() {
   const [path] = useLocation();
   const trader = useTraderAt(path);
@@ -98,7 +101,8 @@ function Frame() {
     },
   });
   const current = screenOf(path);
-  const Content = available.find(({ name }) => name === current?.name)?.Content;
+  const lacksNetwork = isStandalone(trader) && sendingRoutes.test(path);
+  const Content = lacksNetwork ? undefined : available.find(({ name }) => name === current?.name)?.Content;
   const fallback = useFallback(path);
   useEffect(() => {
     document.title = current === undefined ? 'Vouchsafe' : `${t(`screen.${current.name}`)} · Vouchsafe`;

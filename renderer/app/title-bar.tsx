@@ -62,6 +62,7 @@ function TasksButton({ pressed, onPress }: { readonly pressed: boolean; readonly
 
 function ProfileSwitcher() {
   const t = useTexts('app');
+  const ofStandalone = useTexts('standalone');
   const { profiles } = useApp();
   const trader = useTrader();
   const operated = useOperated();
@@ -90,7 +91,7 @@ function ProfileSwitcher() {
         ...profiles.map(({ id, name: label, roles, networkName }) => ({
           id,
           label,
-          detail: [...roles.map((role) => t(`role.${role}`)), networkName || t('standalone:none')].join(' · '),
+          detail: [...roles.map((role) => t(`role.${role}`)), networkName || ofStandalone('none')].join(' · '),
           icon: <Identicon value={id} />,
           isDisabled: id === trader?.id,
           onAction: () => switching.to(id),

@@ -6,7 +6,6 @@ import { worksStandalone } from '../operations/standalone.ts';
 /** The commands on datasets also ask these queries, whose results are certain without a network. */
 const constantQueries: Partial<Handlers> = {
   'network.freshness': () => ({ state: 'current', checkedAtMs: null, fraction: null }),
-  'dataset.trades': ({ datasetIds }) => datasetIds.map(() => ({ offerParts: [], openOffers: [], recipients: [] })),
   'listing.mine': () => ({ items: [], total: 0 }),
   'share.list': () => [],
   'feed.list': () => [],

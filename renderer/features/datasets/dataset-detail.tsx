@@ -5,7 +5,7 @@ import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { HolderView } from '../../../core/program/operations/holders.ts';
 import { type DatasetView, resumesAutomatically } from '../../../core/trade/operations/datasets.ts';
-import { errorViewOf, useAction, useCall, useTask } from '../../api/client.ts';
+import { errorViewOf, useAction, useCall, useIsStandalone, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Badge,
@@ -33,6 +33,7 @@ import { Obstacle, QueuedNotice } from '../queue/notices.tsx';
 import { QueueCard } from '../queue/queue-list.tsx';
 import { isSale, useIsOffline, useQueue } from '../queue/use-queue.ts';
 import { Partners } from '../shares/share-links.tsx';
+import { NeedsNetwork } from '../standalone/needs-network.tsx';
 import type { PartialView } from '../viewer/viewer.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
 import { DatasetHolders } from './dataset-holders.tsx';
@@ -72,6 +73,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   const [tab, setTab] = useState(showsSale ? 'holders' : 'overview');
   const [view, setView] = useState<PartialView | null>(null);
   const { listed } = useOwnListing(datasetId);
+  const isStandalone = useIsStandalone();
   const holders = useCall('dataset.holders', { datasetId });
   const { recipients = [], onOffer = [] } = holders.data ?? {};
   const number = versionNumberOf(dataset);
@@ -81,7 +83,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
     <Stack gap={6}>
       <Query result={holders}>{(found) => <DatasetHolders dataset={dataset} holders={found} />}</Query>
       {/* A sealed dataset exists only for its share, and cannot be offered to anybody else. */}
-      {!sealed && <Sale dataset={dataset} publish={publish} isListed={listed !== null} />}
+      {!sealed && (isStandalone ? <NeedsNetwork /> : <Sale dataset={dataset} publish={publish} isListed={listed !== null} />)}
     </Stack>
   );
   const versionsTab = { id: 'versions', label: t('tab.versions'), count: versions.length, content: <DatasetVersions dataset={dataset} /> };
@@ -102,7 +104,9 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       onClose={onClose}
       actions={
         <>
-          {isTable(dataset) && <SellAndShare dataset={dataset} view={view} sellKind={isSellNext ? 'primary' : 'secondary'} />}
+          {isTable(dataset) && !isStandalone && (
+            <SellAndShare dataset={dataset} view={view} sellKind={isSellNext ? 'primary' : 'secondary'} />
+          )}
           <DatasetMenu dataset={dataset} />
         </>
       }

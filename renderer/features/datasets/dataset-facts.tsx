@@ -2,6 +2,7 @@
 
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
+import { useIsStandalone } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Section, Stack, Text, Time } from '../../ui/index.ts';
 import styles from './dataset-facts.module.css';
@@ -11,8 +12,16 @@ import { WideTable } from './wide-table.tsx';
 export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const language = useLanguage();
+  const isStandalone = useIsStandalone();
   const { fileName, fileBytes, rows, columns, createdAtMs, owner, recordedInBlock, overallState } = dataset;
   const unrecorded = t(overallState === 'recorded' || overallState === 'ready' ? 'fact.part-recorded' : 'fact.not-recorded');
+  const networkFacts = [
+    { label: t('fact.owner'), value: <PersonName address={owner} showsOwnName />, help: t('fact.owner-help') },
+    {
+      label: t('fact.recorded'),
+      value: recordedInBlock === null ? unrecorded : t('hash.block', { block: formatCount(recordedInBlock, language) }),
+    },
+  ];
   return (
     <Stack gap={6}>
       <KeyValueList
@@ -25,11 +34,7 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
               ]),
           { label: t('rows'), value: <Count value={rows} /> },
           { label: t('fact.imported'), value: <Time ms={createdAtMs} /> },
-          { label: t('fact.owner'), value: <PersonName address={owner} showsOwnName />, help: t('fact.owner-help') },
-          {
-            label: t('fact.recorded'),
-            value: recordedInBlock === null ? unrecorded : t('hash.block', { block: formatCount(recordedInBlock, language) }),
-          },
+          ...(isStandalone ? [] : networkFacts),
         ]}
       />
       <Section title={t('columns.title')}>
@@ -54,10 +59,12 @@ export function DatasetFacts({ dataset }: { readonly dataset: DatasetView }) {
           </table>
         </WideTable>
       </Section>
-      <Hashes dataset={dataset} />
-      <Section title={t('tab.timeline')}>
-        <DatasetTimeline dataset={dataset} />
-      </Section>
+      {!isStandalone && <Hashes dataset={dataset} />}
+      {!isStandalone && (
+        <Section title={t('tab.timeline')}>
+          <DatasetTimeline dataset={dataset} />
+        </Section>
+      )}
     </Stack>
   );
 }

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/trade/rules/datasets/dataset-record.ts';
-import { useAction } from '../../api/client.ts';
+import { useAction, useIsStandalone } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Dialog, ErrorPanel, Menu, type MenuEntry, TextField, toast, toastError } from '../../ui/index.ts';
 import { NewPart } from '../parts/make-part.tsx';
@@ -41,7 +41,7 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
   });
   // Only the newest version gets new readings, and is matched with requests.
   const isNewest = newestIdOf(dataset) === datasetId && !dataset.sealed;
-  const next = nextAction(dataset);
+  const next = useIsStandalone() ? null : nextAction(dataset);
   const updates = [link('add', <FilePlus />, `/datasets/${datasetId}/add`), link('replace', <Replace />, `/datasets/${datasetId}/replace`)];
   return (
     <>

@@ -40,7 +40,8 @@ const tones: Readonly<Record<WatchedFolderView['files'][number]['state'], Tone>>
 export function WatchedFolder() {
   const t = useTexts('watched-folder');
   const watched = useCall('watch.get', {});
-  const lead = t(useIsStandalone() ? 'standalone:watched' : 'lead');
+  const ofStandalone = useTexts('standalone');
+  const lead = useIsStandalone() ? ofStandalone('watched') : t('lead');
   return (
     <Page>
       <PageHeader title={t('title')} lead={lead} back={{ to: '/datasets', label: t('back') }} />

@@ -1,14 +1,16 @@
 /** "Start with my own files": creates a profile without a network. */
-import { type SubmitEvent, useState } from 'react';
+import type { SubmitEvent } from 'react';
 import { useAction } from '../../api/client.ts';
+import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, ErrorPanel, Notice, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
 export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) {
   const t = useTexts('first-start');
+  const ofStandalone = useTexts('standalone');
   const create = useAction('profile.createStandalone');
-  const [name, setName] = useState(t('files.name'));
+  const [name, setName] = useField('files.name', t('files.name'));
   const isMissing = name.trim() === '';
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -35,7 +37,7 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
           <Text tone="quiet">{t('files.phrase')}</Text>
         </Stack>
       </Card>
-      <Notice title={t('standalone:backup')}>{t('standalone:backup.text')}</Notice>
+      <Notice title={ofStandalone('backup')}>{ofStandalone('backup.text')}</Notice>
       <ErrorPanel error={create.error} />
       <div className={styles.end}>
         <Button kind="primary" type="submit" busy={create.running}>

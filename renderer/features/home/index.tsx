@@ -19,6 +19,7 @@ import { Link } from 'wouter';
 import { ALARMS_LISTED_MAX } from '../../../core/features/alarms/operations/alarms.ts';
 import { isEntryTroubled } from '../../../core/platform/operations/health.ts';
 import { useCall, useIsStandalone } from '../../api/client.ts';
+import { joinRoute } from '../../app/item-routes.ts';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts, useUsesCoins } from '../../app/texts.ts';
 import {
@@ -28,6 +29,7 @@ import {
   Due,
   ErrorPanel,
   LinkButton,
+  Notice,
   Page,
   PageHeader,
   Skeleton,
@@ -46,7 +48,6 @@ import { QueueCard } from '../queue/queue-list.tsx';
 import { useQueue } from '../queue/use-queue.ts';
 import { ShareData } from '../shares/share-data.tsx';
 import { ShareNotices } from '../shares/share-links.tsx';
-import { StandaloneCards } from '../standalone/home-cards.tsx';
 import { TaskRow } from '../tasks/index.tsx';
 import { AlarmCard } from './alarm-card.tsx';
 import { Checklist, useFirstTrade } from './checklist.tsx';
@@ -76,6 +77,7 @@ export default function Home() {
 
 function StandaloneHome() {
   const t = useTexts('home');
+  const ofStandalone = useTexts('standalone');
   const profile = useProfile();
   const { world, error } = useUnderWay();
   const { forMe } = waitingItems(world);
@@ -94,7 +96,10 @@ function StandaloneHome() {
         </Card>
       )}
       <Running />
-      <StandaloneCards />
+      <Notice title={ofStandalone('backup')}>{ofStandalone('backup.text')}</Notice>
+      <Card title={ofStandalone('network')} actions={<LinkButton to={joinRoute}>{ofStandalone('join')}</LinkButton>}>
+        <Text>{ofStandalone('needed.text')}</Text>
+      </Card>
     </Page>
   );
 }

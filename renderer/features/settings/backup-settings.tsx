@@ -8,6 +8,7 @@ import { Rows, SettingRow } from './rows.tsx';
 
 export function BackupSettings() {
   const t = useTexts('settings');
+  const ofStandalone = useTexts('standalone');
   const language = useLanguage();
   const { lastBackupAtMs } = useApp();
   const isStandalone = useIsStandalone();
@@ -24,7 +25,7 @@ export function BackupSettings() {
     <>
       {lastBackupAtMs === null && (
         <Notice kind="warning" title={t('backup.never')}>
-          {t(isStandalone ? 'standalone:backup.text' : 'backup.never.text')}
+          {isStandalone ? ofStandalone('backup.text') : t('backup.never.text')}
         </Notice>
       )}
       <Rows>

@@ -9,6 +9,7 @@ import { Rows, SettingRow } from './rows.tsx';
 
 export function ProfileSettings() {
   const t = useTexts('settings');
+  const ofStandalone = useTexts('standalone');
   const profile = useProfile();
   const isStandalone = useIsStandalone();
   const rename = useAction('profile.rename');
@@ -53,11 +54,11 @@ export function ProfileSettings() {
           </Button>
         </Row>
         <SettingRow title={t('profile.network')} help={t('profile.since')}>
-          {isStandalone ? t('standalone:none') : profile.networkName} · <Time ms={profile.createdAtMs} />
+          {isStandalone ? ofStandalone('none') : profile.networkName} · <Time ms={profile.createdAtMs} />
         </SettingRow>
       </Rows>
       <Rows>
-        <SettingRow title={t('phrase')} help={t(isStandalone ? 'standalone:phrase' : 'phrase.help')}>
+        <SettingRow title={t('phrase')} help={isStandalone ? ofStandalone('phrase') : t('phrase.help')}>
           <Button icon={<Eye />} busy={show.running} onPress={() => show.start({})}>
             {t('phrase.show')}
           </Button>

@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterAll(() => scene.end());
 
-test('a new home imports, cuts, exports and deletes datasets', async () => {
+test('a new home imports, tags, updates, cuts, exports and deletes datasets', async () => {
   const { output } = await ada.run('init');
   expect(output).toContain('Only a backup can restore them.');
   await makeOpeningCheap(ada.home, lock.passphrase);
@@ -42,7 +42,11 @@ test('a new home imports, cuts, exports and deletes datasets', async () => {
   expect(output).toContain(phrase);
   expect(await ada.tries('init')).toMatchObject(failure('HOME_EXISTS'));
 
-  kept = await draft(ada);
+  const first = await draft(ada);
+  await ada.cli('dataset', 'tag', first.datasetId, 'hall 2');
+  const file = scene.at('corrected.csv');
+  writeFileSync(file, readFileSync(first.file, 'utf8').replace(',61.0', ',62.0'));
+  kept = { file, datasetId: (await ada.cli('dataset', 'replace', first.datasetId, file)).datasetId };
   const shown = await ada.run('dataset', 'show', kept.datasetId.slice(0, 10));
   expect(shown).toMatchObject({ code: 0, errors: '', output: expect.stringContaining('Temperature') });
   await ada.cli('dataset', 'rename', kept.datasetId, 'Boiler');
@@ -55,7 +59,7 @@ test('a new home imports, cuts, exports and deletes datasets', async () => {
   const deleted = await ada.cli('dataset', 'delete', other.datasetId);
   expect(deleted).toMatchObject({ state: 'deleted', keptParts: [{ datasetId: part.datasetId }] });
   await ada.cli('dataset', 'discard', part.datasetId);
-  expect(await ada.cli('dataset', 'list')).toMatchObject([{ datasetId: kept.datasetId, name: 'Boiler', state: 'imported' }]);
+  expect(await ada.cli('dataset', 'list')).toMatchObject([{ name: 'Boiler' }, { name: 'Boiler' }]);
 });
 
 test('a command that needs a network says so, and changes nothing', async () => {
@@ -115,6 +119,7 @@ test('the home joins with the network file, keeps its phrase and datasets, and s
   expect(joined).toMatchObject({ state: 'pending', phrase: null });
   expect(await ada.cli('identity', 'phrase')).toEqual({ phrase });
   expect(await ada.cli('dataset', 'list')).toEqual(before);
+  expect(await ada.cli('dataset', 'show', kept.datasetId)).toMatchObject({ tags: ['hall 2'], versions: [{ number: 1 }, { number: 2 }] });
 
   await scene.withOperator((operator) => operator.decide(joined.applicationId, 'approve', ''));
   const { pseudonyms } = await ada.cli('identity', 'enrol', '--count', '1');
