@@ -81,6 +81,8 @@ export interface RoutingPorts {
 
 /** Size limit of a call as JSON. The largest call is an import with a thousand columns. */
 const callBytesMax = 1 << 20;
+/** A picture of several charts on a high-resolution screen is larger. */
+const pictureBytesMax = 50 << 20;
 /** Limit of concurrent calls from one window. */
 const openCallsMax = 200;
 const rate = { burst: 600, perSecond: 200 } as const;
@@ -256,7 +258,8 @@ function parseChannelName(channel: unknown): ChannelName {
 }
 
 function parseRequest(name: ChannelName, value: unknown): Record<string, unknown> {
-  if (jsonLength(value) > callBytesMax) throw refused(say`The window sent too much data for ${name}.`);
+  if (jsonLength(value) > (name === 'file.savePicture' ? pictureBytesMax : callBytesMax))
+    throw refused(say`The window sent too much data for ${name}.`);
   const request = contract[name].request.safeParse(value);
   if (request.success) return request.data as Record<string, unknown>;
   throw new AppError(

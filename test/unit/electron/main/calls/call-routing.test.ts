@@ -46,6 +46,11 @@ test('the main process answers its own channels', async () => {
   expect(await perform('app.copy', { text: 'hello' })).toEqual({ ok: true, value: {} });
 });
 
+test('a picture may be larger than other calls', async () => {
+  const { perform } = routing({ 'file.savePicture': () => ({ path: null }) });
+  expect(await perform('file.savePicture', { name: 'Press', png: `iVBORw0KGg${'A'.repeat(2 << 20)}` })).toMatchObject({ ok: true });
+});
+
 test('only the app.* and lock.* channels answer while the app is locked', async () => {
   const { perform, asked } = routing(
     { 'app.copy': () => undefined, 'lock.lock': () => undefined, 'file.sample': () => file },
