@@ -33,7 +33,7 @@ test('My data follows Home, and the sidebar of a member with both roles fits the
 
 describe('back and forward', () => {
   /** Presses the keys, and returns the route that is then open. */
-  async function after(screen: Screen, ...keys: string[]): Promise<string> {
+  async function routeAfter(screen: Screen, ...keys: string[]): Promise<string> {
     for (const key of keys) {
       await screen.window.keyboard.press(key);
       await settled(screen.window);
@@ -52,14 +52,14 @@ describe('back and forward', () => {
   test('follow the keys, the mouse and the menu, but wait for an open dialog', async () => {
     const screen = await show('/', linux);
     for (const name of ['My data', 'Earnings', 'Earnings']) await screen.open(name);
-    expect(await after(screen, 'Alt+ArrowLeft')).toBe('/datasets');
+    expect(await routeAfter(screen, 'Alt+ArrowLeft')).toBe('/datasets');
     await pressSideButton(screen, 'back');
     expect(routeOf(screen)).toBe('/');
     await pressSideButton(screen, 'forward');
-    expect(await after(screen, 'Alt+ArrowRight')).toBe('/earnings');
+    expect(await routeAfter(screen, 'Alt+ArrowRight')).toBe('/earnings');
     await screen.emit('app.help', {});
     await screen.window.getByRole('dialog').waitFor();
-    expect(await after(screen, 'Alt+ArrowLeft', 'Escape')).toBe('/earnings');
+    expect(await routeAfter(screen, 'Alt+ArrowLeft', 'Escape')).toBe('/earnings');
     await screen.emit('app.command', { command: 'back' });
     await expect.poll(() => routeOf(screen)).toBe('/datasets');
   });
@@ -68,9 +68,9 @@ describe('back and forward', () => {
     const screen = await show('/', { app: { platform: 'darwin' } });
     await screen.open('My data');
     await screen.window.getByRole('searchbox').focus();
-    expect(await after(screen, 'Alt+ArrowLeft', 'Meta+ArrowLeft')).toBe('/datasets');
-    expect(await after(screen, 'Meta+[')).toBe('/');
-    expect(await after(screen, 'Meta+ArrowRight')).toBe('/datasets');
+    expect(await routeAfter(screen, 'Alt+ArrowLeft', 'Meta+ArrowLeft')).toBe('/datasets');
+    expect(await routeAfter(screen, 'Meta+[')).toBe('/');
+    expect(await routeAfter(screen, 'Meta+ArrowRight')).toBe('/datasets');
   });
 
   test("reach neither another profile's screens nor those before the lock", async () => {
@@ -83,13 +83,13 @@ describe('back and forward', () => {
     await screen.become('Carl');
     await expect.poll(() => routeOf(screen)).toBe('/');
     await screen.open('Purchases');
-    expect(await after(screen, 'Alt+ArrowLeft', 'Alt+ArrowLeft')).toBe('/');
+    expect(await routeAfter(screen, 'Alt+ArrowLeft', 'Alt+ArrowLeft')).toBe('/');
     await screen.open('Purchases');
     await screen.respond({ 'lock.unlock': pending }, { lock: 'locked' });
     await pressSideButton(screen, 'back');
-    expect(await after(screen, 'Alt+ArrowLeft')).toBe('/received');
+    expect(await routeAfter(screen, 'Alt+ArrowLeft')).toBe('/received');
     await screen.respond({}, { lock: 'unlocked' });
-    expect(await after(screen, 'Alt+ArrowLeft')).toBe('/received');
+    expect(await routeAfter(screen, 'Alt+ArrowLeft')).toBe('/received');
   });
 });
 
