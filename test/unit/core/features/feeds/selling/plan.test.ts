@@ -56,6 +56,12 @@ test('a feed with a deadline starts at the current period, or at a chosen period
   expect((await plan({ recordWithinSeconds: 7200, fromMs: 3 * HOUR_MS })).firstPeriod).toBe(3);
 });
 
+test('says that the offers show when the machine ran, and mentions a chart only if the listing gets one', async () => {
+  const revealed = async (chart: boolean) => (await plan({ chart, chartLater: chart })).view.becomesPublic.map(english).join();
+  expect(await revealed(true)).toMatch(/a chart.*show when the machine ran/);
+  expect(await revealed(false)).not.toContain('chart');
+});
+
 test('a series without readings does not meet its promised range', async () => {
   const { view } = await plan({ columns: [{ series: 'oven' }, { series: 'fan', unit: '' }], ...range('fan', '0', '1') });
   expect(english(view.periods[0]?.reason ?? '')).toBe('"fan" has no readings in this period.');
