@@ -1,4 +1,4 @@
-/** `npm run pictures` replaces the pictures in docs/pictures with new screenshots of the real app. */
+/** `npm run pictures` replaces the pictures in docs/pictures with new screenshots of the app. The fleet's pictures show recorded screens. */
 import { cp } from 'node:fs/promises';
 import path from 'node:path';
 import { inSession, runEndToEnd } from './e2e.mjs';
@@ -20,7 +20,7 @@ function pictureTrade() {
 }
 
 async function pictureFleet() {
-  const code = await runEndToEnd(['invited-fleets', '--pictures']);
+  const code = await runEndToEnd(['screens/customers', 'screens/supplies', '--pictures']);
   if (code !== 0) return code;
   for (const name of ['fleet.png', 'invite.png', 'supply.png'])
     await cp(path.join(buildFolder, 'screenshots', `manual-${name}`), path.join(pictures, name));

@@ -1,4 +1,4 @@
-/** Gives the active owner the feeds of several presses, for a buyer's fleet. */
+/** Gives the active owner the feeds of presses, to which a buyer can subscribe. */
 import type { Page } from '@playwright/test';
 import { templateChoice } from '../../../core/features/feeds/operations/feeds.ts';
 import type { Template } from '../../../core/features/feeds/rules/template.ts';
@@ -8,9 +8,9 @@ import { ask } from './bridge.ts';
 
 const HOUR_MS = 3_600_000;
 const STEP_MS = 600_000;
-export const PRICE = 10n ** 17n;
+const PRICE = 10n ** 17n;
 /** Each press has readings for the two hours from this time on. */
-export const firstMs = (Math.floor(Date.now() / HOUR_MS) - 2) * HOUR_MS;
+const firstMs = (Math.floor(Date.now() / HOUR_MS) - 2) * HOUR_MS;
 
 function templateWith(unit: string): Template {
   return {
