@@ -43,7 +43,7 @@ const isolation = [
 ];
 
 /** These files start first, so that none of them runs alone at the end. */
-const slowFiles = /\/(?:feeds|growing-network|imports|kills|lock|operator|owner|three-companies|two-installations)\./;
+const slowFiles = /\/(?:feeds|host|imports|kills|lock|operator|owner|shares|three-companies|two-installations)\./;
 
 /** Sets up the sample once for all files of a run. */
 const sampleProgram = 'test/e2e/kit/sample-app.ts';
@@ -57,12 +57,6 @@ export async function runEndToEnd(args) {
 export async function countEndToEnd(args, { quiet = false } = {}) {
   const { files, workers, pictures, options } = parseArguments(args);
   if (!files.every(isRecorded)) await makeQuickKeys();
-  // The input of the ceremony takes minutes to compute, and the test user's own cache lasts only one run.
-  if (files.some((file) => file.includes('growing-network')))
-    await makeFixture('The phase 1 file', [
-      '--eval',
-      "import('./test/kit/crypto/ceremony-files.ts').then((kit) => kit.cachedKnownPowers(17))",
-    ]);
   return inSession(async (folder, runNode) => {
     const isolated = await canIsolate(folder);
     if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');
@@ -181,18 +175,14 @@ function parseArguments(args) {
   };
 }
 
-export function makeQuickKeys() {
-  return makeFixture('The keys for quick proofs', ['test/kit/runner/quick-proofs.ts']);
+export async function makeQuickKeys() {
+  if ((await runElectronNode(['test/kit/runner/quick-proofs.ts'], { stdio: ['ignore', 'ignore', 'inherit'] })) !== 0)
+    throw new SetUpError('The keys for quick proofs could not be made.', 'No test was run.', 'See the message above.');
 }
 
 /** Returns the value of VOUCHSAFE_E2E_QUICK_CACHE for the session in `folder`. */
 export function quickCache(folder) {
   return usableCache(path.join(buildFolder, 'quick-proofs'), path.join(folder, 'quick-proofs'));
-}
-
-async function makeFixture(name, args) {
-  if ((await runElectronNode(args, { stdio: ['ignore', 'ignore', 'inherit'] })) !== 0)
-    throw new SetUpError(`${name} could not be made.`, 'No test was run.', 'See the message above.');
 }
 
 /** Returns a value of XDG_CACHE_HOME for the tests. The test user cannot write to root's `cache`, so it gets a copy. */

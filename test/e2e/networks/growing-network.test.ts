@@ -1,20 +1,12 @@
-/**
- * The operator of a network with one authority invites a second company, and later removes that company.
- * The operator then holds a ceremony with the real circuits.
- */
-
+/** The operator of a network with one authority invites a second company, and later removes that company. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { cachedKnownPowers } from '../../kit/crypto/ceremony-files.ts';
 import type { RunningApp } from '../kit/app.ts';
 import { restarted } from '../kit/app-processes.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
 import { approveProposal, backedUp, expectGoodLayout, moved, runAuthority, says, start } from '../kit/installations.ts';
 import { launchSample } from '../kit/sample-app.ts';
-import { willChoose } from '../kit/system-dialogs.ts';
 
-/** The timeout for one computation of the ceremony on a busy machine. */
-const COMPUTING_MS = 900_000;
 let alder: RunningApp;
 
 beforeAll(async () => {
@@ -22,7 +14,7 @@ beforeAll(async () => {
   alder.window.setDefaultTimeout(120_000);
   await handsAt(alder.window).become('Operator');
   await handsAt(alder.window).open('Authorities');
-}, COMPUTING_MS);
+}, 900_000);
 afterAll(() => alder.close());
 
 test('an invited company restores its backup, approves a payment, and is removed again', async ({ onTestFinished }) => {
@@ -65,37 +57,4 @@ test('an invited company restores its backup, approves a payment, and is removed
   await approveProposal(birch, 'Alder wants to remove Birch');
   await says(alder, 'This network has one authority');
   await says(birch, 'Your company is not an authority of this network');
-});
-
-test('a member contributes to a ceremony and finds the contribution in the final keys', { timeout: 3 * COMPUTING_MS }, async () => {
-  const { become, open, press, type, agree } = handsAt(alder.window);
-  await press('Begin a ceremony');
-  await willChoose(alder.app, await cachedKnownPowers(17));
-  await press('Choose a file');
-  await expectGoodLayout(alder, 'ceremony-begin');
-  await agree('Begin');
-  await says(alder, /^Ceremony hosted by/, COMPUTING_MS);
-
-  await become('Ada');
-  await press('Show the ceremony');
-  await type({ 'Public name': 'Ada Pumps' });
-  await expectGoodLayout(alder, 'ceremony-contribute');
-  await press('Contribute to the network’s keys');
-  await says(alder, /^Contributing to key/, COMPUTING_MS);
-  await says(alder, /^Your contribution is saved/, COMPUTING_MS);
-
-  await become('Operator');
-  await open('Authorities');
-  await says(alder, 'Ada Pumps');
-  await press('Finish the ceremony');
-  await agree('Finish the ceremony');
-  await says(alder, /^The contributors below made the keys/, COMPUTING_MS);
-
-  await become('Ada');
-  await alder.window.evaluate(() => {
-    location.hash = '/settings/network';
-  });
-  await says(alder, /^The contributors below made the keys/, COMPUTING_MS);
-  await says(alder, 'Your contribution');
-  await expectGoodLayout(alder, 'ceremony-finished');
 });

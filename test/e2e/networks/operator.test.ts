@@ -1,442 +1,239 @@
 /**
- * Tests the operator's screens: sending coins, stopping groups of validators, verifying blocks, changing validators, seeing misbehaviour
- * and saving logs.
+ * Operates the sample's network through the real app's processes, also while the app is locked. The tests build on each other.
+ * The files screens/operator-*.test.ts test the operator's screens.
  */
-
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import type { Page } from '@playwright/test';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { type JoiningFile, readJoiningFile } from '../../../core/features/fleets/rules/joining-file.ts';
-import { chainAt, createValidator } from '../../../core/network/validator/creation.ts';
-import { openValidatorKeys } from '../../../core/network/validator/state.ts';
-import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
-import { HomeStore } from '../../../core/platform/home/home-store.ts';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { templateText } from '../../../core/features/feeds/rules/template.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
-import { readNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
+import { rehearseBackup } from '../../../core/program/backup/backup.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
-import { startService } from '../../../core/program/launch/service-home.ts';
-import { voteTwice } from '../../kit/consensus/double-voter.ts';
-import { newFolder, picture, type RunningApp } from '../kit/app.ts';
+import { presses } from '../../kit/feeds/templates.ts';
+import { startWebhookServer, webhookToken } from '../../kit/services/webhook-server.ts';
+import { newFolder } from '../kit/app.ts';
 import { killService, restarted } from '../kit/app-processes.ts';
-import { ask, until } from '../kit/bridge.ts';
+import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
-import { launchSample } from '../kit/sample-app.ts';
-import { settled } from '../kit/settled.ts';
-import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
-import { checkWindow } from '../kit/window-checks.ts';
+import { patience, says } from '../kit/installations.ts';
+import { quitFromMenu } from '../kit/message-boxes.ts';
+import { launchSample, type SampleApp } from '../kit/sample-app.ts';
+import { answered, choosePassphrase, secretPage } from '../kit/secret-page.ts';
+import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 
-const PATIENCE_MS = 900_000;
+const COIN = 10n ** 18n;
+const folder = newFolder();
+let running: SampleApp;
+let networkId: string;
 
-describe('an operator', () => {
-  let running: RunningApp;
-  let networkId: string;
-  let hands: ReturnType<typeof handsAt>;
+const inNetwork = (...path: string[]) => join(running.userData, 'networks', networkId, ...path);
+const validators = () => ask(running.window, 'ownNetwork.validators', { networkId });
 
-  beforeAll(async () => {
-    running = await launchSample({ separateGroups: true });
-    const { window } = running;
-    networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
-    window.setDefaultTimeout(120_000);
-    hands = handsAt(window);
-  }, PATIENCE_MS);
-  afterAll(() => running.close());
+beforeAll(async () => {
+  // The autostart file must not reach the desktop of the person who runs the test.
+  running = await launchSample({ separateGroups: true, environment: { XDG_CONFIG_HOME: folder } });
+  running.window.setDefaultTimeout(120_000);
+  networkId = (await ask(running.window, 'app.get', {})).networks[0]?.id ?? '';
+}, 900_000);
+afterAll(() => running.close());
 
-  async function goTo(route: string): Promise<void> {
-    await running.window.evaluate((target) => {
-      location.hash = target;
-    }, route);
-    await settled(running.window);
-  }
-  const says = (window: Page, text: string) => window.getByText(text, { exact: true }).first().waitFor({ timeout: 120_000 });
-  /** Sends coins, which succeeds only if the network finalises a block. */
-  async function giveCoins(): Promise<void> {
-    const { pseudonyms } = await ask(running.window, 'identity.get', {});
-    await ask(running.window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
-  }
+test('the starting coins arrive as soon as an approved member has enrolled', async () => {
+  const { open, choose, press, become } = handsAt(running.window);
+  const networkFile = readFileSync(inNetwork('network.json'), 'utf8');
+  const { openHome } = await createMemberHome({ home: join(folder, 'bea'), lock: { key: new Uint8Array(32).fill(7) }, networkFile });
+  onTestFinished(() => openHome.close());
+  await openHome.membership.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
+  await become('Operator');
+  await open('Members');
+  await choose(/Bea Brandt/);
+  await press('Approve');
+  await says(running, /^The member’s program finishes joining/);
+  await openHome.membership.enrol(1);
+  await expect.poll(() => openHome.coins(openHome.keysOf(0).account.address), patience).toBe(100n * COIN);
+});
 
-  test('has operator screens, and is told that other computers cannot join the sample network', async () => {
-    const { window } = running;
-    await hands.become('Operator');
-    await says(window, 'Network is working');
-    await says(window, 'It keeps working if one storage node fails.');
-    await hands.press('Invite');
-    await says(window, 'Other computers cannot join this network');
-    expect.soft(await checkWindow(running, 'operator-invite-local')).toEqual([]);
-    await window.keyboard.press('Escape');
-    await hands.open('Settlement');
-    await says(window, 'Nothing to settle yet');
-    await goTo('/proxy');
-    await says(window, 'Storage node 4');
-    expect.soft(await checkWindow(running, 'operator-storage-empty')).toEqual([]);
+test("a maker's invitations get admissions, which a withdrawal cancels, and its table's folder can be shown", async () => {
+  const { app, window, sample } = running;
+  const fleet = { name: 'Presses' };
+  const table = newFolder();
+  const list = join(folder, 'customers.csv');
+  const admissions = async () => (await ask(window, 'ownNetwork.admissions', { networkId })).map(({ state }) => state).sort();
+  await ask(window, 'profile.switch', { profileId: sample.consumer });
+  await willChoose(app, table);
+  await ask(window, 'fleet.create', { ...fleet, template: templateText(presses), into: 'table' });
+  writeFileSync(list, 'name;city\nAcme;Leeds\nBirch Metals;York\n');
+  const customers = await ask(window, 'file.readInvitees', { file: (await chooseFile(app, window, 'list', list)).token });
+  const invitations = newFolder();
+  await willChoose(app, invitations);
+  await ask(window, 'customer.inviteAll', { ...fleet, customers, admits: true });
+  expect(readdirSync(invitations)).toHaveLength(2);
+  expect(await admissions()).toEqual(['open', 'open']);
+  await ask(window, 'customer.withdraw', { ...fleet, customer: 'Birch Metals' });
+  await ask(window, 'customer.inviteAll', { ...fleet, customers: ['Acme'], admits: true, again: true });
+  expect(await admissions()).toEqual(['open', 'withdrawn', 'withdrawn']);
+
+  const shown = await app.evaluateHandle(({ shell }) => {
+    const paths: string[] = [];
+    shell.showItemInFolder = (path) => paths.push(path);
+    return paths;
   });
+  await ask(window, 'file.show', { path: table });
+  expect(await shown.jsonValue()).toEqual([table]);
+});
 
-  test('sends coins to a member by name', async () => {
-    const { window } = running;
-    await goTo('/pkg');
-    await hands.choose(/Ada/);
-    await window.getByText('Send more coins').click();
-    await hands.type({ Coins: '25,000' });
-    await says(window, 'This amount is unclear. Write 25000 or 25.');
-    await hands.type({ Coins: '25.000' });
-    await says(window, 'You will send 25 coins.');
-    await hands.press('Send coins');
-    await says(window, 'You have sent 25 coins to Ada.');
-    const balance = async () => (await ask(window, 'identity.get', {})).pseudonyms[0]?.balance;
-    await expect.poll(balance, { timeout: 60_000 }).toBe(String(125n * 10n ** 18n));
-  });
+test('opening the feeds and the catalogue does not start the sample machine', async () => {
+  const { window, sample } = running;
+  await ask(window, 'listing.search', {});
+  await ask(window, 'profile.switch', { profileId: sample.owner });
+  expect(await ask(window, 'source.list', {})).toEqual([]);
+  expect(await ask(window, 'feed.list', {})).toEqual([]);
+});
 
-  test('sends the starting coins as soon as an approved member has enrolled', async () => {
-    const { openHome } = await createMemberHome({
-      home: join(newFolder(), 'bea'),
-      lock: { key: new Uint8Array(32).fill(7) },
-      networkFile: readFileSync(join(running.userData, 'networks', networkId, 'network.json'), 'utf8'),
-    });
-    onTestFinished(() => openHome.close());
-    await openHome.membership.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
-    await hands.open('Overview');
-    await hands.press('Review');
-    await says(running.window, 'Your turn');
-    expect.soft(await checkWindow(running, 'operator-applications')).toEqual([]);
-    await hands.choose(/Bea Brandt/);
-    await hands.press('Approve');
-    await running.window.getByText('The member’s program finishes joining').waitFor();
-    await openHome.membership.enrol(1);
-    const balance = () => openHome.coins(openHome.keysOf(0).account.address);
-    await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
-  });
+test('a payment that a crash interrupts while two groups are stopped is finished once, after a taken port is free again', async () => {
+  const { app, window } = running;
+  const pseudonym = async () => (await ask(window, 'identity.get', {})).pseudonyms[0];
+  const before = await pseudonym();
+  const payment = { networkId, address: before?.address ?? '', amount: String(3n * COIN) };
+  const port = Number(new URL((await validators()).groups[2]?.[0]?.url ?? '').port);
+  for (const group of [1, 2]) await ask(window, 'ownNetwork.stopGroup', { networkId, group });
+  await expect.poll(() => ask(window, 'network.status', {}), patience).toMatchObject({ makesBlocks: false });
+  const outcome = ask(window, 'ownNetwork.fund', payment).catch(String);
+  await expect.poll(() => readdirSync(inNetwork('operator')), patience).toContainEqual(expect.stringMatching(/^transfer-.*\.sealed$/));
+  await killService(app, 'operator');
+  expect(await outcome).toContain('SERVICE_ENDED');
 
-  test('invites a company, sees who used the invitation and who was refused, withdraws another, and approves several', async () => {
-    const { app, window } = running;
-    const folder = newFolder();
-    async function invite(company: string) {
-      const file = join(folder, `${company}.vouchsafe-invitation`);
-      await hands.press('Invite');
-      await hands.type({ Company: company });
-      await window.getByText(/^Invitations cannot include starting coins until/).waitFor();
-      expect.soft(await checkWindow(running, 'operator-invite-form')).toEqual([]);
-      await willSaveTo(app, file);
-      await hands.press('Save the invitation');
-      await says(window, `Saved as ${file}`);
-      expect.soft(await checkWindow(running, 'operator-invite-saved')).toEqual([]);
-      await window.keyboard.press('Escape');
-      return readJoiningFile(readFileSync(file, 'utf8'));
-    }
-    async function applyAs(name: string, { network: networkFile, admission }: JoiningFile) {
-      const { openHome } = await createMemberHome({ home: join(folder, name), lock: { key: new Uint8Array(32).fill(7) }, networkFile });
-      const applying = openHome.membership.apply({ name, contact: 'phone', roles: entityRoles.owner }, undefined, admission);
-      return (await applying.finally(() => openHome.close())).state;
-    }
-    await hands.become('Operator');
-    await hands.open('Members');
-    const [acme, late] = [await invite('Acme'), await invite('Late')];
-    expect([await applyAs('Acme Ltd', acme), await applyAs('Eve', acme)]).toEqual(['approved', 'pending']);
-    await hands.press('1 open invitation');
-    await hands.choose(/^Acme/);
-    await window.getByText(/^A second applicant tried this invitation/).waitFor();
-    expect.soft(await checkWindow(running, 'operator-invitations')).toEqual([]);
-    await hands.choose(/^Late/);
-    await hands.press('Withdraw');
-    await says(window, 'Nobody can join with this invitation. You can invite the company again.');
-    expect(await applyAs('Late', late)).toBe('pending');
-    await hands.press('Approve several');
-    await window.getByText('All applications').click();
-    await says(window, 'You will send 200 coins.');
-    expect.soft(await checkWindow(running, 'operator-approve-several')).toEqual([]);
-    await hands.press('Approve');
-    await says(window, '2 applications are approved.');
-    expect((await ask(window, 'ownNetwork.applications', { networkId })).filter(({ state }) => state !== 'approved')).toEqual([]);
-  });
+  const other = createServer((caller) => caller.destroy());
+  await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve));
+  await expect(ask(window, 'ownNetwork.startGroup', { networkId, group: 2 })).rejects.toThrow(new RegExp(`LEDGER_PORT_TAKEN.*${port}`));
+  await new Promise((resolve) => other.close(resolve));
+  await Promise.all([1, 2].map((group) => ask(window, 'ownNetwork.startGroup', { networkId, group })));
+  await restarted(running, 'operator');
+  expect(await ask(window, 'ownNetwork.fund', payment)).toEqual({ isResumed: true });
+  await expect.poll(pseudonym, patience).toMatchObject({ balance: String(BigInt(before?.balance ?? 0) + 3n * COIN) });
+});
 
-  test("sees each group's leader and how many failures the network tolerates", async () => {
-    const { window } = running;
-    await goTo('/validators');
-    await says(window, 'Network is working');
-    await says(window, 'It keeps working if 3 validators fail.');
-    for (const group of [1, 2, 3, 4]) {
-      const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
-      await members.getByText('Leader', { exact: true }).waitFor({ timeout: 60_000 });
-      expect(await members.getByRole('row').count()).toBe(4);
-    }
-    expect.soft(await checkWindow(running, 'operator-groups')).toEqual([]);
-    await window
-      .getByRole('grid', { name: 'Validators of Group 2', exact: true })
-      .getByRole('row', { name: /^Validator 1/ })
-      .click();
-    await window.getByRole('dialog', { name: 'Group 2, Validator 1' }).waitFor();
-    // This group has exactly three validators, so none of them can be removed.
-    await says(window, 'A group has at least 3 validators. This one can be replaced, but not removed.');
-    expect(await window.getByRole('button', { name: 'Remove', exact: true }).count()).toBe(0);
-    expect.soft(await checkWindow(running, 'operator-member')).toEqual([]);
-    await window.keyboard.press('Escape');
-  });
+test('one more validator follows the chain, is added from its file, and stays a member while it is stopped', async () => {
+  const { app, window } = running;
+  const read = async (path: string) =>
+    ask(window, 'file.readValidator', { file: (await chooseFile(app, window, 'validator', path)).token });
+  const { validatorId, listed } = await ask(window, 'validator.join', { network: { own: networkId }, host: '127.0.0.1' });
+  await ask(window, 'validator.follow', { validatorId, height: (await validators()).height });
+  await willSaveTo(app, join(folder, 'validator.json'));
+  await ask(window, 'validator.saveFile', { validatorId });
+  await expect(read(inNetwork('network.json'))).rejects.toThrow('VALIDATOR_FILE_INVALID');
+  const validator = await read(join(folder, 'validator.json'));
+  expect(validator).toEqual(listed);
 
-  test('sees the chain continue without one group and halt without two groups, and then restarts both groups', async () => {
-    const { window } = running;
-    await goTo('/validators');
-    await hands.pick('Actions for group 2', 'Stop group 2');
-    await says(window, 'The other groups keep working. This group catches up when you start it again. Nothing is lost.');
-    await hands.agree('Stop group 2');
-    await says(window, 'Network is working, but parts of it are down');
-    await says(window, 'It stops if another whole group fails.');
-    await giveCoins();
-    expect.soft(await checkWindow(running, 'operator-without-a-group')).toEqual([]);
-    await hands.pick('Actions for group 3', 'Stop group 3');
-    await window.getByText('Without this group, too few groups can vote', { exact: false }).waitFor();
-    await hands.agree('Stop group 3');
-    await says(window, 'Network is not working');
-    await says(window, '2 of 4 groups can vote; 3 are needed.');
-    expect(await ask(window, 'network.status', {})).toMatchObject({ makesBlocks: false });
-    expect(await window.getByText('Proposes', { exact: true }).count()).toBe(0);
-    expect.soft(await checkWindow(running, 'operator-no-blocks')).toEqual([]);
-    const late = giveCoins();
-    await hands.press('Start group 3');
-    // The transaction that was sent during the halt becomes final.
-    await late;
-    await hands.press('Start group 2');
-    await says(window, 'Network is working');
-  });
+  await ask(window, 'ownNetwork.changeValidators', { networkId, change: { kind: 'add', group: 3, validator } });
+  const added = async () => (await validators()).groups[3]?.[3];
+  await expect.poll(added, patience).toMatchObject({ key: listed.key, state: 'running', connections: { connected: 12, others: 12 } });
+  await ask(window, 'validator.stop', { validatorId });
+  expect(await ask(window, 'validator.list', {})).toMatchObject([{ state: 'stopped', group: 3 }]);
+  await ask(window, 'validator.start', { validatorId });
+  await expect.poll(() => ask(window, 'validator.list', {}), patience).toMatchObject([{ standing: { group: 3, isCaughtUp: true } }]);
+});
 
-  /** Kills the operator's process while a payment to Ada waits for a halted chain, and resumes the chain. Returns Ada's address. */
-  async function interruptPayment(coins: bigint): Promise<string> {
-    const { app, window, userData } = running;
-    const address = (await ask(window, 'identity.get', {})).pseudonyms[0]?.address ?? '';
-    for (const group of [1, 2]) await ask(window, 'ownNetwork.stopGroup', { networkId, group });
-    const outcome = ask(window, 'ownNetwork.fund', { networkId, address, amount: String(coins * 10n ** 18n) }).catch(String);
-    const documents = async () => readdirSync(join(userData, 'networks', networkId, 'operator'));
-    await until('the stored transfer', documents, (names) => names.some((name) => /^transfer-.*\.sealed$/.test(name)), 60_000);
-    await killService(app, 'operator');
-    expect(await outcome).toContain('SERVICE_ENDED');
-    await Promise.all([1, 2].map((group) => ask(window, 'ownNetwork.startGroup', { networkId, group })));
-    await restarted(running, 'operator');
-    return address;
-  }
+test('a ceremony reads the file that the operator has chosen', async () => {
+  const { app, window } = running;
+  writeFileSync(join(folder, 'letter.ptau'), 'This is a letter.');
+  const { token } = await chooseFile(app, window, 'powers', join(folder, 'letter.ptau'));
+  await expect(ask(window, 'ownNetwork.beginCeremony', { networkId, file: token })).rejects.toThrow('CEREMONY_POWERS_INVALID');
+});
 
-  test('repeats an interrupted payment, and is told that no second one was sent', async () => {
-    const { window } = running;
-    const balance = async () => BigInt((await ask(window, 'identity.get', {})).pseudonyms[0]?.balance ?? 0) / 10n ** 18n;
-    const before = await balance();
-    await interruptPayment(3n);
-    await goTo('/pkg');
-    await hands.choose(/Ada/);
-    await window.getByText('Send more coins').click();
-    await hands.type({ Coins: '3' });
-    await hands.press('Send coins');
-    await says(window, 'Your interrupted payment of 3 coins to Ada is finished. No second payment was sent.');
-    await picture(running.app, 'operator-sent-earlier');
+test('while the app is locked, the webhook reports a storage node that answers but is full', async () => {
+  const { app, window } = running;
+  const hook = await startWebhookServer();
+  const setting = ask(window, 'ownNetwork.changeWebhook', { networkId, action: 'set' });
+  const page = await secretPage(app);
+  await page.getByLabel('URL', { exact: true }).fill(hook.url);
+  await answered(page, () => page.getByRole('button', { name: 'Test and save' }).click());
+  expect(await setting).toMatchObject({ host: hook.host });
 
-    const address = await interruptPayment(4n);
-    await goTo('/advanced/coins');
-    await hands.type({ Address: address, Amount: '4' });
-    await hands.press('Send coins');
-    await says(window, 'Your interrupted payment of 4 coins is finished. No second payment was sent.');
-    await picture(running.app, 'operator-funded-earlier');
-    await expect.poll(balance, { timeout: 60_000 }).toBe(before + 7n);
-  });
+  await ask(window, 'ownNetwork.setQuotas', { networkId, nodes: [1], quotas: { totalBytesMax: 1e6 } });
+  const storage = () => ask(window, 'ownNetwork.proxies', { networkId });
+  await expect.poll(storage, patience).toMatchObject([{ totalBytesMax: 1e6 }, { totalBytesMax: 512 * 2 ** 30 }, {}, {}]);
+  const file = inNetwork('proxy-2', 'network.json');
+  renameSync(file, `${file}.away`);
+  await ask(window, 'lock.lock', {});
+  await expect.poll(hook.changes, patience).toContainEqual(expect.objectContaining({ cause: 'storage-full', state: 'warning' }));
 
-  test("is told when a group's port is in use, and starts the group once the port is free", async () => {
-    const { window } = running;
-    await goTo('/validators');
-    const { groups } = await ask(window, 'ownNetwork.validators', { networkId });
-    const port = Number(new URL(groups[3]?.[0]?.url ?? '').port);
-    await ask(window, 'ownNetwork.stopGroup', { networkId, group: 3 });
-    const other = createServer((caller) => caller.destroy());
-    await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve));
-    await hands.press('Start group 4');
-    await window.getByText('LEDGER_PORT_TAKEN').first().waitFor({ timeout: 60_000 });
-    await window
-      .getByText(new RegExp(`${port}`))
-      .first()
-      .waitFor();
-    expect.soft(await checkWindow(running, 'operator-port-taken')).toEqual([]);
-    await new Promise((resolve) => other.close(resolve));
-    await hands.press('Start group 4');
-    await says(window, 'Network is working');
-    expect(await window.getByText('LEDGER_PORT_TAKEN').count()).toBe(0);
-  });
+  await ask(window, 'lock.unlock', {});
+  const findings = async () => (await ask(window, 'ownNetwork.health', { networkId })).findings.map(({ code }) => code);
+  await expect
+    .poll(findings, { ...patience, interval: 3000 })
+    .toEqual(['storage-full', 'task-blocked', 'backup-missing', 'development-keys']);
+  renameSync(`${file}.away`, file);
+  expect(JSON.stringify(await ask(window, 'app.logs', { service: null }))).not.toContain(webhookToken);
+});
 
-  test('opens a block, sees its transactions, and verifies the block, starting from the genesis document', async () => {
-    const { window } = running;
-    await giveCoins();
-    await goTo(`/network/${networkId}/blocks`);
-    expect.soft(await checkWindow(running, 'operator-blocks-after-payment')).toEqual([]);
-    const blocks = window.getByRole('grid', { name: 'Blocks', exact: true });
-    // Find the transfer's block by its gas use of 21,000. That block may not be the newest one, because a view change on a slow machine can
-    // add an empty block.
-    await blocks.getByRole('row').filter({ hasText: '21,000' }).first().focus();
-    await window.keyboard.press('Enter');
-    await says(window, 'It is final: 3 of 4 groups signed it');
-    await says(window, 'Coins sent');
-    await hands.press('Check it');
-    await says(window, '6 signatures are valid. Each comes from a different validator of the block’s epoch.');
-    expect.soft(await checkWindow(running, 'operator-block')).toEqual([]);
-    await goTo(`/network/${networkId}/blocks/0`);
-    await window.getByText('This is the first block', { exact: false }).waitFor();
-    await goTo(`/network/${networkId}/blocks/99999999`);
-    await window.getByText('BLOCK_UNKNOWN').waitFor();
-  });
+test('while the app is locked, a verified backup replaces the older one', async () => {
+  const { app, window } = running;
+  const passphrase = 'a passphrase for the backups';
+  const backupFolder = newFolder();
+  const backups = () => readdirSync(backupFolder).filter((name) => name.endsWith('.vouchsafe-backup'));
+  await willChoose(app, backupFolder);
+  const schedule = { networkId, everyHours: 24, keep: 7, newFolder: false };
+  await Promise.all([ask(window, 'ownNetwork.setSchedule', schedule), choosePassphrase(app, passphrase)]);
+  await expect.poll(() => ask(window, 'ownNetwork.schedule', { networkId }), patience).toMatchObject({ kept: 1 });
+  const [first = ''] = backups();
+  await ask(window, 'ownNetwork.setSchedule', { ...schedule, everyHours: 1, keep: 1 });
+  await ask(window, 'lock.lock', {});
+  await expect.poll(backups, patience).toEqual([expect.not.stringContaining(first)]);
+  expect(await rehearseBackup(join(backupFolder, backups()[0] ?? ''), passphrase)).toMatchObject({ kind: 'network' });
+  await ask(window, 'lock.unlock', {});
+});
 
-  test('sees how fast blocks became final', async () => {
-    const { window } = running;
-    await giveCoins();
-    await goTo(`/network/${networkId}/pace`);
-    await window.getByRole('img', { name: /^Final transactions per second over time/ }).waitFor();
-    await window.getByRole('img', { name: /^Time until transactions were final/ }).waitFor();
-    expect.soft(await checkWindow(running, 'operator-pace')).toEqual([]);
-  });
+test('the last day names the groups that were stopped, and a saved copy of the logs contains no identifying data', async () => {
+  const { app, window, userData } = running;
+  for (const group of [0, 1, 2, 3]) await ask(window, 'ownNetwork.stopGroup', { networkId, group });
+  const outages = async () => (await ask(window, 'ownNetwork.lastDay', { networkId })).spans.flatMap(({ down }) => down);
+  await expect.poll(outages, patience).toContainEqual({ kind: 'validator', number: 2 });
+  const path = join(folder, 'network.log');
+  await willSaveTo(app, path);
+  await ask(window, 'ownNetwork.saveLogs', { networkId });
+  const text = readFileSync(path, 'utf8');
+  expect(text).toContain('started');
+  expect(text).not.toMatch(/0x[0-9a-f]{16}/i);
+  expect(text).not.toContain(userData);
+});
 
-  test('runs one more validator, which follows the chain, and saves its validator file', async () => {
-    const { window, app } = running;
-    await goTo('/advanced/validator');
-    await says(window, 'Where the others reach this computer');
-    expect.soft(await checkWindow(running, 'operator-no-validator')).toEqual([]);
-    await hands.press('Make and start the validator');
-    await window.getByText(/^This validator copies the network’s records, and has reached block [1-9]/).waitFor({ timeout: 120_000 });
-    expect.soft(await checkWindow(running, 'operator-validator')).toEqual([]);
-    const path = join(newFolder(), 'validator.json');
-    await willSaveTo(app, path);
-    await hands.press('Save its file');
-    await says(window, `Saved as ${path}`);
-    const [validator] = await ask(window, 'validator.list', {});
-    expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual(validator?.listed);
-  });
+test('a validator without peers reports that it has not caught up', async () => {
+  await expect.poll(() => ask(running.window, 'validator.list', {}), patience).toMatchObject([{ standing: { isCaughtUp: false } }]);
+});
 
-  test('adds a validator from its file, is told that the validator voted twice, and replaces it', async () => {
-    const { window, app } = running;
-    const network = join(running.userData, 'networks', networkId);
-    const place = { home: join(newFolder(), 'liar'), lock: { key: new Uint8Array(32).fill(9) } };
-    await createValidator({ ...place, ...(await chainAt(network)), host: '127.0.0.1', port: 0, rpcPort: 0 });
-    const liar = await startService(place.home, place.lock, () => undefined);
-    await goTo('/validators');
-    await hands.pick('Actions for group 4', 'Add a validator to group 4');
-    await window.getByText('A validator that somebody else runs', { exact: true }).click();
-    await willChoose(app, join(network, 'network.json'));
-    await hands.press('Choose a file');
-    await window.getByText('VALIDATOR_FILE_INVALID').waitFor();
-    await willChoose(app, join(place.home, 'validator.json'));
-    await hands.press('Choose a file');
-    await says(window, 'Listens at');
-    expect.soft(await checkWindow(running, 'operator-add-member')).toEqual([]);
-    await hands.agree('Add a validator to group 4');
-    await window.getByText(/^The validators are changed/).waitFor({ timeout: 60_000 });
-    await liar.stop();
+test("a role of a company's node restarts while the app is locked", async () => {
+  const { app, window } = running;
+  await ask(window, 'ownNetwork.stop', { networkId });
+  const node = await ask(window, 'ownNetwork.createNode', { name: 'Birch', host: '127.0.0.4', port: 0, validatorPort: 0 });
+  const { address } = await ask(window, 'ownNetwork.status', node);
+  await ask(window, 'lock.lock', {});
+  await killService(app, 'pkg');
+  await restarted(running, 'pkg');
+  await ask(window, 'lock.unlock', {});
+  expect(await ask(window, 'ownNetwork.status', node)).toMatchObject({ address, authorityError: null });
+});
 
-    const store = await HomeStore.open(place.home, place.lock);
-    const keys = await openValidatorKeys(homeDocuments(store), place.home);
-    await store.close();
-    await voteTwice(readNetworkFile(readFileSync(join(network, 'network.json'), 'utf8')).network, keys);
-    await says(window, 'Group 4, Validator 4 broke the rules');
-    await window.getByRole('region', { name: 'Broken rules', exact: true }).scrollIntoViewIfNeeded();
-    expect.soft(await checkWindow(running, 'operator-misbehaviour')).toEqual([]);
-    await says(window, 'Voted for two blocks in one round');
-    await window.getByRole('grid', { name: 'Broken rules', exact: true }).getByRole('row').nth(1).click();
-    await says(window, 'Misbehaviour of a validator recorded');
-    await window.getByRole('button', { name: /^Records of misbehaviour/ }).waitFor();
+test('"Start when I log in" writes the autostart file, and removes it again', async () => {
+  const { window } = running;
+  const file = join(folder, 'autostart', 'vouchsafe.desktop');
+  const toggle = async (isOn: boolean) => {
+    await window.getByText('Start when I log in', { exact: true }).click();
+    await window.getByRole('switch', { name: /^Start when I log in/, checked: isOn }).waitFor({ state: 'attached' });
+  };
+  await handsAt(window).open('Settings');
+  await handsAt(window).press('Lock');
+  await toggle(true);
+  expect(readFileSync(file, 'utf8')).toMatch(/^Exec=".*electron" "/m);
+  await toggle(false);
+  expect(existsSync(file)).toBe(false);
+});
 
-    await goTo('/validators');
-    await hands.press('Replace');
-    await window
-      .getByText(/, on this computer$/)
-      .first()
-      .click();
-    expect.soft(await checkWindow(running, 'operator-replace-member')).toEqual([]);
-    await hands.agree('Replace');
-    await says(window, 'All of these validators have been removed. You need not do anything.');
-    await goTo('/network/validators');
-    await window.getByText(/^It votes in group 4/).waitFor({ timeout: 60_000 });
-  });
-
-  test('sees the figures of its added validator, is asked before stopping it, and still sees it as a member', async () => {
-    const { window } = running;
-    await goTo('/validators');
-    const added = hands.row(/^Validator 4/, 'Validators of Group 4');
-    await added.filter({ hasText: /Running.*12 of 12$/ }).waitFor();
-    await says(window, 'It keeps working if 3 validators fail.');
-    await hands.press('Run a validator');
-    await hands.press('Stop');
-    await window.getByText(/^It stays a member of group 4/).waitFor();
-    expect.soft(await checkWindow(running, 'operator-stop-validator')).toEqual([]);
-    await hands.agree('Stop');
-    await window.getByText(/^It is still a member of group 4/).waitFor();
-    expect(await hands.button('Add to network').count()).toBe(0);
-    await hands.press('Validators of your network');
-    await added.getByText('Stopped').waitFor();
-    await hands.press('Run a validator');
-    await hands.press('Start');
-    await window.getByText(/^It votes in group 4/).waitFor();
-  });
-
-  test('removes a validator from a group that has more than three validators, and replaces another validator', async () => {
-    const { window } = running;
-    const open = async (group: number, member: number) => {
-      const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
-      await members.getByRole('row', { name: new RegExp(`^Validator ${member}`) }).click();
-    };
-    await goTo('/validators');
-    await open(4, 4);
-    await hands.press('Remove');
-    await says(window, 'Remove Group 4, Validator 4?');
-    expect.soft(await checkWindow(running, 'operator-remove-member')).toEqual([]);
-    await hands.agree('Remove');
-    await until(
-      'the group of three',
-      () => ask(window, 'ownNetwork.validators', { networkId }),
-      ({ groups }) => groups[3]?.length === 3,
-    );
-    const { groups, epoch } = await ask(window, 'ownNetwork.validators', { networkId });
-    await settled(window);
-    await open(1, 1);
-    await hands.press('Replace');
-    await window.getByText('A new validator on this computer', { exact: true }).click();
-    await hands.agree('Replace');
-    const after = await until(
-      'the next epoch',
-      () => ask(window, 'ownNetwork.validators', { networkId }),
-      (seen) => seen.epoch === epoch + 1 && seen.groups[0]?.[0]?.state === 'running',
-    );
-    expect(after.groups[0]?.[0]?.key).not.toBe(groups[0]?.[0]?.key);
-    expect(after.resilience.makesBlocks).toBe(true);
-    await giveCoins();
-    const newest = await ask(window, 'ownNetwork.blocks', { networkId, before: null });
-    const opened = await Promise.all(newest.slice(0, 10).map(({ number }) => ask(window, 'ownNetwork.block', { networkId, number })));
-    const changing = opened.find(({ transactions }) => transactions.some(({ contract }) => contract === 'membership'));
-    await goTo(`/network/${networkId}/blocks/${changing?.number}`);
-    await says(window, 'Validators changed');
-    expect.soft(await checkWindow(running, 'operator-block-of-change')).toEqual([]);
-  });
-
-  test('reads the logs of the services, and saves a copy that contains no identifying data', async () => {
-    const { window, app } = running;
-    await goTo(`/network/${networkId}/services`);
-    const log = window.getByRole('region', { name: 'Lines of the log', exact: true });
-    await log
-      .getByText('ended', { exact: false })
-      .or(log.getByText('started', { exact: false }))
-      .first()
-      .waitFor();
-    expect.soft(await checkWindow(running, 'operator-services')).toEqual([]);
-    const path = join(newFolder(), 'network.log');
-    await willSaveTo(app, path);
-    await hands.press('Save redacted');
-    await until(
-      'the log',
-      async () => window.getByText(`Saved as ${path}`).count(),
-      (count) => count > 0,
-    );
-    const text = readFileSync(path, 'utf8');
-    expect(text).toContain('started');
-    expect(text).not.toMatch(/0x[0-9a-f]{16}/i);
-    expect(text).not.toContain(running.userData);
-  });
-
-  test('sees that a validator without peers has not caught up', async () => {
-    const { window } = running;
-    for (const { id } of (await ask(window, 'validator.list', {})).slice(1)) await ask(window, 'validator.stop', { validatorId: id });
-    for (const group of [0, 1, 2, 3]) await ask(window, 'ownNetwork.stopGroup', { networkId, group });
-    await goTo('/network/validators');
-    await window.getByText(/^It has block \d+, and has not caught up with the network/).scrollIntoViewIfNeeded();
-    await window.getByText('Behind', { exact: true }).waitFor();
-    expect(await checkWindow(running, 'operator-not-caught-up')).toEqual([]);
-  });
+test('quitting asks first while a validator runs', async () => {
+  const { app } = running;
+  const question = /^Quit Vouchsafe\?\n.*Validators that stop: 1/s;
+  expect(await quitFromMenu(app, 'Keep running')).toMatch(question);
+  const closed = app.waitForEvent('close', { timeout: patience.timeout });
+  expect(await quitFromMenu(app, 'Quit')).toMatch(question);
+  await closed;
 });

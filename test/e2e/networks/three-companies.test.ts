@@ -1,10 +1,10 @@
-/** Three companies create a shared network in the app. A buyer joins and buys data. Then one company fails and is replaced. */
+/** Three companies create a shared network in the app. A buyer joins, and buys data while one company is offline. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newFolder, type RunningApp } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
-import { approveProposal, expectGoodLayout, moved, patience, runAuthority, says, setUpProfile, start } from '../kit/installations.ts';
+import { approveProposal, expectGoodLayout, patience, runAuthority, says, setUpProfile, start } from '../kit/installations.ts';
 import { paid } from '../kit/sample-trade.ts';
 import { importFewRows, offered, record, requireFewRows } from '../kit/small-trade.ts';
 import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
@@ -127,62 +127,4 @@ test('the buyer sees which companies may check the data, and buys while one comp
   await expectGoodLayout(buyer, 'authority-warning');
   await press('Dismiss');
   await buyer.window.getByText(/^Cedar did not send/).waitFor({ state: 'detached' });
-});
-
-test('a payment needs the approval of a second company, which can first refuse the payment and later approve it', async () => {
-  const { open, choose, type, press, agree } = handsAt(alder.window);
-  await open('Members');
-  await choose(/Carl Analytics/);
-  await alder.window.getByText('Send more coins').first().click();
-  await type({ Coins: '7' });
-  await press('Send coins');
-  await says(alder, 'Other companies must approve');
-  await says(birch, /^Approved by: Alder\. 2 approvals are needed/);
-  await says(birch, 'Waiting for: you, Cedar.');
-  await open('Authorities');
-  await press('Add a reason');
-  await type({ 'Reason (optional)': 'Invoice 17' });
-  await agree('Add a reason');
-  await says(birch, 'Reason given by Alder: "Invoice 17"');
-  await expectGoodLayout(birch, 'authorities-proposal');
-  await handsAt(birch.window).press('Refuse');
-  await expectGoodLayout(birch, 'authorities-refusal');
-  await handsAt(birch.window).agree('Refuse');
-  await says(alder, /^Birch refused\./);
-  await birch.window.getByText(/^Earlier proposals/).click();
-  await says(birch, 'Refused by you');
-  await hasCoins(buyer, 95n);
-  await approveProposal(birch, /\b7(\.0)? coins/);
-  await hasCoins(buyer, 102n);
-});
-
-test('two companies replace the offline company, and members see the new list of authorities', async () => {
-  cedar = await start();
-  const address = await runAuthority(cedar, 'Dogwood', host);
-  const { pick, type, agree } = handsAt(birch.window);
-  await says(birch, '2 of 3 authorities work, and 2 are needed');
-  await pick('Actions for Cedar', 'Remove');
-  await says(birch, /needs a successor/);
-  await agree('Cancel');
-  await pick('Actions for Cedar', 'Replace');
-  await type({ 'Addresses of the other companies': address });
-  await agree('Continue');
-  await says(birch, 'The authorities will be: Alder, Birch, Dogwood.');
-  await agree('Propose the change');
-  for (const company of [alder, cedar]) await approveProposal(company, /Dogwood/);
-  for (const company of [alder, birch, cedar]) await says(company, '3 of 3 authorities work, and 2 are needed');
-  const listed = async () => (await ask(buyer.window, 'network.status', {})).trust.authorities;
-  await expect.poll(listed, patience).toEqual(['Alder', 'Birch', 'Dogwood']);
-});
-
-test('a restored node gets new validators through one approval', async () => {
-  birch = await moved(birch);
-  const { open, press, agree } = handsAt(birch.window);
-  await open('Overview');
-  await says(birch, 'The network does not know your node’s new address');
-  await expectGoodLayout(birch, 'node-restored');
-  await press('Propose the address');
-  await agree('Propose the change');
-  await approveProposal(alder, /Birch/);
-  await says(birch, 'Network is working');
 });

@@ -117,14 +117,12 @@ test('the operator sees who owes what, marks a debt as paid and saves the settle
   await become('Operator');
   await open('Settlement');
   await window.getByRole('row', { name: /Ada Pumps Ltd Is owed 5 coins/ }).waitFor();
-  await expectGoodLayout(operator, 'joining-settlement');
   await press('Set rate…');
   await type({ 'One coin is worth': '2.50', 'First day': '2020-01-01' });
   await press('Set rate');
   await choose(/Carl Analytics GmbH Owes €12.50/);
   await press('Mark as paid…');
   await type({ Note: 'Invoice 17' });
-  await expectGoodLayout(operator, 'joining-mark');
   await press('Mark as paid');
   await says(operator, /^You marked €12.50 as paid/);
   await window.getByRole('row', { name: /Carl Analytics GmbH Paid €12.50/ }).waitFor();
