@@ -14,23 +14,10 @@ import { readMessageBoxes } from '../kit/message-boxes.ts';
 import { publishRequirement, type Sample, trySample } from '../kit/sample-trade.ts';
 
 const id = `0x${'ab'.repeat(32)}`;
+/** These links are hard to pass between two instances. test/unit/electron/main/links/deep-links.test.ts has the other invalid ones. */
 const nonsense: readonly (readonly [string, string])[] = [
-  ['an unknown kind of item', 'vouchsafe://wallet/1'],
-  ['an action after the id', `vouchsafe://requirement/${id}/pay`],
-  ['a malformed id', 'vouchsafe://requirement/0x12'],
-  ['a non-ASCII digit', 'vouchsafe://offer/٣'],
-  ['a look-alike letter', 'vouchsafe://оffer/1'],
   ['a right-to-left override', 'vouchsafe://offer/1\u202e'],
-  ['a zero byte, escaped', 'vouchsafe://offer/1%00'],
-  ['a path traversal', 'vouchsafe://offer/../../settings'],
-  ['a web host', 'vouchsafe://example.org/offer/1'],
-  ['a user name with a password', 'vouchsafe://someone:secret@offer/1'],
-  ['a port', 'vouchsafe://offer:80/1'],
-  ['a fragment with a route', 'vouchsafe://offer/1#/settings'],
   ['no host', 'vouchsafe:'],
-  ['a script', 'vouchsafe:javascript:alert(1)'],
-  ['a network without a signer', 'vouchsafe://network?name=x'],
-  ['a network with a file', `vouchsafe://network?signer=${id}&file=/etc/passwd`],
   ['a hundred thousand characters', `vouchsafe://offer/${'1'.repeat(100_000)}`],
 ];
 

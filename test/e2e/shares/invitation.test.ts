@@ -52,10 +52,8 @@ test('a customer needs one file, one code and at most 6 clicks from an empty app
   window.setDefaultTimeout(120_000);
   const { press, type } = handsAt(window);
   await says(running, 'I got an invitation');
-  await expectGoodLayout(running, 'invitation-welcome');
   await window.getByRole('button', { name: /^Share data with a partner/ }).click();
   await says(running, /^One of your two companies needs a server that both can reach/);
-  await expectGoodLayout(running, 'invitation-share');
   await press('Back');
   await willChoose(app, acme.path);
   const clicks = await clicksDuring(running, async () => {

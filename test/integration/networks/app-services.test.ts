@@ -290,6 +290,10 @@ describe('two profiles of the app', () => {
     expect((await consumer.ask('protection.check', trade)).results).toMatchObject([{ outcome: 'not-checked' }, { outcome: 'passed' }]);
     expect(await consumer.ask('protection.get', trade)).toMatchObject({ isOffline: true, steps: Array(8).fill({ state: 'done' }) });
     expect(await consumer.ask('protection.block', { number: 1 })).toBeNull();
+    const original = at('Carl', 'received', trade.offerId, 'original');
+    const bytes = readFileSync(original);
+    writeFileSync(original, bytes.with(100, (bytes[100] as number) ^ 1));
+    expect((await consumer.ask('protection.check', trade)).results[1]).toMatchObject({ subject: 'data', outcome: 'failed' });
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();
