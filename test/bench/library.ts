@@ -90,8 +90,10 @@ async function timeStep({ route, header, search }: Step): Promise<number> {
     document.querySelector<HTMLInputElement>('main input[type=search]')?.select();
     document.execCommand('insertText', false, search);
   }
-  do await new Promise((resolve) => setTimeout(resolve, 5));
-  while (names().length === 0 || names().join() === before);
+  while (names().length === 0 || names().join() === before) {
+    if (performance.now() - begun > 30_000) throw new Error('The rows have not changed.');
+    await new Promise((resolve) => setTimeout(resolve, 5));
+  }
   await new Promise(requestAnimationFrame);
   return Math.round(performance.now() - begun);
 }
@@ -138,6 +140,8 @@ async function measureAll(running: RunningApp): Promise<void> {
 
 try {
   if (!existsSync(userData)) await importDatasets(await createProfile());
+  // The app would otherwise begin on the screen on which the last run has ended.
+  rmSync(join(userData, 'window.json'), { force: true });
   const running = await launch({ userData, keyring: 'none' });
   try {
     await typePassphrase(await secretPage(running.app), passphrase);
