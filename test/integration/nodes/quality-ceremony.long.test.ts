@@ -30,13 +30,13 @@ let nina: CliMember;
 const namesIn = ({ ceremony }: { readonly ceremony?: Ceremony | undefined }) =>
   ceremony?.contributors.map(({ phase, name }) => `${phase} ${name}`).sort();
 
-/** Waits until Birch follows a network file with these contributors to the newest market, and to each key for quality tests. */
+/** Waits until both companies follow a network file with these contributors to the newest market, and to each key for quality tests. */
 async function expectContributors(market: string[], ...quality: string[][]): Promise<void> {
-  const listed = async () => {
-    const { network } = await networkIn(join(birch.home, 'pkg'));
+  const listed = async ({ home }: Company) => {
+    const { network } = await networkIn(join(home, 'pkg'));
     return [...network.markets.slice(-1), ...(network.quality ?? [])].map(namesIn);
   };
-  await expect.poll(listed, patiently).toEqual([market, ...quality]);
+  for (const company of [alder, birch]) await expect.poll(() => listed(company), patiently).toEqual([market, ...quality]);
 }
 
 /** Nina contributes, Alder finishes, and Birch approves. Returns the text of the proposal. */
