@@ -76,8 +76,8 @@ test('the operator reviews an application, and approves it with starting coins',
 
 test('the operator sees who used an invitation and who was refused, withdraws another, and approves several', async () => {
   const [acme, eve, late] = [applicant('Acme Ltd', '1'), applicant('Eve', '2'), applicant('Late', '3')];
-  const useBy = ({ applicationId, name }: ApplicationView) => ({ applicationId, name, atMs: nowMs });
-  const used: IssuedAdmissionView = { ...invitationFor('Acme', '1'), state: 'used', usedBy: useBy(acme), refused: [useBy(eve)] };
+  const attemptBy = ({ applicationId, name }: ApplicationView) => ({ applicationId, name, atMs: nowMs });
+  const used: IssuedAdmissionView = { ...invitationFor('Acme', '1'), state: 'used', usedBy: attemptBy(acme), refused: [attemptBy(eve)] };
   const open = invitationFor('Late', '2');
   const withdrawn = { ...open, state: 'withdrawn' } as const;
   const screen = await show('/members', {
