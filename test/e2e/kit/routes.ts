@@ -38,6 +38,7 @@ export function routesOf(ids: RecordedIds) {
     },
     buyer: {
       'home-consumer': '/',
+      'received-shares': '/shares',
       'received-share': `/shares/received/${ids.share}`,
       fleet: `/fleets/own/${routePart(ids.fleet)}`,
       'fleet-machine': `/fleets/own/${routePart(ids.fleet)}/${routePart(ids.machine)}`,

@@ -28,7 +28,8 @@ test('the request form asks what an ambiguous unit means, and repeats the reques
   await screen.press('Publish');
   await window.getByRole('dialog').getByText('at most 3 mm³').waitFor();
   await window.getByRole('dialog').getByText('Checked on delivery').first().waitFor();
-  expect(await window.getByText('Proved before payment').count()).toBe(0);
+  // The form still explains the other choice, in a sentence with these words.
+  expect(await window.getByText('Proved before payment', { exact: true }).count()).toBe(0);
   await screen.check('units-publish');
 });
 
@@ -64,6 +65,7 @@ test('the buyer sees rounding, a doubtful unit and the bounds in the offered uni
         stated,
       })),
       'market.stated': stated,
+      'market.prices': null,
     },
   });
   const { window } = screen;
