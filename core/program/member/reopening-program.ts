@@ -31,7 +31,8 @@ export async function restoreAndClose(config: OpenHomeConfig, options: RestoreOp
 }
 
 function disconnect(program: MemberProgram | undefined): void {
-  if (program?.member.openHome.isStandalone === false) program.member.openHome.index.provider.destroy();
+  const openHome = program?.member.openHome;
+  if (!openHome?.isStandalone) openHome?.index.provider.destroy();
 }
 
 export class ReopeningProgram {
