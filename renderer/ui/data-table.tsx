@@ -119,8 +119,10 @@ function Grid<Row, SortKey extends string>(props: DataTableProps<Row, SortKey>) 
     const element = event.target as HTMLElement;
     if (element.role !== 'row') return;
     const page = Math.max(1, Math.floor((scroller.current?.clientHeight ?? 0) / rowHeights[density]) - 1);
-    const target = rowOfKey(event.key, current, page, lines.length - 1);
-    const row = rowAt(current);
+    // The focused row may have moved since it took the focus, for example below a new row.
+    const index = Number(element.dataset.index);
+    const target = rowOfKey(event.key, index, page, lines.length - 1);
+    const row = rowAt(index);
     if (target !== undefined) {
       const next = Math.max(0, Math.min(lines.length - 1, target));
       if (event.shiftKey) selection?.extend(row, rowAt(next));
