@@ -30,7 +30,7 @@ import { checkWindow } from './window-checks.ts';
 
 export { failure, fileNamed, pending, type Responses } from './responder.ts';
 
-export interface ShowOptions {
+interface ShowOptions {
   /** The active profile. The default is the owner. The operator's screens show with either. */
   readonly as?: Role;
   /** Replaces fields of the recorded `app.get`. */
