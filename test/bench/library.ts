@@ -128,13 +128,12 @@ async function measureAll(running: RunningApp): Promise<void> {
   for (const search of ['kuhlung', 'hall 3 checked', 'pump 19', 'boiler'])
     searches.push(await measure(running, `searching "${search}"`, { search }));
 
-  const report = (name: string, steps: readonly (typeof opening)[]) => {
-    const range = (values: number[]) => [...new Set([Math.min(...values), Math.max(...values)])].join(' to ');
-    figure(name, `${range(steps.map(({ wall }) => wall))} ms; processor time ${range(steps.map(({ processor }) => processor))} ms`);
-  };
-  report('Opening a list of 2,000 datasets', [opening]);
-  report('Sorting that list', [...sorts, ...reversals]);
-  report('Searching that list', searches);
+  const range = (values: number[]) => [...new Set([Math.min(...values), Math.max(...values)])].join(' to ');
+  const timesOf = (steps: readonly (typeof opening)[]) =>
+    `${range(steps.map(({ wall }) => wall))} ms; processor time ${range(steps.map(({ processor }) => processor))} ms`;
+  figure('Opening a list of 2,000 datasets', timesOf([opening]));
+  figure('Sorting that list', timesOf([...sorts, ...reversals]));
+  figure('Searching that list', timesOf(searches));
   console.log('Goal: each step takes less than half a second on a quiet machine.');
 }
 
