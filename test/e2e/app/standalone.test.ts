@@ -1,5 +1,5 @@
 /** An owner begins with a file and without a network, restarts, restores a backup, and then joins a network of its own with that profile. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { launch, newFolder, type RunningApp } from '../kit/app.ts';
@@ -25,6 +25,19 @@ afterAll(() => running.close());
 const listed = async () => (await ask(running.window, 'dataset.list', {})).items;
 const services = async () => (await ask(running.window, 'app.services', {})).map(({ kind }) => kind).sort();
 
+/** Locks the app as sleep does. The typed name must then be encrypted, and come back after the unlock. */
+async function expectDraftSurvivesLock(name: string): Promise<void> {
+  const { app, window, userData } = running;
+  const profileId = (await ask(window, 'app.get', {})).activeProfile;
+  await expect.poll(async () => JSON.stringify(await ask(window, 'draft.list', { profileId }))).toContain(name);
+  await app.evaluate(({ powerMonitor }) => powerMonitor.emit('suspend'));
+  await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
+  const drafts = join(userData, 'profiles', profileId ?? '', 'drafts');
+  expect(readdirSync(drafts).map((file) => readFileSync(join(drafts, file), 'latin1').includes(name))).toEqual([false]);
+  await handsAt(window).press('Unlock');
+  expect(await window.getByRole('textbox', { name: 'Name of the dataset' }).inputValue()).toBe(name);
+}
+
 test('imports, views and exports a file with only the vault and the data process', async () => {
   const { app, window } = running;
   const { press } = handsAt(window);
@@ -38,6 +51,8 @@ test('imports, views and exports a file with only the vault and the data process
   writeFileSync(path, 'time,outlet (bar)\n2026-01-01T00:00Z,2.5\n2026-01-01T01:00Z,3.5\n');
   await willChoose(app, path);
   await press('Choose files');
+  await window.getByRole('textbox', { name: 'Name of the dataset' }).fill('Outlet of the boiler');
+  await expectDraftSurvivesLock('Outlet of the boiler');
   await press('Import 2 rows');
   await window.getByRole('img', { name: /^outlet.* lies between/ }).waitFor();
   datasetId = (await listed())[0]?.datasetId ?? '';
