@@ -124,7 +124,8 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
 export function startFromSample(title: string): Start {
   // Each quality test costs two more proofs, so the first trade has only one.
   const added = [{ key: 0, kind: 'flat', values: { count: '60' } }] as const;
-  const draft = { ...withNumbers([{ name: sampleData.column, low: '0', high: '110', added }]), title, price: String(sampleData.coins) };
+  const column = { name: sampleData.column, low: '0', high: '110', gapsAllowed: true, added };
+  const draft = { ...withNumbers([column]), title, price: String(sampleData.coins) };
   return { draft, source: 'sample', isWhole: true };
 }
 

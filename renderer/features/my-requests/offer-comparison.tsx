@@ -73,18 +73,21 @@ export function OfferComparison({ offers, requirement, offerId, isOpen }: Compar
           </tbody>
         </table>
       </section>
-      <Text tone="quiet">{t('afterDelivery')}</Text>
+      <Text tone="quiet">
+        {conditions.some(({ check }) => check !== 'proved') && t('afterDelivery')} {t('notGenuine')}
+      </Text>
     </Stack>
   );
 }
 
-function useConditionRows({ words, terms }: RequirementView): ComparisonRow[] {
+function useConditionRows({ words, terms }: RequirementView): (ComparisonRow & { readonly check: Check | null })[] {
   const t = useTexts('open-requests');
   const language = useLanguage();
   if (words === null) return [];
   const checks = checksOf(words, terms);
   return conditionRows(words, (key, values) => t(key, values ?? {}), language).flatMap((row) =>
     row.conditions.map((condition, index) => ({
+      check: checkOf(row.slot, condition, checks),
       name: (
         <>
           {index === 0 ? <Text strong>{row.name}</Text> : <VisuallyHidden>{row.name}</VisuallyHidden>}

@@ -32,6 +32,10 @@ export function useFactRows(offers: readonly ComparedOffer[]): ComparisonRow[] {
       return described === undefined ? <Text tone="quiet">{ofPreview('none')}</Text> : <OfferChart offer={offer} described={described} />;
     },
   };
+  const terms: ComparisonRow = {
+    name: t('terms.title'),
+    cell: (offer) => (offer.stated?.described ? <TermsName terms={offer.stated.terms} /> : absent(offer)),
+  };
   return [
     ...(offers.some((offer) => previewDescriptionHash(offer) !== undefined) ? [preview] : []),
     {
@@ -43,7 +47,7 @@ export function useFactRows(offers: readonly ComparedOffer[]): ComparisonRow[] {
       cell: (offer) => (offer.stated?.extent ? <Count value={offer.stated.extent.rows} /> : absent(offer)),
     },
     { name: t('provedOn'), cell: (offer) => <OfferedColumns offer={offer} /> },
-    { name: t('terms.title'), cell: (offer) => (offer.stated?.described ? <TermsName terms={offer.stated.terms} /> : absent(offer)) },
+    ...(offers.every(({ stated }) => stated?.described && stated.terms === null) ? [] : [terms]),
     { name: t('past.title'), cell: ({ owner }) => <PastTrades owner={owner} /> },
     { name: ofRequest('offerId'), cell: (offer) => <Details offer={offer} /> },
   ];

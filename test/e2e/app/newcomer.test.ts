@@ -80,7 +80,7 @@ test("a newcomer sells Ada's data to Carl", async () => {
     await read('offer');
     // The checklist does not lead to the stuck sensor, so its words do not count.
     const datasets = window.getByRole('radiogroup');
-    await datasets.getByText('Does not fit: it misses a condition.').waitFor();
+    await datasets.getByText('Does not fit the conditions.').waitFor();
     await datasets.getByText('Stuck sensor (made up)').click();
     await window.getByText('Not met: never flat for more than 60 readings').waitFor();
     await window.getByText('flat for 300 readings').first().waitFor();

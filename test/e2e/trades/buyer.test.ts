@@ -129,7 +129,7 @@ test('the buyer is notified of two offers, compares them, and can buy only after
   const cells = (row: RegExp) => window.getByRole('region', { name: 'Offers' }).getByRole('row', { name: row }).locator('> td');
   for (const condition of [/between 50 and 110/, /never flat for more than 60 readings/])
     await expect.poll(() => cells(condition).allInnerTexts(), { timeout: 60_000 }).toEqual(Array(2).fill('Proved before payment'));
-  expect(await cells(/^Rows, as the owner states/).allInnerTexts()).toEqual(['600', '320']);
+  expect(await cells(/^Rows \(owner’s claim\)/).allInnerTexts()).toEqual(['600', '320']);
   for (const cell of await cells(/^Preview/).all())
     await cell.getByRole('img', { name: /least, mean and greatest values of value/ }).waitFor();
   await hands.press('See sample rows');
