@@ -10,6 +10,12 @@ import { saleDocument } from '../../../../../core/trade/rules/sale-record.ts';
 import { testScheduler } from '../../../../kit/runner/scheduler.ts';
 import { MemoryDocuments } from '../../../../kit/services/services-scene.ts';
 
+// Before a dataset is recorded for an offer, the quality tests of its request are checked. This request has none.
+vi.mock('../../../../../core/trade/market/requests/published-requests.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  requirePublishedRequest: async () => ({ requirement: { version: 2, slots: [], keywords: [] } }),
+}));
+
 const offer = { kind: 'offer', id: '5' } as const;
 const dataset = { kind: 'dataset', id: `0x${'11'.repeat(32)}` } as const;
 const network = { contracts: { sharingMarket: noContract } };
