@@ -34,7 +34,7 @@ const withNetwork = () => ['--network', at('network/network.json')];
 const verify = (file: string, ...flags: string[]) => jsonCli({})('evidence', 'verify', at(file), ...withNetwork(), ...flags);
 
 async function errorOf(...args: string[]): Promise<{ code: string; what: string }> {
-  const { code, output } = await vouchsafe([...args, '--json'], args.includes('--home') ? run : {});
+  const { code, output } = await vouchsafe([...args, '--json'], args.includes('save') ? run : {});
   expect(code).toBe(1);
   return JSON.parse(output).error;
 }

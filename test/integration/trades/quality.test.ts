@@ -70,7 +70,14 @@ async function published(words: Requirement, buyer = net.buyer): Promise<Hex> {
   const terms = { price: String(10n ** 18n), days: 7, exclusiveDays: 0, pseudonymIndex: 0 };
   const buying = buyers.get(buyer) ?? (await openProgram(buyer, host));
   buyers.set(buyer, buying);
-  return (await buying.call('requirement.publish', { ...terms, words })).requestId as Hex;
+  const requestId = (await buying.call('requirement.publish', { ...terms, words })).requestId as Hex;
+  await untilOwnerSees(requestId);
+  return requestId;
+}
+
+/** The app's queries accept an index that is two seconds old, which can lack a new request. */
+async function untilOwnerSees(requestId: Hex): Promise<void> {
+  await expect.poll(() => owner.trade.request(requestId)).not.toBeNull();
 }
 
 const matchOf = async (requestId: Hex, datasetId: Hex) => (await program.call('requirement.matches', { requestId, datasetId })).items[0];
@@ -230,6 +237,7 @@ test.for([
     return perform(step, account, { ...call, arguments: changed } as unknown as typeof call, ...rest);
   });
   await publishRequest(net.buyer, requestId);
+  await untilOwnerSees(requestId);
   const datasetId = await imported(30, { 'oven (°F)': alive });
   expect(await matchOf(requestId, datasetId)).toMatchObject({ verdict: 'unknown-tests' });
   const refusal = { code: 'OFFER_TESTS_UNKNOWN', text: { remedy: expect.stringContaining(remedy) } };
