@@ -62,7 +62,7 @@ try {
   await open(`/received/${offerId}`);
   await take('received');
   // The app's help does not show this picture, so it can be high enough for all steps.
-  await (await app.browserWindow(window)).evaluate((frame) => frame.setContentSize(1200, 936));
+  await (await app.browserWindow(window)).evaluate((frame) => frame.setContentSize(1200, 996));
   await open(`/received/${offerId}/protection`);
   await take('protection');
 } finally {
