@@ -20,7 +20,6 @@ export interface ButtonProps {
   readonly autoFocus?: boolean;
   readonly type?: 'button' | 'submit';
   readonly label?: string;
-  readonly slot?: string;
   readonly onPress?: () => void;
 }
 
@@ -34,7 +33,6 @@ export function Button({
   autoFocus = false,
   type = 'button',
   label,
-  slot,
   onPress,
 }: ButtonProps) {
   return (
@@ -45,7 +43,6 @@ export function Button({
       autoFocus={autoFocus}
       type={type}
       {...(label === undefined ? {} : { 'aria-label': label })}
-      {...(slot === undefined ? {} : { slot })}
       {...(onPress === undefined ? {} : { onPress: () => onPress() })}
     >
       {busy ? <LoaderCircle className={styles.turning} /> : icon}

@@ -5,7 +5,7 @@ import { createContext, type ReactNode, useContext } from 'react';
 import { ProgressBar as AriaProgressBar, Label } from 'react-aria-components';
 import type { ErrorView } from '../../core/platform/operations/shapes.ts';
 import type { ChannelName } from '../../electron/ipc-contract.ts';
-import { english } from '../../electron/language.ts';
+import { english, type LocalizedText } from '../../electron/language.ts';
 import { call, errorViewOf, isOutage, type Task, useRunning } from '../api/client.ts';
 import { hasText, useLocalizedText, useTexts } from '../app/texts.ts';
 import { progressLabel } from '../model/progress-label.ts';
@@ -13,6 +13,7 @@ import { Button, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import styles from './feedback.module.css';
+import { Stack, Text } from './layout.tsx';
 
 /**
  * Whether an unreachable network is shown as a plain notice instead of an error.
@@ -62,27 +63,27 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
           <IconButton label={t('error.copy')} icon={<Copy />} size="small" onPress={() => void copy()} />
         </p>
       </div>
-      {onRetry !== undefined && (
-        <Button size="small" onPress={onRetry}>
-          {t('error.retry')}
-        </Button>
-      )}
+      <Retry onRetry={onRetry} />
     </div>
+  );
+}
+
+function Retry({ onRetry }: { readonly onRetry: (() => void) | undefined }) {
+  const t = useTexts('ui');
+  if (onRetry === undefined) return null;
+  return (
+    <Button size="small" onPress={onRetry}>
+      {t('error.retry')}
+    </Button>
   );
 }
 
 /** A plain notice that says that a step was cancelled, and what this means for the user's data. */
 function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorViewOf>; readonly onRetry?: () => void }) {
-  const t = useTexts('ui');
   const localize = useLocalizedText();
-  const retry = onRetry && (
-    <Button size="small" onPress={onRetry}>
-      {t('error.retry')}
-    </Button>
-  );
   return (
     <div role="status">
-      <Notice action={retry}>
+      <Notice action={<Retry onRetry={onRetry} />}>
         {localize(view.what)} {localize(view.consequence)}
       </Notice>
     </div>
@@ -93,14 +94,9 @@ function Cancelled({ view, onRetry }: { readonly view: ReturnType<typeof errorVi
 function NeedsNetwork({ view, onRetry }: { readonly view: ErrorView; readonly onRetry: (() => void) | undefined }) {
   const t = useTexts('ui');
   const localize = useLocalizedText();
-  const retry = onRetry && (
-    <Button size="small" onPress={onRetry}>
-      {t('error.retry')}
-    </Button>
-  );
   return (
     <div role="status">
-      <Notice kind="neutral" action={retry}>
+      <Notice kind="neutral" action={<Retry onRetry={onRetry} />}>
         {t('error.offline')} {localize(view.consequence)}
         <details>
           <summary className={styles.summary}>{t('error.details')}</summary>
@@ -130,6 +126,28 @@ export function Notice({ kind = 'info', title, action, children }: NoticeProps) 
       </div>
       {action}
     </div>
+  );
+}
+
+/** Shows each sentence on a line of its own. */
+export function LocalizedLines({ lines }: { readonly lines: readonly LocalizedText[] }) {
+  const localize = useLocalizedText();
+  return (
+    <Stack gap={1}>
+      {[...new Set(lines.map(localize))].map((line) => (
+        <Text key={line}>{line}</Text>
+      ))}
+    </Stack>
+  );
+}
+
+/** A notice of several sentences. Without any sentence, it shows nothing. */
+export function LinesNotice({ lines, ...notice }: Pick<NoticeProps, 'kind' | 'title'> & { readonly lines: readonly LocalizedText[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <Notice {...notice}>
+      <LocalizedLines lines={lines} />
+    </Notice>
   );
 }
 
@@ -166,12 +184,11 @@ export function Skeleton({ lines = 3 }: { readonly lines?: number }) {
 
 export interface QueryProps<T> {
   readonly result: UseQueryResult<T, Error>;
-  readonly skeleton?: ReactNode;
   readonly children: (data: T) => ReactNode;
 }
 
 /** Renders a query's data. If the query has no data, the component shows the query's error, or placeholder lines while the query loads. */
-export function Query<T>({ result, skeleton, children }: QueryProps<T>) {
+export function Query<T>({ result, children }: QueryProps<T>) {
   if (result.data !== undefined) return <>{children(result.data)}</>;
   if (result.error !== null) {
     return (
@@ -180,7 +197,7 @@ export function Query<T>({ result, skeleton, children }: QueryProps<T>) {
       </div>
     );
   }
-  return <>{skeleton ?? <Skeleton lines={4} />}</>;
+  return <Skeleton lines={4} />;
 }
 
 export interface ProgressBarProps {
@@ -188,28 +205,20 @@ export interface ProgressBarProps {
   /** A fraction from 0 to 1, or null if the progress is unknown. */
   readonly value: number | null;
   readonly detail?: string | undefined;
-  readonly hideLabel?: boolean;
 }
 
-export function ProgressBar({ label, value, detail, hideLabel = false }: ProgressBarProps) {
+export function ProgressBar({ label, value, detail }: ProgressBarProps) {
   return (
-    <AriaProgressBar
-      className={styles.progress ?? ''}
-      isIndeterminate={value === null}
-      value={(value ?? 0) * 100}
-      {...(hideLabel ? { 'aria-label': label } : {})}
-    >
+    <AriaProgressBar className={styles.progress ?? ''} isIndeterminate={value === null} value={(value ?? 0) * 100}>
       {({ percentage, valueText }) => (
         <>
-          {!hideLabel && (
-            <span className={styles.progressLine}>
-              <Label className={styles.progressLabel ?? ''}>{label}</Label>
-              <span className={styles.progressDetail}>
-                {detail}
-                {value !== null && <span className={styles.percent}>{valueText}</span>}
-              </span>
+          <span className={styles.progressLine}>
+            <Label className={styles.progressLabel ?? ''}>{label}</Label>
+            <span className={styles.progressDetail}>
+              {detail}
+              {value !== null && <span className={styles.percent}>{valueText}</span>}
             </span>
-          )}
+          </span>
           <span className={styles.bar}>
             <span
               className={classNames(styles.fill, value === null && styles.endless)}

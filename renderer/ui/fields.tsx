@@ -1,6 +1,6 @@
 /** Form fields: text, number, dropdown, checkbox, switch, radio cards and search. */
 import { Check, ChevronDown, Minus, Plus, Search, X } from 'lucide-react';
-import { type ReactNode, useState } from 'react';
+import { type ComponentProps, type ReactNode, type SubmitEvent, useState } from 'react';
 import {
   Checkbox as AriaCheckbox,
   SearchField as AriaSearchField,
@@ -341,4 +341,13 @@ export function SearchField({ label, value, onChange, placeholder, autoFocus = f
       </Group>
     </AriaSearchField>
   );
+}
+
+/** A form that stays on its page when the user submits it. */
+export function Form({ onSubmit, ...form }: Omit<ComponentProps<'form'>, 'onSubmit'> & { readonly onSubmit: () => void }) {
+  const submit = (event: SubmitEvent) => {
+    event.preventDefault();
+    onSubmit();
+  };
+  return <form {...form} onSubmit={submit} />;
 }

@@ -254,6 +254,11 @@ export function Text({ children, size = 'body', tone = 'normal', strong = false,
   );
 }
 
+/** A small, quiet sentence that explains what stands beside it. */
+export function Hint({ children }: { readonly children: ReactNode }) {
+  return <p className={classNames(styles['text-small'], styles['tone-quiet'])}>{children}</p>;
+}
+
 export interface KeyValue {
   readonly label: string;
   readonly value: ReactNode;

@@ -18,7 +18,7 @@ import type { ErrorCode } from '../../core/base/error-codes/index.ts';
 import type { LocalizedText } from '../../electron/language.ts';
 import { errorViewOf, isOutage } from '../api/client.ts';
 import { useLocalizedText, useTexts } from '../app/texts.ts';
-import { Button, IconButton } from './button.tsx';
+import { Button, type ButtonProps, IconButton } from './button.tsx';
 import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import { ErrorPanel } from './feedback.tsx';
@@ -85,6 +85,17 @@ export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, 
         </AriaDialog>
       </Modal>
     </ModalOverlay>
+  );
+}
+
+/** The usual footer of a dialog: Cancel, and the button that does what the dialog asks. */
+export function DialogButtons({ onCancel, ...action }: ButtonProps & { readonly onCancel: () => void }) {
+  const t = useTexts('ui');
+  return (
+    <>
+      <Button onPress={onCancel}>{t('dialog.cancel')}</Button>
+      <Button kind="primary" {...action} />
+    </>
   );
 }
 

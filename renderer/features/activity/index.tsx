@@ -13,6 +13,7 @@ import {
   Copyable,
   Count,
   EmptyState,
+  Hint,
   KeyValueList,
   Page,
   PageHeader,
@@ -130,9 +131,7 @@ function Entries() {
         {({ items, total }) => (
           <>
             <div role="status">
-              <Text size="small" tone="quiet">
-                {t('found', { count: total })}
-              </Text>
+              <Hint>{t('found', { count: total })}</Hint>
             </div>
             {total === 0 ? (
               <EmptyState icon={<FileSearch />} title={t('noMatchTitle')} text={t('noMatchText')} />

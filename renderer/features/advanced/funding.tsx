@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, formatCoins, Row, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { Button, Form, formatCoins, Row, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
 import { useTypedCoins } from '../members/typed-coins.ts';
 import styles from '../network/network.module.css';
 
@@ -24,9 +24,8 @@ export function Funding({ networkId }: { readonly networkId: string }) {
     setAddress('');
   };
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
+    <Form
+      onSubmit={() => {
         pay().catch(() => undefined); // the task holds the error, and TaskProgress shows it
       }}
     >
@@ -57,6 +56,6 @@ export function Funding({ networkId }: { readonly networkId: string }) {
         </Row>
         <TaskProgress task={funding} />
       </Stack>
-    </form>
+    </Form>
   );
 }

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Query, Row, Section, Select, Stack, Text, Time, toast } from '../../ui/index.ts';
+import { Button, ErrorPanel, Hint, Query, Row, Section, Select, Stack, Text, Time, toast } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
 /** Only this many of the latest lines are shown. */
@@ -50,9 +50,7 @@ export function Logs({ networkId }: { readonly networkId: string }) {
       }
     >
       <Stack gap={3}>
-        <Text size="small" tone="quiet">
-          {t('saveLogsHelp')}
-        </Text>
+        <Hint>{t('saveLogsHelp')}</Hint>
         <ErrorPanel error={saving.error} compact />
         <Query result={logs}>
           {(lines) => (

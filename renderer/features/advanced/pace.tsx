@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { PaceView } from '../../../core/network/operations/operator-views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Chart, EmptyState, formatCount, KeyValueList, Notice, Query, Row, Select, Stack, Text } from '../../ui/index.ts';
+import { Chart, EmptyState, formatCount, Hint, KeyValueList, Notice, Query, Row, Select, Stack } from '../../ui/index.ts';
 
 const spans = [10, 60, 1440] as const;
 
@@ -33,9 +33,7 @@ export function Pace({ networkId }: { readonly networkId: string }) {
           )
         }
       </Query>
-      <Text size="small" tone="quiet">
-        {t('paceHelp')}
-      </Text>
+      <Hint>{t('paceHelp')}</Hint>
     </Stack>
   );
 }

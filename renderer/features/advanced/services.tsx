@@ -4,7 +4,7 @@ import { RotateCw } from 'lucide-react';
 import type { ServiceView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Query, Section, Text } from '../../ui/index.ts';
+import { Button, ErrorPanel, Hint, Query, Section, Text } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 import { ServiceBadge } from '../network/service-badge.tsx';
 
@@ -51,9 +51,7 @@ function Service({ service: { id, kind, state, restarts, error } }: { readonly s
           </Button>
         )}
       </div>
-      <Text size="small" tone="quiet">
-        {hasText('network', `service.${kind}.does`) ? t(`service.${kind}.does`) : ''}
-      </Text>
+      <Hint>{hasText('network', `service.${kind}.does`) ? t(`service.${kind}.does`) : ''}</Hint>
       <ErrorPanel error={error ?? restarting.error} compact />
     </li>
   );

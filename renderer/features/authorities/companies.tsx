@@ -9,7 +9,7 @@ import type { AuthoritiesView } from '../../../core/network/operations/operator-
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Badge, Button, ErrorPanel, Menu, Notice, Query, Section, Stack, Text } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, Hint, Menu, Notice, Query, Section, Stack } from '../../ui/index.ts';
 import { ServiceBadge } from '../network/service-badge.tsx';
 import { Rows, SettingRow } from '../settings/rows.tsx';
 import styles from './authorities.module.css';
@@ -55,19 +55,11 @@ export function Companies({ network }: { readonly network: OwnNetworkView }) {
                   />
                 ))}
               </Rows>
-              {members.length > 1 && (
-                <Text size="small" tone="quiet">
-                  {t('backups')}
-                </Text>
-              )}
+              {members.length > 1 && <Hint>{t('backups')}</Hint>}
               {members.length > 1 && seen.wholeBackups.length > 0 && (
                 <p className={styles.words}>{t('backups.whole', { paths: seen.wholeBackups.join(', ') })}</p>
               )}
-              {isLocal && (
-                <Text size="small" tone="quiet">
-                  {t('local')}
-                </Text>
-              )}
+              {isLocal && <Hint>{t('local')}</Hint>}
             </Stack>
             {change !== null && <ChangeAuthorities network={network} seen={seen} change={change} onClose={() => setChange(null)} />}
           </Section>

@@ -2,8 +2,7 @@
 
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Stack } from '../../ui/index.ts';
+import { Dialog, DialogButtons, ErrorPanel, Stack } from '../../ui/index.ts';
 
 interface DecisionProps {
   readonly title: string;
@@ -22,15 +21,11 @@ interface DecisionProps {
 export const reveal = (element: HTMLElement | null) => void element?.scrollIntoView({ block: 'nearest' });
 
 export function DecisionDialog({ title, size = 'medium', confirmLabel, onConfirm, onClose, children }: DecisionProps) {
-  const t = useTexts('ui');
   const deciding = useMutation({ mutationFn: async () => onConfirm?.(), onSuccess: onClose });
   const footer = (
-    <>
-      <Button onPress={onClose}>{t('dialog.cancel')}</Button>
-      <Button kind="primary" busy={deciding.isPending} isDisabled={onConfirm === null} onPress={() => deciding.mutate()}>
-        {confirmLabel}
-      </Button>
-    </>
+    <DialogButtons onCancel={onClose} busy={deciding.isPending} isDisabled={onConfirm === null} onPress={() => deciding.mutate()}>
+      {confirmLabel}
+    </DialogButtons>
   );
   return (
     <Dialog isOpen size={size} isDismissable={false} onClose={onClose} title={title} footer={footer}>

@@ -15,6 +15,7 @@ import {
   EmptyState,
   ErrorPanel,
   formatCount,
+  Hint,
   LinkButton,
   ListHeader,
   ListPane,
@@ -168,9 +169,7 @@ function Entries({ items, pager, isSearched, selected }: EntriesProps) {
       cell: (entry) => (
         <>
           <Period period={entry.period} feed={entry.priced?.feed ?? null} />
-          <Text size="small" tone="quiet">
-            {sizeOf(entry)}
-          </Text>
+          <Hint>{sizeOf(entry)}</Hint>
         </>
       ),
     },

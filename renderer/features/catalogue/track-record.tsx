@@ -6,7 +6,7 @@ import type { PricedView, TrackRecordView } from '../../../core/features/listing
 import { localeOf } from '../../../electron/language.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { ErrorPanel, Figures, formatCount, formatTime, Row, Text } from '../../ui/index.ts';
+import { ErrorPanel, Figures, formatCount, formatTime, Hint, Row, Text } from '../../ui/index.ts';
 import styles from './catalogue.module.css';
 
 /** The track record is polled, because sales between other members cause no event in this window. */
@@ -60,9 +60,7 @@ export function TrackRecord({ priced: { link, sampleMs } }: { readonly priced: P
       <ErrorPanel error={error} compact onRetry={() => void refetch()} />
       {record && record.delivered + record.failed > 0 && <Days days={record.days} />}
       {record && record.failed > 0 && <Text tone="danger">{t('past.atFault', { count: record.failed })}</Text>}
-      <Text size="small" tone="quiet">
-        {t('record.help')}
-      </Text>
+      <Hint>{t('record.help')}</Hint>
     </div>
   );
 }

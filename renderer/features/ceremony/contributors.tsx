@@ -7,7 +7,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { CeremonyView, ContributorView } from '../../../core/platform/operations/network.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, ErrorPanel, ProgressBar, Row, Text } from '../../ui/index.ts';
+import { Badge, ErrorPanel, Hint, ProgressBar, Row, Text } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
 
 interface ContributorsProps {
@@ -55,9 +55,7 @@ export function Contributors(props: ContributorsProps) {
       {qualityContributors && <Text>{t(hasQuality ? 'quality.contributors' : 'quality.nobody')}</Text>}
       {qualityContributors && hasQuality && list(qualityContributors)}
       {hasPhases && <Text>{t('notPublic')}</Text>}
-      <Text size="small" tone="quiet">
-        {t('names')}
-      </Text>
+      <Hint>{t('names')}</Hint>
     </div>
   );
 }

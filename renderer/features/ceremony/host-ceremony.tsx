@@ -15,6 +15,7 @@ import {
   ConfirmDialog,
   Copyable,
   DropZone,
+  Hint,
   Query,
   RadioCards,
   Row,
@@ -121,9 +122,9 @@ function BeginDialog({ hasNodes, onBegin, onClose }: BeginProps) {
                 </Copyable>
               </Row>
             ))}
-            <Text size="small" tone="quiet">
+            <Hint>
               {t('source.older')} {t('source.cost')}
-            </Text>
+            </Hint>
           </Stack>
           <DropZone kind="powers" title={file?.name ?? t('source.drop')} detail={t('source.drop.text')} onFile={setFile} compact />
         </>

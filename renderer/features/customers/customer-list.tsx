@@ -16,6 +16,7 @@ import {
   DataTable,
   EmptyState,
   ErrorPanel,
+  Hint,
   Menu,
   matches,
   SearchField,
@@ -111,9 +112,7 @@ function CustomerState({ customer: { state, secondUses } }: { readonly customer:
   return (
     <>
       <Badge tone="warning">{t('state.contested')}</Badge>
-      <Text size="small" tone="quiet">
-        {t(state === 'bound' ? 'secondUse' : 'contested')}
-      </Text>
+      <Hint>{t(state === 'bound' ? 'secondUse' : 'contested')}</Hint>
     </>
   );
 }

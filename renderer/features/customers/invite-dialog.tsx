@@ -13,7 +13,20 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { call, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Notice, NumberField, Row, Stack, TaskProgress, Text, TextField, toastError } from '../../ui/index.ts';
+import {
+  Button,
+  Dialog,
+  DialogButtons,
+  ErrorPanel,
+  Notice,
+  NumberField,
+  Row,
+  Stack,
+  TaskProgress,
+  Text,
+  TextField,
+  toastError,
+} from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { TermsField } from '../feeds/terms-field.tsx';
 import { Fields } from '../listings/fields.tsx';
@@ -39,7 +52,6 @@ interface InviteProps {
 
 export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProps) {
   const t = useTexts('customers');
-  const ui = useTexts('ui');
   const inviting = useTask('customer.inviteAll');
   const names = useNames();
   const sender = useSenderField();
@@ -62,12 +74,9 @@ export function InviteDialog({ fleet, repeated, onInvited, onClose }: InviteProp
   };
   const isComplete = customers.length > 0 && !Number.isNaN(machinesMax) && terms?.trim() !== '' && letter.isComplete;
   const footer = (
-    <>
-      <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
-      <Button kind="primary" busy={inviting.running} isDisabled={!isComplete} onPress={() => void invite()}>
-        {t('invite.folder')}
-      </Button>
-    </>
+    <DialogButtons onCancel={onClose} busy={inviting.running} isDisabled={!isComplete} onPress={() => void invite()}>
+      {t('invite.folder')}
+    </DialogButtons>
   );
   const title = t(repeated === undefined ? 'invite' : repeated.again ? 'step.again' : 'step.save');
   return (

@@ -10,6 +10,7 @@ import { localDecimal, localIsoTime } from '../../model/figures.ts';
 import {
   Button,
   formatCount,
+  Hint,
   matches,
   Row,
   SearchField,
@@ -121,9 +122,7 @@ function Tools({ choices, search, onSearch, onTick }: ToolsProps) {
         <SearchField label={t('columns.search')} value={search} onChange={onSearch} />
       </div>
       <Row>
-        <Text size="small" tone="quiet">
-          {t('columns.chosen', { chosen: formatCount(chosen, language), all: formatCount(choices.length, language) })}
-        </Text>
+        <Hint>{t('columns.chosen', { chosen: formatCount(chosen, language), all: formatCount(choices.length, language) })}</Hint>
         <Button size="small" onPress={() => onTick(true)}>
           {t('columns.all')}
         </Button>

@@ -7,7 +7,7 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { shareRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLanguage, useTexts } from '../../app/texts.ts';
-import { classNames, Notice, Pager, PersonName, Price, Row, Section, Stack, StateBadge, Text, Time } from '../../ui/index.ts';
+import { classNames, Hint, Notice, Pager, PersonName, Price, Row, Section, Stack, StateBadge, Text, Time } from '../../ui/index.ts';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
@@ -82,11 +82,7 @@ function HolderRow({ holder, dataset }: { readonly holder: HolderView; readonly 
   const times = new Intl.DateTimeFormat(localeOf[useLanguage()], { dateStyle: 'medium', timeStyle: 'short', timeZone: zoneName(zone) });
   const shown = columns?.slice(0, COLUMNS_SHOWN).join(', ') ?? '—';
   const more = (columns?.length ?? 0) - COLUMNS_SHOWN;
-  const note = (text: string) => (
-    <Text size="small" tone="quiet">
-      {text}
-    </Text>
-  );
+  const note = (text: string) => <Hint>{text}</Hint>;
   const soldAt = state === 'paid' && atMs !== null ? atMs / 1000 : undefined;
   return (
     <tr>

@@ -6,7 +6,7 @@ import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../../core/trade/rules/datasets/dataset-record.ts';
 import { useAction, useIsStandalone } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, Menu, type MenuEntry, TextField, toast, toastError } from '../../ui/index.ts';
+import { Dialog, DialogButtons, ErrorPanel, Form, Menu, type MenuEntry, TextField, toast, toastError } from '../../ui/index.ts';
 import { NewPart } from '../parts/make-part.tsx';
 import { nextAction } from './dataset-progress.ts';
 import { newestIdOf } from './dataset-versions.tsx';
@@ -69,7 +69,6 @@ export function DatasetMenu({ dataset }: { readonly dataset: DatasetView }) {
 
 export function RenameDialog({ dataset, onClose }: DialogProps) {
   const t = useTexts('deleting');
-  const ui = useTexts('ui');
   const rename = useAction('dataset.rename');
   const [name, setName] = useState(dataset.name);
   const save = () => rename.run({ datasetId: dataset.datasetId, name }).then(onClose, () => undefined); // the panel below shows the error
@@ -80,20 +79,12 @@ export function RenameDialog({ dataset, onClose }: DialogProps) {
       title={t('rename.title')}
       size="small"
       footer={
-        <>
-          <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
-          <Button kind="primary" busy={rename.running} isDisabled={name.trim() === ''} onPress={() => void save()}>
-            {t('rename')}
-          </Button>
-        </>
+        <DialogButtons onCancel={onClose} busy={rename.running} isDisabled={name.trim() === ''} onPress={() => void save()}>
+          {t('rename')}
+        </DialogButtons>
       }
     >
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
-          void save();
-        }}
-      >
+      <Form onSubmit={() => void save()}>
         <TextField
           label={t('name')}
           value={name}
@@ -102,7 +93,7 @@ export function RenameDialog({ dataset, onClose }: DialogProps) {
           maxLength={DATASET_NAME_LENGTH_MAX}
           autoFocus
         />
-      </form>
+      </Form>
       <ErrorPanel error={rename.error} compact />
     </Dialog>
   );

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import type { DatasetView, HistoryTrades } from '../../../core/trade/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { StateBadge, Text, usePersonName } from '../../ui/index.ts';
+import { Hint, StateBadge, usePersonName } from '../../ui/index.ts';
 import { usePriceText } from '../listings/facts.tsx';
 import { useIsOffline, useQueue } from '../queue/use-queue.ts';
 import { useShareFormat } from '../shares/facts.tsx';
@@ -30,12 +30,7 @@ export function useReach(datasets: readonly DatasetView[]): {
     const lines = sealed ? [ofDatasets('sealed.short')] : linesOf(found);
     const hasQueuedOffer = isOffline && found.openOffers.some(({ isSent }) => !isSent);
     const state = isQueued || hasQueuedOffer || queued.some(({ subject }) => found.datasetIds.includes(subject)) ? 'queued' : overallState;
-    if (lines.length === 0 && state === 'imported')
-      return (
-        <Text size="small" tone="quiet">
-          {t('nowhere')}
-        </Text>
-      );
+    if (lines.length === 0 && state === 'imported') return <Hint>{t('nowhere')}</Hint>;
     return (
       <div className={styles.reach}>
         {[...new Set(lines)].map((line) => (

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Badge, Button, Checkbox, Dialog, ErrorPanel, Row, Stack, TextField } from '../../ui/index.ts';
+import { Badge, Button, Checkbox, Dialog, DialogButtons, ErrorPanel, Form, Row, Stack, TextField } from '../../ui/index.ts';
 
 export function TagBadges({ tags }: Pick<DatasetView, 'tags'>) {
   return tags.map((tag) => <Badge key={tag}>{tag}</Badge>);
@@ -34,7 +34,6 @@ interface TagDialogProps {
 /** Has a checkbox for each tag in use. A tag that only some of the datasets have stays as it is, unless the owner presses it. */
 export function TagDialog({ datasets, onClose, onSaved }: TagDialogProps) {
   const t = useTexts('library');
-  const ui = useTexts('ui');
   const known = useCall('dataset.tags', {});
   const tagging = useAction('dataset.tag');
   const [typed, setTyped] = useState('');
@@ -57,23 +56,15 @@ export function TagDialog({ datasets, onClose, onSaved }: TagDialogProps) {
       lead={t('tags.lead')}
       size="small"
       footer={
-        <>
-          <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
-          <Button kind="primary" busy={tagging.running} onPress={submit}>
-            {t('tags.save')}
-          </Button>
-        </>
+        <DialogButtons onCancel={onClose} busy={tagging.running} onPress={submit}>
+          {t('tags.save')}
+        </DialogButtons>
       }
     >
       <Stack>
-        <form
-          onSubmit={(event) => {
-            event.preventDefault();
-            submit();
-          }}
-        >
+        <Form onSubmit={submit}>
           <TextField label={t('tags.new')} help={t('tags.new-help')} value={typed} onChange={setTyped} autoFocus />
-        </form>
+        </Form>
         <ErrorPanel error={tagging.error ?? known.error} compact />
         <Row gap={4} wrap>
           {known.data?.map((tag) => (

@@ -3,7 +3,20 @@ import { useEffect, useEffectEvent } from 'react';
 import { Link } from 'wouter';
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, Button, ErrorPanel, formatCount, Notice, ProgressBar, Row, Stack, Text, type Tone, toastError } from '../../ui/index.ts';
+import {
+  Badge,
+  Button,
+  ErrorPanel,
+  formatCount,
+  Hint,
+  Notice,
+  ProgressBar,
+  Row,
+  Stack,
+  Text,
+  type Tone,
+  toastError,
+} from '../../ui/index.ts';
 import { type Step, useGroupChecks, type useGroupImports } from './batch-work.ts';
 import type { CheckedGroup } from './group-checks.ts';
 import { ZoneSelect } from './how-it-was-read.tsx';
@@ -163,9 +176,7 @@ function Entry({ checked: { group, state, inspection, error, similar, preset }, 
           {action('groups.leave-out', () => onReplace([]))}
         </Row>
       </Row>
-      <Text size="small" tone="quiet">
-        {facts.filter(Boolean).join(' · ')}
-      </Text>
+      <Hint>{facts.filter(Boolean).join(' · ')}</Hint>
     </li>
   );
 }

@@ -4,7 +4,7 @@ import { dateOrders, encodings, type ImportOptions, importOptionsSchema } from '
 import { readStart } from '../../../core/dataset/typed/times.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Select, type SelectOption, Stack, TextField, useDistinctNames } from '../../ui/index.ts';
+import { Form, Select, type SelectOption, Stack, TextField, useDistinctNames } from '../../ui/index.ts';
 import styles from './how-it-was-read.module.css';
 
 /** A change to the import options. Setting an option to undefined restores automatic detection. */
@@ -133,12 +133,7 @@ function Typed({
     if (text !== known) onChange(change);
   };
   return (
-    <form
-      onSubmit={(event) => {
-        event.preventDefault();
-        take();
-      }}
-    >
+    <Form onSubmit={take}>
       <TextField
         label={t(`option.${name}`)}
         help={t(`option.${name}-help`)}
@@ -148,7 +143,7 @@ function Typed({
         onChange={setDraft}
         onBlur={take}
       />
-    </form>
+    </Form>
   );
 }
 

@@ -5,7 +5,7 @@
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, Hint, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './watched-folder.module.css';
 
 /** Suggests a preset name: the file name without its extension and without any trailing number or date. */
@@ -123,10 +123,10 @@ export function PresetList() {
                     <Row justify="between" gap={4}>
                       <div>
                         <strong>{name}</strong>
-                        <Text size="small" tone="quiet">
+                        <Hint>
                           {header.slice(0, 10).join(', ')}
                           {header.length > 10 ? ' …' : ''}
-                        </Text>
+                        </Hint>
                       </div>
                       <Button size="small" label={t('preset.remove-of', { name })} onPress={() => remove.start({ name })}>
                         {t('remove.confirm')}

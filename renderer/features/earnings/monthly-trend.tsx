@@ -6,7 +6,7 @@ import { monthOf } from '../../../core/trade/operations/offer-states.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Card, formatCoins, Text, Trend, useNow } from '../../ui/index.ts';
+import { Card, formatCoins, Hint, Trend, useNow } from '../../ui/index.ts';
 import styles from './monthly-trend.module.css';
 import { monthsShown } from './months.ts';
 
@@ -38,9 +38,7 @@ export function EarningsTrend(props: Omit<TrendProps, 'side'>) {
   if (paidMonths(props.sums).length < 2) return null;
   return (
     <div className={styles.aboveTable}>
-      <Text size="small" tone="quiet">
-        {t('trend.owner')}
-      </Text>
+      <Hint>{t('trend.owner')}</Hint>
       <Months side="owner" {...props} />
     </div>
   );

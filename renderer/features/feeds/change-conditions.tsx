@@ -10,11 +10,10 @@ import { call } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, ErrorPanel, Notice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, LinesNotice, Row, Select, Skeleton, Stack, Text } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
 import {
   buildPlanRequest,
@@ -108,16 +107,8 @@ function Trial({ data, error }: ReturnType<typeof usePlan>) {
     <Stack gap={2}>
       <Text strong>{t('conditions.trial')}</Text>
       <PeriodStrip periods={data.periods.map(shownPeriod)} />
-      {data.notes.length > 0 && (
-        <Notice>
-          <LocalizedLines lines={data.notes} />
-        </Notice>
-      )}
-      {data.warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={data.warnings} />
-        </Notice>
-      )}
+      <LinesNotice lines={data.notes} />
+      <LinesNotice kind="warning" lines={data.warnings} />
     </Stack>
   );
 }

@@ -20,6 +20,7 @@ import {
   Figures,
   formatCount,
   KeyValueList,
+  LinesNotice,
   Menu,
   Notice,
   Query,
@@ -38,7 +39,6 @@ import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { PeriodList } from '../listings/period-strip.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { QueueCard } from '../queue/queue-list.tsx';
 import { ShareButton, ShareFeed, ShareSource } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
@@ -85,11 +85,7 @@ export function FeedDetail({ feed, onClose }: Shown & { readonly onClose: () => 
     >
       <Stack gap={4}>
         <HealthNotice health={feed.health} error={feed.obstacle} />
-        {feed.warnings.length > 0 && (
-          <Notice kind="warning">
-            <LocalizedLines lines={feed.warnings} />
-          </Notice>
-        )}
+        <LinesNotice kind="warning" lines={feed.warnings} />
         {feed.template !== null && state !== 'ended' && !feed.partnersOnly && subscribers.length === 0 && (
           <Notice action={<ListingLink link={feed.link} />}>{t('template.send')}</Notice>
         )}

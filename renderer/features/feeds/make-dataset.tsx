@@ -10,7 +10,7 @@ import { useCall, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useNextScreen } from '../../app/next-screen.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Select, shortHex, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { Hint, Select, shortHex, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { rangeOf, type Stretch, StretchFields } from '../listings/stretch-fields.tsx';
@@ -90,9 +90,7 @@ export function MakeDataset({ source, forSale, onClose }: MakeDatasetProps) {
       )}
       <div>
         <Text strong>{t('series')}</Text>
-        <Text size="small" tone="quiet">
-          {t('dataset.series')}
-        </Text>
+        <Hint>{t('dataset.series')}</Hint>
         <SeriesPicker source={source.name} columns={columns} onChange={setColumns} taken={[]} hasIntervals={stretch.everyMs > 0} />
       </div>
     </DecisionDialog>

@@ -20,6 +20,7 @@ import {
   ErrorPanel,
   type KeyValue,
   KeyValueList,
+  LinesNotice,
   LinkButton,
   Notice,
   Page,
@@ -41,7 +42,6 @@ import { useKeepRunningChoice } from '../listings/keep-running.tsx';
 import { PeriodStrip } from '../listings/period-strip.tsx';
 import { localZone, weiOf } from '../listings/typed.ts';
 import type { TickedSeries } from '../machines/connect-machine.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { SupplyLinks } from '../supplies/supply-links.tsx';
 import { CompletenessFields } from './completeness-fields.tsx';
 import { emptyFeed, type FeedDraft, hasDeadline, plannedChoice, settingsOf, withRanges, withTakes, withTitles } from './feed-draft.ts';
@@ -377,16 +377,8 @@ function Plan({ plan, draft }: { readonly plan: FeedPlanView; readonly draft: Fe
           { label: t('plan.public'), value: <Lines lines={becomesPublic.map(localize)} /> },
         ]}
       />
-      {notes.length > 0 && (
-        <Notice>
-          <LocalizedLines lines={notes} />
-        </Notice>
-      )}
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
+      <LinesNotice lines={notes} />
+      <LinesNotice kind="warning" lines={warnings} />
       {periods.length === 0 && draft.template === null && <Text tone="quiet">{t('plan.rangesLater')}</Text>}
     </>
   );

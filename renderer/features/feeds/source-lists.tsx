@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { SourceView } from '../../../core/features/sources/operations/sources.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Button, ErrorPanel, formatCount, Menu, Pager, SearchField, Section, Text, Time, usePage } from '../../ui/index.ts';
+import { Button, ErrorPanel, formatCount, Hint, Menu, Pager, SearchField, Section, Text, Time, usePage } from '../../ui/index.ts';
 import shared from '../listings/listings.module.css';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import type { Repair } from './repair-dialog.tsx';
@@ -44,11 +44,7 @@ export function SeriesList({ source, onRepair }: ListProps) {
           <li key={series.name}>
             <div>
               {series.name}
-              {continued.has(series.name) && (
-                <Text size="small" tone="quiet">
-                  {t('continued', { from: continued.get(series.name) })}
-                </Text>
-              )}
+              {continued.has(series.name) && <Hint>{t('continued', { from: continued.get(series.name) })}</Hint>}
             </div>
             <span className={shared.prose}>{lastValueText(series, language)}</span>
             <Menu label={t('more', { series: series.name })} items={menuOf(series.name)} />
@@ -92,9 +88,7 @@ export function GapList({ gaps }: Pick<SourceView, 'gaps'>) {
             <div>
               <Time ms={fromMs} />
               {series !== null && <Text>{series}</Text>}
-              <Text size="small" tone="quiet">
-                {count > 1 ? `${formatCount(count, language)} × ${localize(why)}` : localize(why)}
-              </Text>
+              <Hint>{count > 1 ? `${formatCount(count, language)} × ${localize(why)}` : localize(why)}</Hint>
             </div>
             <span>{localDuration(Math.ceil((toMs - fromMs) / 1000) * 1000, language)}</span>
           </li>

@@ -22,10 +22,22 @@ import type { SourceSeriesView } from '../../../core/features/sources/operations
 import { call, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, type KeyValue, Notice, Query, Row, SearchField, Select, Stack, Text, TextField } from '../../ui/index.ts';
+import {
+  Button,
+  Checkbox,
+  type KeyValue,
+  LocalizedLines,
+  Notice,
+  Query,
+  Row,
+  SearchField,
+  Select,
+  Stack,
+  Text,
+  TextField,
+} from '../../ui/index.ts';
 import { useFacts } from '../listings/facts.tsx';
 import { Fields } from '../listings/fields.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import type { FeedDraft, Match } from './feed-draft.ts';
 import { lastValueText, SERIES_REFRESH_MS } from './series-picker.tsx';
 

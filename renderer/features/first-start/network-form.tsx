@@ -1,7 +1,7 @@
 /** The form for a new network: its name, who can use it, its address, its founding companies and its TLS certificate. */
 
 import { Laptop, Users } from 'lucide-react';
-import { type ReactNode, type SubmitEvent, useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { networkDefaults } from '../../../core/base/defaults.ts';
 import { isDialable } from '../../../core/base/hosts.ts';
 import { networkNameMax } from '../../../core/base/limits.ts';
@@ -9,7 +9,7 @@ import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import type { FileView } from '../../../electron/views.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Notice, RadioCards, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Form, Notice, RadioCards, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { HostWarning } from '../node/host-warning.tsx';
@@ -63,13 +63,12 @@ export function NetworkForm({ draft, onChange, restartField, error, onSubmit }: 
   const t = useTexts('first-start');
   const [pressed, setPressed] = useState(false);
   const plan = planOf(draft);
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     setPressed(true);
     if (typeof plan !== 'string') onSubmit(plan);
   };
   return (
-    <form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} className={styles.form}>
       <ErrorPanel error={error} />
       <Card>
         <Stack gap={5}>
@@ -113,7 +112,7 @@ export function NetworkForm({ draft, onChange, restartField, error, onSubmit }: 
           {t('network.make')}
         </Button>
       </div>
-    </form>
+    </Form>
   );
 }
 

@@ -1,9 +1,8 @@
 /** "Start with my own files": creates a profile without a network. */
-import type { SubmitEvent } from 'react';
 import { useAction } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, ErrorPanel, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, Form, Notice, Stack, Text, TextField } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
 export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) {
@@ -12,8 +11,7 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
   const create = useAction('profile.createStandalone');
   const [name, setName] = useField('files.name', t('files.name'));
   const isMissing = name.trim() === '';
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (isMissing || create.running) return;
     create.run({ name }).then(
       () => onDone('/datasets/import'),
@@ -21,7 +19,7 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
     );
   };
   return (
-    <form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} className={styles.form}>
       <Card>
         <Stack gap={4}>
           <TextField
@@ -44,6 +42,6 @@ export function OwnFiles({ onDone }: { readonly onDone: (to: string) => void }) 
           {t('profile.make')}
         </Button>
       </div>
-    </form>
+    </Form>
   );
 }

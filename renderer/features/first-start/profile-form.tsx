@@ -4,7 +4,7 @@
  */
 
 import { Database, FileSearch } from 'lucide-react';
-import { createContext, type SubmitEvent, useContext, useState } from 'react';
+import { createContext, useContext, useState } from 'react';
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
 import type { NetworkInvitationView, RequestOf } from '../../../electron/ipc-contract.ts';
 import { isStandalone, type ProfileView, sampleNetworkName } from '../../../electron/views.ts';
@@ -13,7 +13,7 @@ import { useField } from '../../app/drafts.tsx';
 import { usePendingLinks } from '../../app/links.tsx';
 import { useApp, useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
+import { Button, Card, Checkbox, ErrorPanel, Form, Notice, Row, Stack, Text, TextField, toastError } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 import { KeysChoice } from './keep-keys.tsx';
 import { ownProfileSteps, profileSteps, restoreSteps, TaskSteps } from './task-steps.tsx';
@@ -78,8 +78,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
     if (isMaker) call('app.settings', { firstFleetProfile: created.profileId }).catch(toastError);
     return created;
   };
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     setPressed(true);
     if (!complete || begin.running) return;
     create().then(
@@ -94,7 +93,7 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
     return <TaskSteps task={task} title={t(restore ? 'profile.restoring' : 'profile.making')} expected={expected} />;
   }
   return (
-    <form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} className={styles.form}>
       <Card>
         <Stack gap={5}>
           {standalone !== null && (
@@ -173,6 +172,6 @@ export function ProfileForm({ network, restore, opened, onDone }: ProfileFormPro
           {t(restore ? 'profile.restore' : joining === null ? 'profile.make' : 'profile.join')}
         </Button>
       </div>
-    </form>
+    </Form>
   );
 }

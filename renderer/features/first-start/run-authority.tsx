@@ -3,13 +3,12 @@
  * authority (the service that admits members and issues their keys). Optionally, it creates only the authority.
  */
 
-import type { SubmitEvent } from 'react';
 import { useState } from 'react';
 import { networkNameMax } from '../../../core/base/limits.ts';
 import { useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Checkbox, Stack, TaskProgress, TextField } from '../../ui/index.ts';
+import { Button, Card, Checkbox, Form, Stack, TaskProgress, TextField } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { chooseNetwork } from '../network/network-choice.tsx';
 import { freePorts, PortFields, parsePorts } from '../node/port-fields.tsx';
@@ -27,8 +26,7 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
   const [isAuthorityOnly, setAuthorityOnly] = useState(false);
   const ports = parsePorts(isAuthorityOnly ? { ...typed, validatorPort: '' } : typed);
   const isRunning = node.running || authority.running;
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (isRunning || ports === null) return;
     const creating = isAuthorityOnly ? authority.run({ name, host, port: ports.port }) : node.run({ name, host, ...ports });
     creating.then(
@@ -41,7 +39,7 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
     );
   };
   return (
-    <form onSubmit={submit} className={styles.form}>
+    <Form onSubmit={submit} className={styles.form}>
       <Card>
         <Stack gap={5}>
           <TextField
@@ -75,6 +73,6 @@ export function RunAuthority({ onDone }: { readonly onDone: (to: string) => void
           {t('authority.start')}
         </Button>
       </div>
-    </form>
+    </Form>
   );
 }

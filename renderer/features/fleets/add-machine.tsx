@@ -8,11 +8,10 @@ import type { ClaimedSeal, RequestOf, ResponseOf } from '../../../electron/ipc-c
 import type { FileView } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Dialog, FileChoice, formatTime, Notice, Stack, Text, TextField } from '../../ui/index.ts';
+import { Dialog, FileChoice, formatTime, LinesNotice, Notice, Stack, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import type { PricedEntry } from '../listings/accepted.ts';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { InvitationFacts, InvitationStep } from '../shares/invitation-detail.tsx';
 import { InvitedSeal } from '../shares/readers.tsx';
 import { useInvitation } from '../shares/use-shares.ts';
@@ -106,11 +105,7 @@ function AddDialog({ checked: { choice, entry, subscriptionId, fromMs, warnings,
   const notice = (
     <>
       {fromMs !== null && <Notice>{t('replace.from', { time: formatTime(fromMs, language) })}</Notice>}
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
+      <LinesNotice kind="warning" lines={warnings} />
     </>
   );
   if (entry?.priced.feed)

@@ -4,7 +4,7 @@ import { isExtreme } from '../../../core/features/feeds/rules/template-extremes.
 import type { FleetMachineView, FleetView } from '../../../core/features/fleets/operations/fleets.ts';
 import type { InvitationView } from '../../../core/features/shares/operations/shares.ts';
 import { useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
-import { Amount, type DataColumn, PersonName, Text, TitleCell } from '../../ui/index.ts';
+import { Amount, type DataColumn, Hint, PersonName, Text, TitleCell } from '../../ui/index.ts';
 import { ShareBadge } from '../shares/facts.tsx';
 import { Readers } from '../shares/readers.tsx';
 import { isOpen, useAlarmText } from './alarms.tsx';
@@ -92,16 +92,8 @@ function StateCell({ machine }: { readonly machine: MachineRow }) {
         </Text>
       )}
       {/* The other states name their reason. */}
-      {machineState.state === 'stopped' && (
-        <Text size="small" tone="quiet">
-          {localize(machineState.why)}
-        </Text>
-      )}
-      {heldUpBy !== null && (
-        <Text size="small" tone="quiet">
-          {ofMachines('heldUp', { machine: heldUpBy })}
-        </Text>
-      )}
+      {machineState.state === 'stopped' && <Hint>{localize(machineState.why)}</Hint>}
+      {heldUpBy !== null && <Hint>{ofMachines('heldUp', { machine: heldUpBy })}</Hint>}
       {code !== null && (
         <Text size="small">
           {t(readers?.level === 'partners' ? 'code.confirmed' : 'code')} <strong>{code}</strong>

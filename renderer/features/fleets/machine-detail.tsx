@@ -10,7 +10,7 @@ import type { FleetMachineView, FleetView } from '../../../core/features/fleets/
 import { useCall, useTask } from '../../api/client.ts';
 import { fleetRoute } from '../../app/item-routes.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, DetailPane, ErrorPanel, Figures, Notice, Stack, type TabContent, Tabs, Text } from '../../ui/index.ts';
+import { Button, DetailPane, ErrorPanel, Figures, Hint, Notice, Stack, type TabContent, Tabs } from '../../ui/index.ts';
 import { REFRESH_MS } from '../shares/use-shares.ts';
 import { SubscriptionActions, SubscriptionFacts, SubscriptionNotices, SubscriptionPeriods } from '../subscriptions/subscription-detail.tsx';
 import { MachineViewer } from '../viewer/fleet-viewer.tsx';
@@ -128,11 +128,7 @@ function Readings({ fleet, machine }: MachineProps) {
         <AlarmNotice key={alarm.alarmId} alarm={alarm} />
       ))}
       {figures.length > 0 && <Figures label={t('latest')} items={figures} />}
-      {machine.latest.some(({ atMs }) => atMs >= (machine.lastDeliveryMs ?? 0)) && (
-        <Text size="small" tone="quiet">
-          {t('chart.behind')}
-        </Text>
-      )}
+      {machine.latest.some(({ atMs }) => atMs >= (machine.lastDeliveryMs ?? 0)) && <Hint>{t('chart.behind')}</Hint>}
       <MachineViewer fleet={fleet} machine={machine} />
     </Stack>
   );

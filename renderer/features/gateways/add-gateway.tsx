@@ -11,7 +11,7 @@ import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useLocalizedText, useTexts, useUsesCoins } from '../../app/texts.ts';
-import { Button, Copyable, Dialog, ErrorPanel, Notice, Row, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
+import { Button, Copyable, Dialog, DialogButtons, ErrorPanel, Notice, Row, Stack, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins } from '../members/typed-coins.ts';
 
 type Saved = NonNullable<ResponseOf<'profile.addGateway'>>;
@@ -40,12 +40,9 @@ export function AddGateway({ supply, onClose }: GatewayProps) {
   // A failure is in `adding.error`, which TaskProgress shows.
   const save = () => void adding.run({ name, workingBalance: String(wei), supply }).then(setSaved, () => undefined);
   const footer = (
-    <>
-      <Button onPress={onClose}>{t('cancel')}</Button>
-      <Button kind="primary" busy={adding.running} isDisabled={!isValidName || wei === null} onPress={save}>
-        {t('save')}
-      </Button>
-    </>
+    <DialogButtons onCancel={onClose} busy={adding.running} isDisabled={!isValidName || wei === null} onPress={save}>
+      {t('save')}
+    </DialogButtons>
   );
   return (
     <Dialog

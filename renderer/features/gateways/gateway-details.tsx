@@ -6,7 +6,7 @@ import { useState } from 'react';
 import type { DelegateView } from '../../../core/platform/operations/delegates.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
+import { Button, Hint, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import { GatewayNameDialog } from './gateway-name-dialog.tsx';
 
@@ -23,9 +23,7 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
       <Query result={deliveries}>
         {(latest) => (
           <>
-            <Text size="small" tone="quiet">
-              {t(latest.length === 0 ? 'deliveries.none' : 'deliveries')}
-            </Text>
+            <Hint>{t(latest.length === 0 ? 'deliveries.none' : 'deliveries')}</Hint>
             {latest.map(({ offerId, side, partner, price, atSeconds }) => (
               <Row key={offerId} justify="between" wrap>
                 <Row gap={2} wrap>
@@ -42,9 +40,7 @@ export function GatewayDetails({ delegate: { number, state } }: { readonly deleg
           </>
         )}
       </Query>
-      <Text size="small" tone="quiet">
-        {t('deliveries.invited')}
-      </Text>
+      <Hint>{t('deliveries.invited')}</Hint>
       {canName && (
         <Row>
           <Button size="small" onPress={() => setNaming(true)}>

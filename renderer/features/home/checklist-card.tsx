@@ -2,7 +2,7 @@
 import { Check, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Card, IconButton, Row, Text, VisuallyHidden } from '../../ui/index.ts';
+import { Card, Hint, IconButton, Row, Text, VisuallyHidden } from '../../ui/index.ts';
 import styles from './checklist.module.css';
 
 interface ChecklistProps {
@@ -16,9 +16,7 @@ export function ChecklistCard({ title, steps, next, onHide }: ChecklistProps) {
   const t = useTexts('home');
   const actions = (
     <Row>
-      <Text size="small" tone="quiet">
-        {t('first.progress', { done: steps.filter(({ isDone }) => isDone).length, all: steps.length })}
-      </Text>
+      <Hint>{t('first.progress', { done: steps.filter(({ isDone }) => isDone).length, all: steps.length })}</Hint>
       {onHide && <IconButton label={t('first.hide')} icon={<X />} onPress={onHide} />}
     </Row>
   );

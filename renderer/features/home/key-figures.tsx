@@ -7,7 +7,7 @@ import { monthOf } from '../../../core/trade/operations/offer-states.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { useIsSample } from '../../app/trader.ts';
-import { Amount, type Figure, Figures, Stack, Text, Total } from '../../ui/index.ts';
+import { Amount, type Figure, Figures, Hint, Stack, Total } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { monthName } from '../settlement/statement.ts';
 import { useDebt } from '../settlement/sums.tsx';
@@ -72,11 +72,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   return (
     <Stack gap={2}>
       <Figures label={t('figures')} items={[coins, ...debts, ...figures]} />
-      {debts.some(({ isDebt }) => isDebt) && (
-        <Text size="small" tone="quiet">
-          {t(isSample ? 'figure.pays.sample' : 'figure.pays.why')}
-        </Text>
-      )}
+      {debts.some(({ isDebt }) => isDebt) && <Hint>{t(isSample ? 'figure.pays.sample' : 'figure.pays.why')}</Hint>}
     </Stack>
   );
 }

@@ -5,7 +5,7 @@
 import { useMutation } from '@tanstack/react-query';
 import { type Admitted, describeRefusalEffect, type ListingBuyerView } from '../../../core/features/listings/operations/listings.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Badge, Button, ErrorPanel, formatCoins, Notice, Stack, Text } from '../../ui/index.ts';
+import { Badge, Button, ErrorPanel, formatCoins, Hint, Notice, Stack } from '../../ui/index.ts';
 import { Party } from '../names/party.tsx';
 import styles from './listings.module.css';
 
@@ -36,14 +36,8 @@ export function Buyers({ buyers, admits, newest = 0, onDecide }: BuyersProps) {
           <li key={buyer}>
             <div>
               <Party address={buyer} side="consumer" />
-              <Text size="small" tone="quiet">
-                {t('buyer.paid', { count: paid, earned: formatCoins(earned, language) })}
-              </Text>
-              {isActive && version < newest && (
-                <Text size="small" tone="quiet">
-                  {t('buyer.earlier')}
-                </Text>
-              )}
+              <Hint>{t('buyer.paid', { count: paid, earned: formatCoins(earned, language) })}</Hint>
+              {isActive && version < newest && <Hint>{t('buyer.earlier')}</Hint>}
             </div>
             {state !== 'admitted' && <Badge tone={state === 'asking' ? 'warning' : 'neutral'}>{t(`buyer.${state}`)}</Badge>}
             {state === 'admitted' && isActive && <Badge tone="success">{t('buyer.active')}</Badge>}

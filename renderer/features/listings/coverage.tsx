@@ -6,7 +6,7 @@ import type { ColumnCoverage } from '../../../core/features/listings/rules/cover
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { formatCount, Stack, Text } from '../../ui/index.ts';
+import { formatCount, Hint, Stack, Text } from '../../ui/index.ts';
 import { WideTable } from '../datasets/wide-table.tsx';
 import styles from './coverage.module.css';
 
@@ -38,9 +38,7 @@ export function CoverageTable({ columns = [] }: { readonly columns: readonly Col
           </tbody>
         </table>
       </WideTable>
-      <Text size="small" tone="quiet">
-        {t('coverage.help')}
-      </Text>
+      <Hint>{t('coverage.help')}</Hint>
     </Stack>
   );
 }
@@ -56,27 +54,19 @@ function CoverageRow({ title, column }: { readonly title: string; readonly colum
       <th scope="row">{title}</th>
       <td>
         {coverage === null ? t('coverage.unsteady') : percentText(coverage, language)}
-        <Text size="small" tone="quiet">
+        <Hint>
           {expected === null ? t('coverage.values', { values }) : t('coverage.of', { values, expected: formatCount(expected, language) })}
-        </Text>
+        </Hint>
       </td>
       <td>{gaps === null ? '–' : formatCount(gaps, language)}</td>
       <td>
         {localDuration(longestGapMs, language)}
-        {gaps !== 0 && (
-          <Text size="small" tone="quiet">
-            {t('coverage.from', { time })}
-          </Text>
-        )}
+        {gaps !== 0 && <Hint>{t('coverage.from', { time })}</Hint>}
       </td>
       <td>
         {coverageProof !== 'none' && <Text size="small">{t(`coverage.count.${coverageProof}`)}</Text>}
         {gapProof !== 'none' && <Text size="small">{t(`coverage.gap.${gapProof}`)}</Text>}
-        {coverageProof === 'none' && gapProof === 'none' && (
-          <Text size="small" tone="quiet">
-            {t('coverage.unpromised')}
-          </Text>
-        )}
+        {coverageProof === 'none' && gapProof === 'none' && <Hint>{t('coverage.unpromised')}</Hint>}
       </td>
     </tr>
   );

@@ -7,7 +7,7 @@ import type { LocalizedText } from '../../../electron/language.ts';
 import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Badge, Button, classNames, Dialog, formatTime, Pager, type PagerProps, Stack, Text, type Tone } from '../../ui/index.ts';
+import { Badge, Button, classNames, Dialog, formatTime, Hint, Pager, type PagerProps, Stack, Text, type Tone } from '../../ui/index.ts';
 import { percentText } from './coverage.tsx';
 import shared from './listings.module.css';
 import styles from './period-strip.module.css';
@@ -127,14 +127,8 @@ export function PeriodList({ periods, pager, coverageAt }: ListProps) {
           <li key={period.startMs}>
             <div>
               <Text>{rangeOf(period)}</Text>
-              <Text size="small" tone="quiet">
-                {factsOf(period).filter(Boolean).join(' · ')}
-              </Text>
-              {period.reason !== null && (
-                <Text size="small" tone="quiet">
-                  {localize(period.reason)}
-                </Text>
-              )}
+              <Hint>{factsOf(period).filter(Boolean).join(' · ')}</Hint>
+              {period.reason !== null && <Hint>{localize(period.reason)}</Hint>}
             </div>
             {period.hasData && (
               <Button size="small" kind="quiet" label={`${t('coverage')}: ${rangeOf(period)}`} onPress={() => setOpened(period)}>

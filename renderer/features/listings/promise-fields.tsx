@@ -6,7 +6,7 @@
 import type { RequirementSlot } from '../../../core/proofs/conditions/requirement.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, Stack, Text, TextField } from '../../ui/index.ts';
+import { Checkbox, Hint, Stack, TextField } from '../../ui/index.ts';
 import styles from '../feeds/feeds.module.css';
 import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 import { type Bound, boundsOf, readBound, type TypedBounds, typedBound, withBounds } from './bounds.ts';
@@ -47,9 +47,7 @@ export function PromiseFields({ words, leftOut, onChange, typed, onType }: Promi
   };
   return (
     <Stack gap={2}>
-      <Text size="small" tone="quiet">
-        {t('promises.help')}
-      </Text>
+      <Hint>{t('promises.help')}</Hint>
       {[...words.slots.entries()].map(([index, slot]) => (
         <fieldset key={index} aria-label={slot.asks} className={styles.series}>
           <Checkbox

@@ -5,8 +5,7 @@
 import type { DatasetView } from '../../../core/trade/operations/datasets.ts';
 import type { OfferContentsView } from '../../../core/trade/operations/parts.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, formatBytes, formatCount, Notice, Stack, Text } from '../../ui/index.ts';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { Checkbox, formatBytes, formatCount, Hint, LinesNotice, Stack, Text } from '../../ui/index.ts';
 
 interface SoldDataProps {
   readonly dataset: DatasetView;
@@ -28,20 +27,16 @@ export function SoldData({ dataset: { rows, columns }, file, hasFile, onFile }: 
         <Text>
           {t('rows.count', { count: rows, rows: formatCount(rows, language) })}, {t('sold.columns', { count: columns.length })}
         </Text>
-        <Text size="small" tone="quiet">
+        <Hint>
           {t('sold.table')} {isIncluded && onFile === null && t('sold.file', { name: file.name })}
-        </Text>
+        </Hint>
       </div>
       {file !== null && onFile !== null && (
         <Checkbox isSelected={hasFile} onChange={onFile}>
           {ofOffers('make.original', { name: file.name, size: formatBytes(file.bytes, language) })}
         </Checkbox>
       )}
-      {isIncluded && file.beyond.length > 0 && (
-        <Notice kind="warning" title={ofOffers('make.beyond')}>
-          <LocalizedLines lines={file.beyond} />
-        </Notice>
-      )}
+      {isIncluded && <LinesNotice kind="warning" title={ofOffers('make.beyond')} lines={file.beyond} />}
     </Stack>
   );
 }

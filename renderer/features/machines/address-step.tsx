@@ -9,7 +9,19 @@ import type { FileView } from '../../../electron/views.ts';
 import { errorViewOf } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, FileChoice, KeyValueList, ProgressBar, Row, Select, Stack, TextField } from '../../ui/index.ts';
+import {
+  Button,
+  Checkbox,
+  ErrorPanel,
+  FileChoice,
+  Form,
+  KeyValueList,
+  ProgressBar,
+  Row,
+  Select,
+  Stack,
+  TextField,
+} from '../../ui/index.ts';
 import { Fields } from '../listings/fields.tsx';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { TestResult } from './test-result.tsx';
@@ -17,7 +29,7 @@ import type { Connecting } from './use-connection.ts';
 
 const logins = ['none', 'password', 'certificate'] as const;
 
-interface Form {
+interface Entries {
   readonly address: string;
   /** `stored` keeps the certificate that the source has. */
   readonly login: (typeof logins)[number] | 'stored';
@@ -32,7 +44,7 @@ interface Form {
 
 const isOpcua = (address: string) => /^\s*opc/i.test(address);
 
-function formOf(source: SourceView | undefined): Form {
+function formOf(source: SourceView | undefined): Entries {
   const { user = null, hasIdentity = false, unencrypted = false, clientId, alpn } = source?.machine ?? {};
   return {
     address: source?.address ?? '',
@@ -45,7 +57,7 @@ function formOf(source: SourceView | undefined): Form {
 }
 
 /** Returns the form's access settings for `source.connect`, or null while the login is incomplete. */
-function accessOf({ address, login, user, certificate, key, authority, unencrypted, clientId, alpn }: Form) {
+function accessOf({ address, login, user, certificate, key, authority, unencrypted, clientId, alpn }: Entries) {
   const broker = !isOpcua(address) && { clientId: clientId.trim(), alpn: alpn.trim() };
   const shared = { unencrypted, ...broker, ...(authority && { authority: authority.token }) };
   if (login === 'password') return user.trim() === '' ? null : { ...shared, user: user.trim() };
@@ -54,12 +66,12 @@ function accessOf({ address, login, user, certificate, key, authority, unencrypt
 }
 
 /** Identifies a login. A new test reuses the previous connection's password only if the address, the method and the user are unchanged. */
-const loginKey = ({ address, login, user }: Form) => JSON.stringify([address.trim(), login, user.trim()]);
+const loginKey = ({ address, login, user }: Entries) => JSON.stringify([address.trim(), login, user.trim()]);
 
 /**
  * If the form keeps an existing source's login, returns that source's name, with the new address if it has changed. Otherwise returns null.
  */
-function storedLogin(source: SourceView | undefined, form: Form) {
+function storedLogin(source: SourceView | undefined, form: Entries) {
   if (source === undefined || loginKey(formOf(source)) !== loginKey({ ...form, address: source.address })) return null;
   const url = form.address.trim();
   return { source: source.name, ...(url !== source.address && { url }) };
@@ -72,7 +84,7 @@ interface StepProps {
   readonly onConnected: () => void;
 }
 
-function useTest(form: Form, { source, connecting: { connection, connect }, onConnected }: StepProps) {
+function useTest(form: Entries, { source, connecting: { connection, connect }, onConnected }: StepProps) {
   const [tested, setTested] = useState<string>();
   // A certificate that the user has confirmed for an address needs no second question, even with another login.
   const [trusted, setTrusted] = useState({ address: form.address, fingerprint: source?.machine?.fingerprint });
@@ -124,7 +136,7 @@ export function AddressStep(props: StepProps) {
   const { source, connecting } = props;
   const t = useTexts('machines');
   const [form, setForm] = useField('machine.form', () => formOf(source));
-  const change = (changed: Partial<Form>) => setForm((before) => ({ ...before, ...changed }));
+  const change = (changed: Partial<Entries>) => setForm((before) => ({ ...before, ...changed }));
   const { test, isComplete, result } = useTest(form, props);
   const { isRunning, error } = connecting;
   const hasScheme = /^(?:opc\.tcp|mqtts?|wss?):\/\//i.test(form.address.trim());
@@ -132,9 +144,8 @@ export function AddressStep(props: StepProps) {
   const failure = isRunning ? null : result?.failure;
   return (
     <Stack gap={5}>
-      <form
-        onSubmit={(event) => {
-          event.preventDefault();
+      <Form
+        onSubmit={() => {
           setSent(true);
           if (isComplete && hasScheme && !isRunning) test();
         }}
@@ -156,7 +167,7 @@ export function AddressStep(props: StepProps) {
             </Button>
           </Row>
         </Stack>
-      </form>
+      </Form>
       {isRunning && <ProgressBar label={t('testing')} value={null} />}
       <ErrorPanel error={error} compact />
       {result && failure && (
@@ -167,8 +178,8 @@ export function AddressStep(props: StepProps) {
 }
 
 interface LoginProps {
-  readonly form: Form;
-  readonly change: (change: Partial<Form>) => void;
+  readonly form: Entries;
+  readonly change: (change: Partial<Entries>) => void;
   readonly hasStored: boolean;
 }
 

@@ -2,9 +2,9 @@
  * The form in which a network's operator enters how many coins to send to members from the treasury, the network's own supply of coins.
  * It is used for the starting coins of an approved applicant, which may be zero, and for later transfers, which may not.
  */
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Form, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins, weiMax } from './typed-coins.ts';
 
 export function CoinsForm({
@@ -23,12 +23,11 @@ export function CoinsForm({
   const [typed, setTyped] = useState('100');
   const { wei, meaning, advice } = useTypedCoins(typed, recipients);
   const isValid = wei !== null && wei <= weiMax && (wei > 0n || step === 'approve');
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (isValid && recipients > 0 && !busy) onSubmit(String(wei));
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={3}>
         <TextField
           label={t(`${step}.coins`)}
@@ -44,6 +43,6 @@ export function CoinsForm({
           {isValid && <Text tone="quiet">{meaning}</Text>}
         </Row>
       </Stack>
-    </form>
+    </Form>
   );
 }

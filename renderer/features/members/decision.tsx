@@ -4,7 +4,7 @@
  */
 import { useState } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, Stack, TextField } from '../../ui/index.ts';
+import { Dialog, DialogButtons, Stack, TextField } from '../../ui/index.ts';
 
 export function Decision({
   outcome,
@@ -26,12 +26,9 @@ export function Decision({
       size="small"
       title={t(`ask.${outcome}`, { name })}
       footer={
-        <>
-          <Button onPress={onClose}>{t('cancel')}</Button>
-          <Button kind="danger" onPress={() => onDecide(reason.trim())}>
-            {t(outcome)}
-          </Button>
-        </>
+        <DialogButtons onCancel={onClose} kind="danger" onPress={() => onDecide(reason.trim())}>
+          {t(outcome)}
+        </DialogButtons>
       }
     >
       <Stack gap={4}>

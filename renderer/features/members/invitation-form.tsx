@@ -4,13 +4,12 @@
  */
 
 import { FileDown } from 'lucide-react';
-import type { SubmitEvent } from 'react';
 import { invitationDefaults } from '../../../core/base/defaults.ts';
 import { ADMISSION_DAYS_MAX, INVITEE_LENGTH_MAX, statedName } from '../../../core/platform/rules/membership/admission.ts';
 import { type Action, useCall } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, NumberField, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, ErrorPanel, Form, Hint, NumberField, Row, Stack, TextField } from '../../ui/index.ts';
 import { useTypedCoins, weiMax } from './typed-coins.ts';
 
 export function InvitationForm({ networkId, inviting }: { readonly networkId: string; readonly inviting: Action<'ownNetwork.invite'> }) {
@@ -23,12 +22,11 @@ export function InvitationForm({ networkId, inviting }: { readonly networkId: st
   const invitee = statedName.safeParse(name).data;
   const hasAmount = wei !== null && wei <= weiMax;
   const isValid = invitee !== undefined && hasAmount && !Number.isNaN(days);
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (isValid && !inviting.running) inviting.start({ networkId, invitee, startingCoins: String(wei), days });
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={3}>
         <TextField
           label={t('invite.company')}
@@ -40,9 +38,7 @@ export function InvitationForm({ networkId, inviting }: { readonly networkId: st
           problem={invitee === undefined && name.trim() !== '' ? t('invite.companyInvalid') : null}
         />
         {paysCoins.data === false ? (
-          <Text size="small" tone="quiet">
-            {t('invite.noCoins')}
-          </Text>
+          <Hint>{t('invite.noCoins')}</Hint>
         ) : (
           <TextField
             label={t('approve.coins')}
@@ -60,6 +56,6 @@ export function InvitationForm({ networkId, inviting }: { readonly networkId: st
         </Row>
         <ErrorPanel error={inviting.error} compact />
       </Stack>
-    </form>
+    </Form>
   );
 }

@@ -11,7 +11,7 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useDialogRoute } from '../../app/dialog-route.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, LinkButton, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, Hint, LinkButton, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import { InvitationForm } from './invitation-form.tsx';
 import styles from './members.module.css';
 
@@ -108,11 +108,7 @@ function SendingInstructions({ network: { reach, hasNodes }, path, code, message
       <Text size="title" strong>
         {code}
       </Text>
-      {reach !== null && (
-        <Text size="small" tone="quiet">
-          {hasNodes ? t('invite.nodes') : t('invite.ports', reach)}
-        </Text>
-      )}
+      {reach !== null && <Hint>{hasNodes ? t('invite.nodes') : t('invite.ports', reach)}</Hint>}
     </Stack>
   );
 }

@@ -8,7 +8,7 @@ import { checksOf } from '../../../core/proofs/conditions/coverage.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Checkbox, KeyValueList, Notice, Query, Text, usePriceText } from '../../ui/index.ts';
+import { Checkbox, KeyValueList, LocalizedLines, Notice, Query, Text, usePriceText } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
@@ -17,7 +17,7 @@ import { ConditionRows } from '../open-requests/conditions.tsx';
 import { PreviewAssurance } from '../previews/offer-preview.tsx';
 import { checkName } from './check-choice.tsx';
 import { Disclosure } from './disclosure.tsx';
-import { Doubts, LocalizedLines, Outliers, ProvedColumns } from './offer-notes.tsx';
+import { Doubts, Outliers, ProvedColumns } from './offer-notes.tsx';
 
 /** What the buyer agreed to. `described` is the hash of the offer's description. `terms` is the hash of the terms of use, if any. */
 export interface Agreement {

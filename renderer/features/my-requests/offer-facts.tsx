@@ -1,7 +1,7 @@
 /** The rows below the conditions in the table of offers: the preview, what the owner states, and the owner's record. */
 import type { ReactNode } from 'react';
 import { useTexts } from '../../app/texts.ts';
-import { Copyable, Count, Row, Stack, Text } from '../../ui/index.ts';
+import { Copyable, Count, LocalizedLines, Row, Stack, Text } from '../../ui/index.ts';
 import { Period } from '../catalogue/listing-facts.tsx';
 import { PastTrades } from '../catalogue/past-trades.tsx';
 import { TermsName } from '../catalogue/terms-of-use.tsx';
@@ -10,7 +10,7 @@ import { KeyTradeNotice } from '../protection/key-trade-notice.tsx';
 import { ProtectionButton } from '../protection/protection-button.tsx';
 import type { ComparedOffer } from './buyer-turn.ts';
 import { Disclosure } from './disclosure.tsx';
-import { Doubts, LocalizedLines, Outliers, ProvedColumns } from './offer-notes.tsx';
+import { Doubts, Outliers, ProvedColumns } from './offer-notes.tsx';
 
 export interface ComparisonRow {
   readonly name: ReactNode;

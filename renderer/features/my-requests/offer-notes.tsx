@@ -6,10 +6,10 @@ import { decimalText } from '../../../core/dataset/table/facts.ts';
 import { boundInUnit } from '../../../core/proofs/conditions/in-unit.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
-import { useLocalizedText, useTexts } from '../../app/texts.ts';
+import { useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
-import { Notice, Stack, Text } from '../../ui/index.ts';
+import { LinesNotice, Text } from '../../ui/index.ts';
 import { usePrecisionText } from '../previews/precision.ts';
 import { isProved } from './buyer-turn.ts';
 import { useConditionsText } from './request-text.ts';
@@ -53,35 +53,12 @@ function claimsInUnit(slot: Slot, unit: string): Slot['claims'] {
   });
 }
 
-/** Shows each sentence on a line of its own. */
-export function LocalizedLines({ lines }: { readonly lines: readonly LocalizedText[] }) {
-  const localize = useLocalizedText();
-  return (
-    <Stack gap={1}>
-      {[...new Set(lines.map(localize))].map((line) => (
-        <Text key={line}>{line}</Text>
-      ))}
-    </Stack>
-  );
-}
-
 export function Doubts({ doubts }: { readonly doubts: readonly LocalizedText[] }) {
   const t = useTexts('received');
-  return (
-    doubts.length > 0 && (
-      <Notice kind="warning" title={t('doubtTitle')}>
-        <LocalizedLines lines={doubts} />
-      </Notice>
-    )
-  );
+  return <LinesNotice kind="warning" title={t('doubtTitle')} lines={doubts} />;
 }
 
 export function Outliers({ notes }: { readonly notes: readonly LocalizedText[] }) {
   const t = useTexts('received');
-  if (notes.length === 0) return null;
-  return (
-    <Notice kind="warning" title={t('outliersTitle')}>
-      <LocalizedLines lines={notes} />
-    </Notice>
-  );
+  return <LinesNotice kind="warning" title={t('outliersTitle')} lines={notes} />;
 }

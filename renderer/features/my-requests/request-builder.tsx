@@ -20,6 +20,7 @@ import {
   ConfirmDialog,
   ErrorPanel,
   formatCoins,
+  Hint,
   LinkButton,
   Notice,
   Page,
@@ -108,9 +109,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           {!isGuided && <StartFrom start={start} onStart={begin} />}
           {/* The preview stays in view only for one column without quality tests. A longer preview would cover the fields. */}
           <div className={reading.sketch.slots.length === 1 && !hasTests(reading.sketch) ? styles.preview : undefined}>
-            <Text size="small" tone="quiet">
-              {t('sketch')}
-            </Text>
+            <Hint>{t('sketch')}</Hint>
             <ConditionRows words={reading.sketch} checks={checks} />
           </div>
           {isGuided ? (
@@ -232,9 +231,7 @@ function Cost({
         {children}
         {balance !== null && <Text strong>{t('balance', { amount: formatCoins(balance, language) })}</Text>}
         {words !== null && <SimilarPrices words={words} />}
-        <Text size="small" tone="quiet">
-          {feeText}
-        </Text>
+        <Hint>{feeText}</Hint>
         {isShort && <Notice kind="warning">{t('balanceShort')}</Notice>}
         {!isEnrolled && <Notice kind="warning">{t('notEnrolled')}</Notice>}
         {wasTried && problems.size > 0 && <Notice kind="danger">{t('problems', { count: problems.size })}</Notice>}

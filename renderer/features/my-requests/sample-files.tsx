@@ -6,7 +6,7 @@ import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { boundText, foundText, testFoundText } from '../../model/requirement-sentence.ts';
-import { Button, Card, ErrorPanel, IconButton, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, Card, ErrorPanel, Hint, IconButton, Row, Stack, Text } from '../../ui/index.ts';
 import styles from './request-builder.module.css';
 import { useConditionsText } from './request-text.ts';
 
@@ -36,9 +36,7 @@ export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
             <IconButton size="small" label={t('removeColumn', { name: file.name })} icon={<X />} onPress={() => onRemove(file)} />
           </Row>
         ))}
-        <Text size="small" tone="quiet">
-          {t('samples.lead')}
-        </Text>
+        <Hint>{t('samples.lead')}</Hint>
         <ErrorPanel error={choosing.error} compact />
         <Button icon={<Plus />} onPress={choose}>
           {t('samples.add')}

@@ -9,7 +9,7 @@ import type { ConfirmedNameView } from '../../../core/platform/operations/confir
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { type Person, PersonName, Text, usePerson } from '../../ui/index.ts';
+import { Hint, type Person, PersonName, usePerson } from '../../ui/index.ts';
 
 /**
  * Returns the member at `address`, and refreshes the confirmed names from the storage nodes, because the cached names can be ten minutes
@@ -40,11 +40,7 @@ export function Party({ address, side }: { readonly address: string; readonly si
   return (
     <div>
       <PersonName address={address} side={side} showsOwnName />
-      {(confirmed || (!mine && unconfirmedName === null)) && (
-        <Text size="small" tone="quiet">
-          {confirmed === undefined ? '…' : confirmationOf(confirmed)}
-        </Text>
-      )}
+      {(confirmed || (!mine && unconfirmedName === null)) && <Hint>{confirmed === undefined ? '…' : confirmationOf(confirmed)}</Hint>}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 /** Shows why a block is final: what this computer has checked, and which groups of validators signed the block. */
 import type { BlockProofView } from '../../../core/platform/operations/network.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Notice, Stack, shortHex, Text, Time } from '../../ui/index.ts';
+import { Hint, Notice, Stack, shortHex, Time } from '../../ui/index.ts';
 import styles from './network.module.css';
 import { ShortTable } from './short-table.tsx';
 
@@ -38,9 +38,7 @@ export function Finality({ proof, checkedAtMs }: { readonly proof: BlockProofVie
           { id: 'keys', header: t('keys'), width: '1fr', cell: ({ keys }) => keys.map(shortHex).join(', ') },
         ]}
       />
-      <Text size="small" tone="quiet">
-        {t('certificateOf', { epoch: proof.epoch, view: proof.view })}
-      </Text>
+      <Hint>{t('certificateOf', { epoch: proof.epoch, view: proof.view })}</Hint>
     </Stack>
   );
 }

@@ -6,7 +6,7 @@ import { Check, Copy } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, ErrorPanel, Hint, Row, Stack } from '../../ui/index.ts';
 import styles from '../members/members.module.css';
 
 interface AddressProps {
@@ -29,9 +29,7 @@ export function OwnAddress({ address, validatorPort, children }: AddressProps) {
         {children}
       </Row>
       <ErrorPanel error={copying.error} compact />
-      <Text size="small" tone="quiet">
-        {t(validatorPort === undefined ? 'unjoined.port' : 'unjoined.ports', { port, validatorPort: String(validatorPort) })}
-      </Text>
+      <Hint>{t(validatorPort === undefined ? 'unjoined.port' : 'unjoined.ports', { port, validatorPort: String(validatorPort) })}</Hint>
     </Stack>
   );
 }

@@ -7,11 +7,10 @@ import { localeOf } from '../../../electron/language.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { formatCoins, formatCount, formatTime, KeyValueList, Notice, Price, Stack } from '../../ui/index.ts';
+import { formatCoins, formatCount, formatTime, KeyValueList, LinesNotice, LocalizedLines, Price, Stack } from '../../ui/index.ts';
 import { Judges, useConsentFacts } from '../authorities/trust.tsx';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
 import { CheckedKeys } from '../ceremony/contributors.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Contents } from '../parts/contents.tsx';
 import { zoneName, zoneOfDataset } from '../parts/part-draft.ts';
 
@@ -61,11 +60,7 @@ export function OfferSummary({ contents: { columns, rows, period, original }, so
           ...consentFacts,
         ]}
       />
-      {file !== null && file.beyond.length > 0 && (
-        <Notice kind="warning" title={t('make.beyond')}>
-          <LocalizedLines lines={file.beyond} />
-        </Notice>
-      )}
+      {file !== null && <LinesNotice kind="warning" title={t('make.beyond')} lines={file.beyond} />}
     </>
   );
 }

@@ -12,14 +12,15 @@ import {
   Checkbox,
   ConfirmDialog,
   Dialog,
+  DialogButtons,
   ErrorPanel,
   formatTime,
+  Hint,
   KeyValueList,
   Notice,
   NumberField,
   Select,
   Stack,
-  Text,
 } from '../../ui/index.ts';
 import styles from './overview.module.css';
 
@@ -121,12 +122,9 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
     );
   };
   const footer = (
-    <>
-      <Button onPress={onClose}>{t('cancel')}</Button>
-      <Button kind="primary" busy={saving.running} isDisabled={Number.isNaN(keep)} onPress={save}>
-        {t(schedule === null || newFolder ? 'schedule.choose' : 'schedule.save')}
-      </Button>
-    </>
+    <DialogButtons onCancel={onClose} busy={saving.running} isDisabled={Number.isNaN(keep)} onPress={save}>
+      {t(schedule === null || newFolder ? 'schedule.choose' : 'schedule.save')}
+    </DialogButtons>
   );
   return (
     <Dialog isOpen onClose={onClose} title={t('schedule.title')} lead={t('schedule.lead')} footer={footer}>
@@ -153,9 +151,7 @@ function ScheduleDialog(props: { readonly networkId: string; readonly schedule: 
             {t('schedule.move')}
           </Checkbox>
         )}
-        <Text size="small" tone="quiet">
-          {t('schedule.locked')}
-        </Text>
+        <Hint>{t('schedule.locked')}</Hint>
         <ErrorPanel error={saving.error} compact />
       </Stack>
     </Dialog>

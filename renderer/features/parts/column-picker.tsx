@@ -12,12 +12,12 @@ import {
   Checkbox,
   formatCount,
   formatNumber,
+  Hint,
   IconButton,
   matches,
   Row,
   SearchField,
   Select,
-  Text,
   TextField,
   useDistinctNames,
 } from '../../ui/index.ts';
@@ -60,9 +60,7 @@ export function ColumnPicker({ columns, fixed, draft, onChange }: PickerProps) {
       <legend className={styles.legend}>{t('columns')}</legend>
       <SearchField label={t('columns.search')} value={search} onChange={setSearch} />
       <Row justify="between" wrap>
-        <Text size="small" tone="quiet">
-          {t('columns.chosen', { chosen: formatCount(chosen.size, language), all: formatCount(columns.length, language) })}
-        </Text>
+        <Hint>{t('columns.chosen', { chosen: formatCount(chosen.size, language), all: formatCount(columns.length, language) })}</Hint>
         <Row gap={1}>
           <Button size="small" onPress={() => tick(positions, true)}>
             {t('columns.all')}

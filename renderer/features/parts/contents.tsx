@@ -8,9 +8,8 @@ import { localeOf } from '../../../electron/language.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
-import { formatCount, type KeyValue, KeyValueList, Notice, Stack } from '../../ui/index.ts';
+import { formatCount, type KeyValue, KeyValueList, LinesNotice, Stack } from '../../ui/index.ts';
 import { WideTable } from '../datasets/wide-table.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
 
@@ -74,11 +73,7 @@ export function Contents({
           </tbody>
         </table>
       </WideTable>
-      {notes.length > 0 && (
-        <Notice kind="info">
-          <LocalizedLines lines={notes} />
-        </Notice>
-      )}
+      <LinesNotice kind="info" lines={notes} />
     </Stack>
   );
 }

@@ -8,7 +8,7 @@ import { type CutChoice, takes } from '../../../core/dataset/table/cut-choice.ts
 import type { ColumnView, DatasetView } from '../../../core/trade/operations/datasets.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Button, PeriodChart, Query, Select, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
+import { Button, Hint, PeriodChart, Query, Select, Skeleton, TextField, useSettled } from '../../ui/index.ts';
 import { useReadings } from '../viewer/use-readings.ts';
 import { draggedPeriod, type PartDraft, type PartReading, zoneName, zoneOfDataset } from './part-draft.ts';
 import styles from './parts.module.css';
@@ -50,9 +50,7 @@ export function PeriodPicker(props: PickerProps) {
     <fieldset className={styles.picker}>
       <legend className={styles.legend}>{t('period')}</legend>
       {drawn !== undefined && <Readings {...props} drawn={drawn} />}
-      <Text size="small" tone="quiet">
-        {t('period.help', { zone: zoneOfDataset(dataset).place })}
-      </Text>
+      <Hint>{t('period.help', { zone: zoneOfDataset(dataset).place })}</Hint>
       <div className={styles.fields}>
         {field('from')}
         {field('before')}

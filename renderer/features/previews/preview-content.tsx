@@ -8,7 +8,7 @@ import type { PreviewView } from '../../../core/trade/operations/previews.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
-import { Chart, Count, formatCount, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
+import { Chart, Count, formatCount, Hint, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
 import styles from '../datasets/file-preview.module.css';
 import { WideTable } from '../datasets/wide-table.tsx';
 import { usePrecisionText } from './precision.ts';
@@ -56,9 +56,7 @@ export function PreviewChart({ column, preview: { rows, last } }: { readonly col
     <>
       <Chart label={column.title} description={t('chart.description', { column: column.title })} unit={column.unit} {...series} />
       {series.mean.includes(null) && (
-        <Text size="small" tone="quiet">
-          {t('chart.gaps', { values: formatCount(values, language), rows: formatCount(rows, language) })}
-        </Text>
+        <Hint>{t('chart.gaps', { values: formatCount(values, language), rows: formatCount(rows, language) })}</Hint>
       )}
     </>
   );

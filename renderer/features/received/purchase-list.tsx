@@ -14,6 +14,7 @@ import {
   DataTable,
   EmptyState,
   ErrorPanel,
+  Hint,
   LinkButton,
   ListHeader,
   ListPane,
@@ -21,7 +22,6 @@ import {
   PersonName,
   Query,
   Skeleton,
-  Text,
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
@@ -82,11 +82,7 @@ export function PurchaseList() {
     <>
       <ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: search }} />
       <ErrorPanel error={subscriptions.error ?? orders.error} compact />
-      {found.isError && (
-        <Text size="small" tone="quiet">
-          {ofSubscriptions('found.unknown')}
-        </Text>
-      )}
+      {found.isError && <Hint>{ofSubscriptions('found.unknown')}</Hint>}
     </>
   );
   return (

@@ -12,6 +12,7 @@ import {
   Copyable,
   ErrorPanel,
   KeyValueList,
+  LocalizedLines,
   Notice,
   PersonName,
   Price,
@@ -23,7 +24,7 @@ import { Period } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { rateDayOf } from '../my-offers/rate-day.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
-import { Doubts, LocalizedLines, Outliers } from '../my-requests/offer-notes.tsx';
+import { Doubts, Outliers } from '../my-requests/offer-notes.tsx';
 import { useFailedTestText, useRequestTitle } from '../my-requests/request-text.ts';
 import { useConfirmation } from '../names/party.tsx';
 import { ConditionRows } from '../open-requests/conditions.tsx';

@@ -10,8 +10,7 @@ import type { ReceivedView } from '../../../core/trade/operations/purchases.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress, Text } from '../../ui/index.ts';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
+import { Button, Checkbox, ErrorPanel, LocalizedLines, Menu, Notice, TaskProgress, Text } from '../../ui/index.ts';
 import { useConditionsText } from '../my-requests/request-text.ts';
 import { LINES_MAX } from './received-origin.tsx';
 

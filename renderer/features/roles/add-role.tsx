@@ -7,7 +7,7 @@ import type { RoleName } from '../../../core/platform/operations/shapes.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Dialog, EmptyState, ErrorPanel, Stack, TaskProgress, Text } from '../../ui/index.ts';
+import { Button, Dialog, EmptyState, ErrorPanel, Hint, Stack, TaskProgress } from '../../ui/index.ts';
 
 interface RoleProps {
   readonly wanted: RoleName;
@@ -26,11 +26,7 @@ function useRoleRequest(wanted: RoleName) {
     text: t(stage, { companies: request?.undecided.join(', ') }),
     details: (
       <>
-        {stage === 'missing' && (
-          <Text size="small" tone="quiet">
-            {t('reveals')}
-          </Text>
-        )}
+        {stage === 'missing' && <Hint>{t('reveals')}</Hint>}
         {request?.reason && <p>{t('reason', { reason: request.reason })}</p>}
         <TaskProgress task={adding} />
         {adding.error === null && <ErrorPanel error={request?.problem ?? null} compact />}

@@ -4,7 +4,7 @@ import { useTask } from '../../api/client.ts';
 import { Mark } from '../../app/mark.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
+import { Button, Hint, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 import styles from './about-settings.module.css';
 import { Rows, SettingRow } from './rows.tsx';
 
@@ -54,9 +54,7 @@ export function AboutSettings() {
       </Rows>
       <TaskProgress task={update} />
       <TaskProgress task={diagnostics} />
-      <Text size="small" tone="quiet">
-        {t('about.licence')}
-      </Text>
+      <Hint>{t('about.licence')}</Hint>
     </>
   );
 }

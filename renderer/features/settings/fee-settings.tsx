@@ -2,10 +2,10 @@
  * The setting that limits the transaction fees which a member pays.
  * It appears only if the network uses an external blockchain that charges fees. A network's own chain is free.
  */
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Dialog, ErrorPanel, formatCoins, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Dialog, ErrorPanel, Form, formatCoins, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { useTypedCoins } from '../members/typed-coins.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
@@ -35,13 +35,12 @@ function LimitForm({ onSaved }: { readonly onSaved: () => void }) {
   const save = useAction('fees.setLimit');
   const [typed, setTyped] = useState('');
   const { wei, advice } = useTypedCoins(typed);
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     // A failure is in `save.error`, which the panel below shows.
     if (wei !== null) save.run({ limit: String(wei) }).then(onSaved, () => undefined);
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={3}>
         <TextField
           label={t('new')}
@@ -58,6 +57,6 @@ function LimitForm({ onSaved }: { readonly onSaved: () => void }) {
           </Button>
         </Row>
       </Stack>
-    </form>
+    </Form>
   );
 }

@@ -16,9 +16,11 @@ import {
   Amount,
   Button,
   Dialog,
+  DialogButtons,
   ErrorPanel,
   formatCoins,
   formatTime,
+  Hint,
   LinkButton,
   Menu,
   NumberField,
@@ -144,11 +146,11 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
     <Row justify="between" gap={4} wrap>
       <Stack gap={0}>
         <PersonName address={pseudonym.address} />
-        <Text size="small" tone="quiet">
+        <Hint>
           {t('pseudonym', { number: pseudonym.index + 1 })}
           {pseudonym.expires !== null &&
             ` · ${t(pseudonym.isRevoked ? 'pseudonym.revoked' : 'pseudonym.expires', { time: formatTime(1000 * pseudonym.expires, language) })}`}
-        </Text>
+        </Hint>
       </Stack>
       <Row gap={4}>
         {balance === null ? <Text tone="quiet">{t('balance.unknown')}</Text> : <Amount wei={balance} at="now" />}
@@ -164,12 +166,9 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
         lead={t('withdraw.lead', { amount: formatCoins(credit, language) })}
         size="small"
         footer={
-          <>
-            <Button onPress={() => setTo(null)}>{t('cancel')}</Button>
-            <Button kind="primary" busy={withdraw.running} isDisabled={address === null} onPress={send}>
-              {t('withdraw')}
-            </Button>
-          </>
+          <DialogButtons onCancel={() => setTo(null)} busy={withdraw.running} isDisabled={address === null} onPress={send}>
+            {t('withdraw')}
+          </DialogButtons>
         }
       >
         <TextField
@@ -206,12 +205,9 @@ function ApplyDialog({ unsent, onClose }: { readonly unsent: IdentityView['unsen
       lead={t('identity.apply.lead')}
       size="small"
       footer={
-        <>
-          <Button onPress={onClose}>{t('cancel')}</Button>
-          <Button kind="primary" busy={apply.running} isDisabled={realName.trim() === '' || contact.trim() === ''} onPress={send}>
-            {t('identity.send')}
-          </Button>
-        </>
+        <DialogButtons onCancel={onClose} busy={apply.running} isDisabled={realName.trim() === '' || contact.trim() === ''} onPress={send}>
+          {t('identity.send')}
+        </DialogButtons>
       }
     >
       <TextField label={t('identity.real')} value={realName} onChange={setRealName} maxLength={200} autoFocus />

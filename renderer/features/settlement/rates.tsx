@@ -4,7 +4,7 @@
  */
 
 import { Banknote, Trash2 } from 'lucide-react';
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
 import { readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import { dayOf, dayText, type Rate, type RateChange, type Rates, rateAt, rateFrom } from '../../../core/platform/rules/accounting/rates.ts';
@@ -18,6 +18,7 @@ import {
   ConfirmDialog,
   Dialog,
   ErrorPanel,
+  Form,
   formatMoney,
   IconButton,
   KeyValueList,
@@ -138,8 +139,7 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
   const number = readNumber(typed, decimalMarkOf(language));
   const value = number.ok ? rateFrom(number.value) : null;
   const from = parseDay(typedDay);
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (value === null || from === null || saving === true) return;
     setSaving(true);
     change({ from, to: { value, currency } }).then(onSaved, setSaving);
@@ -147,7 +147,7 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
   const names = new Intl.DisplayNames(language, { type: 'currency' });
   const currencies = Intl.supportedValuesOf('currency').map((id) => ({ id, label: `${id} · ${names.of(id)}` }));
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={4}>
         <TextField
           label={t('rate.value')}
@@ -176,6 +176,6 @@ function RateForm({ networkId, rates, onSaved }: RatesProps & { readonly onSaved
           </Button>
         </Row>
       </Stack>
-    </form>
+    </Form>
   );
 }

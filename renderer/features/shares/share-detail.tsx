@@ -3,7 +3,7 @@
  * confirms the partner by entering a code that the partner reads out on the phone. The pane guides the owner through these steps, lists who
  * has tried to use the invitation, and lets the owner end the share.
  */
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
 import { Link } from 'wouter';
 import type { ShareView } from '../../../core/features/shares/operations/shares.ts';
 import { signerCode } from '../../../core/platform/rules/network/signer-code.ts';
@@ -16,7 +16,9 @@ import {
   ConfirmedName,
   DetailPane,
   ErrorPanel,
+  Form,
   formatCount,
+  Hint,
   KeyValueList,
   LinkButton,
   Notice,
@@ -167,13 +169,12 @@ function CodeForm({ share, confirming, sinceBackup }: Confirming) {
   const t = useTexts('shares');
   const name = useShareFormat().party(share);
   const [code, setCode] = useState('');
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (code.trim() !== '') confirming.start({ ...refOf(share), code, sinceBackup });
   };
   if (share.state === 'invited') return <Notice>{t('invited', { name })}</Notice>;
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={3}>
         <TextField
           label={t('code')}
@@ -189,7 +190,7 @@ function CodeForm({ share, confirming, sinceBackup }: Confirming) {
           </Button>
         </Row>
       </Stack>
-    </form>
+    </Form>
   );
 }
 
@@ -216,9 +217,9 @@ function Attempts({ share, confirming, sinceBackup, needsPartner }: Confirming &
           <li key={address}>
             <div>
               {name === null ? <PersonName address={address} /> : <ConfirmedName name={name.name} />}
-              <Text size="small" tone="quiet">
+              <Hint>
                 <Time ms={atMs} />
-              </Text>
+              </Hint>
             </div>
             {needsPartner && canBeConfirmed && name !== null && (
               <Button isDisabled={confirming.running} onPress={() => confirmName(name.name)}>

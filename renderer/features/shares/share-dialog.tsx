@@ -22,8 +22,10 @@ import {
   Button,
   Checkbox,
   Dialog,
+  DialogButtons,
   ErrorPanel,
   KeyValueList,
+  LinesNotice,
   Notice,
   Row,
   Skeleton,
@@ -44,7 +46,6 @@ import { useKeepSelling } from '../listings/keep-selling.tsx';
 import { StretchFields } from '../listings/stretch-fields.tsx';
 import { computerZone } from '../listings/typed.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { zoneOfDataset } from '../parts/part-draft.ts';
 import { useIsOffline } from '../queue/use-queue.ts';
 import type { Range } from '../viewer/ranges.ts';
@@ -148,7 +149,6 @@ interface DialogProps extends Opened {
 
 function ShareDialog({ name, subject, range, zone, keep, children, onClose }: DialogProps) {
   const t = useTexts('shares');
-  const ui = useTexts('ui');
   const language = useLanguage();
   const openNext = useNextScreen();
   const remember = useRememberSaved();
@@ -184,17 +184,14 @@ function ShareDialog({ name, subject, range, zone, keep, children, onClose }: Di
     openNext('path' in made ? routeOfShare(made) : '/shares');
   };
   const footer = (
-    <>
-      <Button onPress={onClose}>{ui('dialog.cancel')}</Button>
-      <Button
-        kind="primary"
-        busy={adding.running || queuing.running}
-        isDisabled={planned === null || partner.trim() === '' || conditions.isMissing}
-        onPress={() => planned && plan && void save(planned, plan)}
-      >
-        {t(isOffline ? 'queue' : 'save')}
-      </Button>
-    </>
+    <DialogButtons
+      onCancel={onClose}
+      busy={adding.running || queuing.running}
+      isDisabled={planned === null || partner.trim() === '' || conditions.isMissing}
+      onPress={() => planned && plan && void save(planned, plan)}
+    >
+      {t(isOffline ? 'queue' : 'save')}
+    </DialogButtons>
   );
   return (
     <Dialog isOpen size="large" isDismissable={false} title={t('share.title', { name })} onClose={onClose} footer={footer}>
@@ -346,11 +343,7 @@ function Plan({ plan }: { readonly plan: SharePlanView }) {
   const folded = <Disclosure title={t('columns', { number: columns.length })}>{titles}</Disclosure>;
   return (
     <>
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
+      <LinesNotice kind="warning" lines={warnings} />
       <KeyValueList
         items={[
           { label: t('gets'), value: columns.length > COLUMNS_SHOWN ? folded : titles },

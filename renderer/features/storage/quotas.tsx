@@ -7,7 +7,7 @@ import type { ProxyStorageView } from '../../../core/network/operations/operator
 import { nearlyUsedQuotas, type QuotaSettings, quotaBytes } from '../../../core/platform/operations/unattended.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, Dialog, ErrorPanel, formatBytes, Notice, NumberField, Stack, Text } from '../../ui/index.ts';
+import { Checkbox, Dialog, DialogButtons, ErrorPanel, formatBytes, Hint, Notice, NumberField, Stack } from '../../ui/index.ts';
 import { diskCapacity } from './storage-shares.ts';
 
 const gigabyte = 1e9;
@@ -65,12 +65,9 @@ export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogP
     saving.run({ networkId, nodes: forAll ? local : [index], quotas }).then(onClose, () => undefined); // the dialog shows the error
   };
   const footer = (
-    <>
-      <Button onPress={onClose}>{t('cancel')}</Button>
-      <Button kind="primary" busy={saving.running} isDisabled={Object.values(quotas).some(Number.isNaN)} onPress={save}>
-        {t('quota.save')}
-      </Button>
-    </>
+    <DialogButtons onCancel={onClose} busy={saving.running} isDisabled={Object.values(quotas).some(Number.isNaN)} onPress={save}>
+      {t('quota.save')}
+    </DialogButtons>
   );
   return (
     <Dialog isOpen onClose={onClose} title={t('quota.title', { index })} footer={footer}>
@@ -92,9 +89,7 @@ export function QuotaDialog({ networkId, index, storage, onClose }: QuotaDialogP
         <Checkbox isSelected={forAll} onChange={setForAll}>
           {t('quota.forAll')}
         </Checkbox>
-        <Text size="small" tone="quiet">
-          {t('quota.help')}
-        </Text>
+        <Hint>{t('quota.help')}</Hint>
         <ErrorPanel error={saving.error} compact />
       </Stack>
     </Dialog>

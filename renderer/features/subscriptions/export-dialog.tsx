@@ -6,12 +6,11 @@ import { useState } from 'react';
 import { type ExportFormat, exportFormats } from '../../../core/dataset/table/exported.ts';
 import { call, type Task } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, formatCount, Notice, Select, TaskProgress, Text, toastError } from '../../ui/index.ts';
+import { Button, Checkbox, formatCount, LocalizedLines, Notice, Select, TaskProgress, Text, toastError } from '../../ui/index.ts';
 import { DecisionDialog, reveal } from '../catalogue/decision-dialog.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { rangeOf, StretchFields } from '../listings/stretch-fields.tsx';
 import { typedDay } from '../listings/typed.ts';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { type Exporting, isFleet, refOf, type TableHolder } from './table-holder.ts';
 
 interface ExportProps {

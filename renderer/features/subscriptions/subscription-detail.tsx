@@ -21,6 +21,7 @@ import {
   Figures,
   formatCount,
   KeyValueList,
+  LinesNotice,
   Menu,
   Notice,
   Query,
@@ -39,7 +40,6 @@ import { useFacts, usePriceText } from '../listings/facts.tsx';
 import { HealthBadge, HealthNotice } from '../listings/health.tsx';
 import { KeepRunning } from '../listings/keep-running.tsx';
 import { findingStates, PeriodList, type ShownPeriod } from '../listings/period-strip.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Party } from '../names/party.tsx';
 import { useSealFacts } from '../shares/readers.tsx';
 import { Viewer } from '../viewer/viewer.tsx';
@@ -122,11 +122,7 @@ export function SubscriptionNotices({ subscription, saving, exporting }: WithTas
       {!isOver(subscription) && <NewVersion subscription={subscription} />}
       <SavingStatus saving={saving} />
       <ExportStatus exporting={exporting} />
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
+      <LinesNotice kind="warning" lines={warnings} />
     </>
   );
 }
@@ -299,11 +295,7 @@ function Coverage(period: { readonly subscriptionId: string; readonly atMs: numb
       {({ items: [delivery] }) => (
         <Stack gap={3}>
           <CoverageTable columns={delivery?.columns} />
-          {delivery !== undefined && delivery.rounding.length > 0 && (
-            <Notice kind="warning">
-              <LocalizedLines lines={delivery.rounding} />
-            </Notice>
-          )}
+          {delivery !== undefined && <LinesNotice kind="warning" lines={delivery.rounding} />}
         </Stack>
       )}
     </Query>

@@ -7,14 +7,13 @@ import { useState } from 'react';
 import type { CorrectionPlanView, SuppliedMachineView, SupplyView } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Count, ErrorPanel, KeyValueList, Notice, Select, Skeleton, Text, TextField } from '../../ui/index.ts';
+import { Count, ErrorPanel, KeyValueList, LinesNotice, Select, Skeleton, Text, TextField } from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { type FeedDraft, matchedColumns } from '../feeds/feed-draft.ts';
 import { TemplateMatches } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { Fields } from '../listings/fields.tsx';
 import { readBeginning, typedDay } from '../listings/typed.ts';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { useShareFormat } from '../shares/facts.tsx';
 import { loadMatches } from './machine-dialogs.tsx';
 
@@ -108,11 +107,7 @@ function Plan({ plan: { fromMs, columns, periods, warnings } }: { readonly plan:
   ];
   return (
     <>
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
+      <LinesNotice kind="warning" lines={warnings} />
       {columns.length === 0 ? <Text tone="quiet">{t('correct.same')}</Text> : <KeyValueList items={items} />}
     </>
   );

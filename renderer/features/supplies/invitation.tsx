@@ -4,7 +4,7 @@
  * Nothing is sent to the network before that.
  */
 import { useMutation } from '@tanstack/react-query';
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { SupplyView } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import type { FleetInvitationView } from '../../../electron/ipc-contract.ts';
@@ -12,7 +12,7 @@ import { call, useAction } from '../../api/client.ts';
 import { discardLink } from '../../app/links.tsx';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Card, Dialog, ErrorPanel, KeyValueList, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { Button, Card, Dialog, ErrorPanel, Form, KeyValueList, Row, Stack, Text, TextField } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import { useSenderFacts } from '../first-start/sender-facts.ts';
 import { useAccepting, useMemberChoice } from '../shares/invitation-dialog.tsx';
@@ -42,12 +42,11 @@ export function NewcomerCode({ invitation }: Opened) {
   const comparing = useAction('link.compareCode');
   const [code, setCode] = useState('');
   const { id } = invitation;
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (code.trim() !== '') comparing.start({ id, code });
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={4}>
         <Card>
           <Stack gap={4}>
@@ -67,7 +66,7 @@ export function NewcomerCode({ invitation }: Opened) {
           </Button>
         </Row>
       </Stack>
-    </form>
+    </Form>
   );
 }
 

@@ -19,13 +19,24 @@ import type { SharePlanView } from '../../../core/features/shares/operations/sha
 import { call, useCall } from '../../api/client.ts';
 import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { useIsSample } from '../../app/trader.ts';
-import { Checkbox, ErrorPanel, KeyValueList, Notice, RadioCards, Skeleton, Text, TextField, useSettled } from '../../ui/index.ts';
+import {
+  Checkbox,
+  ErrorPanel,
+  KeyValueList,
+  LinesNotice,
+  LocalizedLines,
+  Notice,
+  RadioCards,
+  Skeleton,
+  Text,
+  TextField,
+  useSettled,
+} from '../../ui/index.ts';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { type FeedDraft, type Match, matchedColumns } from '../feeds/feed-draft.ts';
 import { Conversions, TemplateMatches, useSentSeriesFact } from '../feeds/template-fields.tsx';
 import { Lines } from '../listings/facts.tsx';
 import { useKeepRunningChoice } from '../listings/keep-running.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { useRestartChoice } from '../restart/restart-choice.tsx';
 import { useShareFormat } from '../shares/facts.tsx';
 import { SealDetails, useSealFacts } from '../shares/readers.tsx';
@@ -191,11 +202,7 @@ function Plan({ supply, matches, plan }: Pick<FeedDraft, 'matches'> & { readonly
   const describeSentData = useSentSeriesFact();
   return (
     <>
-      {plan.warnings.length > 0 && (
-        <Notice>
-          <LocalizedLines lines={plan.warnings} />
-        </Notice>
-      )}
+      <LinesNotice lines={plan.warnings} />
       <KeyValueList
         items={[
           describeSentData({ template: supply.template, matches }),

@@ -7,14 +7,13 @@ import { useCall } from '../../api/client.ts';
 import { sourceRoute } from '../../app/item-routes.ts';
 import { UsesCoins, useLocalizedText, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Count, DetailPane, Figures, KeyValueList, Menu, Notice, Stack, Tabs } from '../../ui/index.ts';
+import { Count, DetailPane, Figures, KeyValueList, LinesNotice, Menu, Stack, Tabs } from '../../ui/index.ts';
 import { ChangeFeed } from '../feeds/change-feed.tsx';
 import { Periods } from '../feeds/feed-detail.tsx';
 import { useSettingFacts } from '../feeds/feed-settings.tsx';
 import { ChangeHours } from '../feeds/working-hours.tsx';
 import { MachineBadge, MachineNotice } from '../fleets/machine-state.tsx';
 import { useFacts } from '../listings/facts.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { LoadingPane } from '../received/loading-pane.tsx';
 import { ShareFeed } from '../shares/share-dialog.tsx';
 import { Partners } from '../shares/share-links.tsx';
@@ -67,11 +66,7 @@ export function SuppliedMachinePage({ supply, machine, onClose }: SuppliedMachin
           {machineState.state !== 'needs-consent' && <MachineNotice state={machineState} />}
           {takesMachines(supply) && <Questions supply={supply} steering={steering} />}
           <RecordsQuestion supply={supply} />
-          {warnings.length > 0 && (
-            <Notice kind="warning">
-              <LocalizedLines lines={warnings} />
-            </Notice>
-          )}
+          <LinesNotice kind="warning" lines={warnings} />
           <Partners of={(share) => share.listingId === listingId && share.machineState === null} />
           <Tabs
             label={ofFleets('machine')}

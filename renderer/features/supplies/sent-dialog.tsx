@@ -12,6 +12,7 @@ import {
   type DataColumn,
   DataTable,
   Dialog,
+  Hint,
   Query,
   Select,
   Stack,
@@ -121,11 +122,7 @@ function SentState({ period: { state, reason, isRecorded, isKept } }: { readonly
   return (
     <>
       <Badge tone={tones[state] ?? 'neutral'}>{t(`sent.state.${state}`)}</Badge>
-      {notes.length > 0 && (
-        <Text size="small" tone="quiet">
-          {notes.join(' ')}
-        </Text>
-      )}
+      {notes.length > 0 && <Hint>{notes.join(' ')}</Hint>}
     </>
   );
 }

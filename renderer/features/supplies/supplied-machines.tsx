@@ -17,11 +17,11 @@ import {
   type DataColumn,
   DataTable,
   EmptyState,
+  Hint,
   Menu,
   type MenuEntry,
   matches,
   SearchField,
-  Text,
   Time,
   TitleCell,
 } from '../../ui/index.ts';
@@ -193,11 +193,7 @@ function MachineState({ machine: { machineState, refused, uncorrected } }: { rea
   return (
     <>
       <MachineBadge state={machineState} />
-      {lines.length > 0 && (
-        <Text size="small" tone="quiet">
-          {lines.join(' ')}
-        </Text>
-      )}
+      {lines.length > 0 && <Hint>{lines.join(' ')}</Hint>}
     </>
   );
 }

@@ -13,6 +13,7 @@ import {
   ConfirmDialog,
   Copyable,
   ErrorPanel,
+  Hint,
   LinkButton,
   Menu,
   Query,
@@ -194,9 +195,9 @@ function SyncStatus({ standing, group }: Pick<JoinedValidatorView, 'standing' | 
   return (
     <>
       <Text>{isCaughtUp ? work : t('notCaughtUp', { block: height })}</Text>
-      <Text size="small" tone="quiet">
+      <Hint>
         {t('connectedWith', { connected, count: others })} {group === null && isCaughtUp && t('handOver')}
-      </Text>
+      </Hint>
       {isMute && <Text tone="danger">{t('memberState.mute')}</Text>}
     </>
   );

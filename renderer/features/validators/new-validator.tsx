@@ -2,12 +2,12 @@
  * The form that sets up a validator on this computer for an existing network. A closed network, whose chain outsiders cannot read, accepts
  * validators only as part of a company's node. For such a network, the form directs the user to a node instead.
  */
-import { type SubmitEvent, useState } from 'react';
+import { useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Notice, Query, Row, Select, Stack, TaskProgress, TextField } from '../../ui/index.ts';
+import { Button, Form, Notice, Query, Row, Select, Stack, TaskProgress, TextField } from '../../ui/index.ts';
 import { NetworkFile } from '../first-start/network-file.tsx';
 import { RunAuthority } from '../first-start/run-authority.tsx';
 
@@ -72,8 +72,7 @@ function ValidatorForm({ network, onDone }: NewValidatorProps & Pick<RequestOf<'
   const t = useTexts('network');
   const joining = useTask('validator.join');
   const [host, setHost] = useState('127.0.0.1');
-  const submit = (event: SubmitEvent) => {
-    event.preventDefault();
+  const submit = () => {
     if (joining.running) return;
     joining.run({ network, host: host.trim() }).then(
       () => onDone('/validators/own'),
@@ -81,7 +80,7 @@ function ValidatorForm({ network, onDone }: NewValidatorProps & Pick<RequestOf<'
     );
   };
   return (
-    <form onSubmit={submit}>
+    <Form onSubmit={submit}>
       <Stack gap={4}>
         <TextField
           label={t('validatorHost')}
@@ -100,6 +99,6 @@ function ValidatorForm({ network, onDone }: NewValidatorProps & Pick<RequestOf<'
           </Button>
         </Row>
       </Stack>
-    </form>
+    </Form>
   );
 }

@@ -8,7 +8,7 @@ import type { MouseEvent } from 'react';
 import type { ViewerPeriod, ViewerPeriods } from '../../../core/features/subscriptions/operations/period-viewer.ts';
 import type { PeriodFinding } from '../../../core/features/subscriptions/operations/subscriptions.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
-import { Button, classNames, formatCount, IconButton, Notice, Row, Stack, Text } from '../../ui/index.ts';
+import { Button, classNames, formatCount, Hint, IconButton, Notice, Row, Stack } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
 import looks from '../listings/period-strip.module.css';
 import { appearances, findingStates, useRangeText } from '../listings/period-strip.tsx';
@@ -103,11 +103,7 @@ export function PeriodLane({ view }: { readonly view: View }) {
             {text}
           </Button>
         ))}
-        {periods.some(hasProblem) && (
-          <Text size="small" tone="quiet">
-            {t('periods.hint')}
-          </Text>
-        )}
+        {periods.some(hasProblem) && <Hint>{t('periods.hint')}</Hint>}
       </Row>
     </div>
   );

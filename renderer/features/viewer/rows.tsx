@@ -11,7 +11,7 @@ import {
   Button,
   Checkbox,
   formatCount,
-  Notice,
+  LinesNotice,
   type PagedHeader,
   PagedTable,
   Query,
@@ -21,7 +21,6 @@ import {
   Text,
   useSettled,
 } from '../../ui/index.ts';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { zoneOfDataset } from '../parts/part-draft.ts';
 import { isLive } from './lines.ts';
 import { isoInZone } from './ranges.ts';
@@ -74,11 +73,7 @@ export function Rows({ view }: { readonly view: View }) {
           <Text tone="quiet">{ofListings('rows.count', { count: totalRows, rows: formatCount(totalRows, language) })}</Text>
         )}
       </Row>
-      {warnings.length > 0 && (
-        <Notice kind="warning">
-          <LocalizedLines lines={warnings} />
-        </Notice>
-      )}
+      <LinesNotice kind="warning" lines={warnings} />
       <div className={styles.rows}>
         <Query result={counted}>
           {(data) => <Pages key={counted.dataUpdatedAt} table={data.table} totalRows={data.totalRows} zone={zone} />}

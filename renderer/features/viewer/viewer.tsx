@@ -9,9 +9,8 @@ import { type CSSProperties, type ReactNode, useEffect, useRef, useState } from 
 import type { ViewerOutline, ViewerSeries } from '../../../core/platform/operations/viewer.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { Button, Checkbox, ErrorPanel, formatCount, Notice, ProgressBar, Query, Row, Tabs, Text } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, formatCount, LocalizedLines, Notice, ProgressBar, Query, Row, Tabs, Text } from '../../ui/index.ts';
 import { reveal } from '../catalogue/decision-dialog.tsx';
-import { LocalizedLines } from '../my-requests/offer-notes.tsx';
 import { Cursor } from './cursor.tsx';
 import { keyOf, panelOf } from './lines.ts';
 import { Panel, SharedAxis } from './panel.tsx';
