@@ -6,7 +6,7 @@
  */
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
-import { DecodeError } from '../base/codec.ts';
+import { DecodeError, decodedOrNothing } from '../base/codec.ts';
 
 interface IdentityOwner {
   /** The id of the chain on which `contract` is deployed. The id is below 2^64. */
@@ -67,11 +67,5 @@ export function parseIdentity(text: string): Identity {
 }
 
 function isIdentity(text: string): boolean {
-  try {
-    parseIdentity(text);
-    return true;
-  } catch (error) {
-    if (error instanceof DecodeError) return false;
-    throw error;
-  }
+  return decodedOrNothing(() => parseIdentity(text)) !== undefined;
 }

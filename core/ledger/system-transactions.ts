@@ -9,7 +9,7 @@ import { RLP } from '@ethereumjs/rlp';
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { decodeAs, encodeAs, type Format, fields, hash, uint } from '../base/binary-format.ts';
 import { equalBytes, fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
-import { DecodeError } from '../base/codec.ts';
+import { decodedOrNothing } from '../base/codec.ts';
 import { english, type Sentence, say } from '../base/sentence.ts';
 import type { Committee } from '../consensus/committee.ts';
 import type { Verify } from '../consensus/signing.ts';
@@ -97,7 +97,7 @@ export function encodeMembershipOrder(order: MembershipOrder): Uint8Array {
 
 /** Decodes a membership change. Returns null if the data is malformed or has another format version. */
 export function decodeMembershipOrder(data: Uint8Array): MembershipOrder | null {
-  const decoded = decodedOrNull(membershipOrderFormat, data);
+  const decoded = decodedOrNothing(() => decodeAs(membershipOrderFormat, data)) ?? null;
   if (decoded === null) return null;
   const { version, ...order } = decoded;
   if (version === groupOrderVersion) return { ...order, changesGroups: true };
@@ -211,15 +211,6 @@ function versionFault({ changesGroups, validators }: MembershipOrder, epoch: Led
   const keepsGroups = validators.length === epoch.validators.length;
   if (changesGroups) return keepsGroups ? say`an order of version 3 must add or remove a group` : null;
   return keepsGroups ? null : say`only an order of version 3 can add or remove a group`;
-}
-
-function decodedOrNull<T>(format: Format<T>, data: Uint8Array): T | null {
-  try {
-    return decodeAs(format, data);
-  } catch (error) {
-    if (error instanceof DecodeError) return null;
-    throw error;
-  }
 }
 
 /** Extracts the recipient and data of a transaction of type 0, 1 or 2, without checking its signature. Returns null for other input. */

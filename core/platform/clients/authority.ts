@@ -5,6 +5,7 @@
  * docs/spec/formats-authorities.md describes the routes.
  */
 
+import type { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -86,15 +87,19 @@ export class AuthorityOperatorClient {
     return this.connection.requestJson(request, approvalListSchema);
   }
 
-  /** Returns the members' requests for an additional role. The list is empty if the authority is too old to support them. */
-  async roles(): Promise<RequestedRole[]> {
-    const request = { method: 'GET', path: '/v3/roles', signer: this.signer, responseBytesMax: 32 << 20 };
+  /** Returns null if the authority is too old to have the route. */
+  async #listIfSupported<List>(path: string, schema: z.ZodType<List>): Promise<List | null> {
     try {
-      return (await this.connection.requestJson(request, roleListSchema)).requests;
+      return await this.connection.requestJson({ method: 'GET', path, signer: this.signer, responseBytesMax: 32 << 20 }, schema);
     } catch (error) {
-      if (isAppError(error, 'NOT_FOUND')) return [];
+      if (isAppError(error, 'NOT_FOUND')) return null;
       throw error;
     }
+  }
+
+  /** Returns the members' requests for an additional role. The list is empty if the authority is too old to support them. */
+  async roles(): Promise<RequestedRole[]> {
+    return (await this.#listIfSupported('/v3/roles', roleListSchema))?.requests ?? [];
   }
 
   /** Sends the operator's decision on a member's request for a role. @throws AppError `ROLE_*`, `ROLES_UNSUPPORTED`, `PKG_*` */
@@ -107,13 +112,7 @@ export class AuthorityOperatorClient {
 
   /** Returns the members' requests for a confirmed name. The list is empty if the authority is too old to support them. */
   async names(): Promise<RequestedName[]> {
-    const request = { method: 'GET', path: '/v3/names', signer: this.signer, responseBytesMax: 32 << 20 };
-    try {
-      return (await this.connection.requestJson(request, nameListSchema)).names;
-    } catch (error) {
-      if (isAppError(error, 'NOT_FOUND')) return [];
-      throw error;
-    }
+    return (await this.#listIfSupported('/v3/names', nameListSchema))?.names ?? [];
   }
 
   /** Sends the operator's decision on a member's request for a confirmed name. @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
@@ -138,13 +137,7 @@ export class AuthorityOperatorClient {
 
   /** Returns the admissions, newest first. The list is empty if the authority's software is too old to support them. */
   async admissions(): Promise<IssuedAdmission[]> {
-    const request = { method: 'GET', path: '/v3/admissions', signer: this.signer, responseBytesMax: 32 << 20 };
-    try {
-      return (await this.connection.requestJson(request, admissionListSchema)).admissions;
-    } catch (error) {
-      if (isAppError(error, 'NOT_FOUND')) return [];
-      throw error;
-    }
+    return (await this.#listIfSupported('/v3/admissions', admissionListSchema))?.admissions ?? [];
   }
 
   async admitsWithCoins(): Promise<boolean> {

@@ -8,7 +8,7 @@
 import { TypedDataEncoder, Wallet } from 'ethers';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
-import { DecodeError } from '../../base/codec.ts';
+import { decodedOrNothing } from '../../base/codec.ts';
 import { withoutJoiners } from '../../base/names.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
@@ -373,10 +373,5 @@ export function keyInvalid(): AppError {
 
 /** Decodes a key or a key part. Returns null if it is malformed. */
 export function decodedKey(engine: PairingEngine, bytes: Uint8Array): IdentityKey | null {
-  try {
-    return decodeIdentityKey(engine, bytes);
-  } catch (error) {
-    if (error instanceof DecodeError) return null;
-    throw error;
-  }
+  return decodedOrNothing(() => decodeIdentityKey(engine, bytes)) ?? null;
 }

@@ -7,7 +7,7 @@
 import { Interface } from 'ethers/abi';
 import { assert } from '../../../base/assert.ts';
 import { concatBytes, fromHex, type Hex, toHex } from '../../../base/bytes.ts';
-import { DecodeError } from '../../../base/codec.ts';
+import { decodedOrNothing } from '../../../base/codec.ts';
 import { say } from '../../../base/sentence.ts';
 import {
   decodeContribution,
@@ -98,7 +98,7 @@ export class ChangeRounds {
     this.next = next.map(({ account }) => account);
     this.domain = { chainId: BigInt(network.chain.chainId), contract };
     this.identity = `vouchsafe:1:change:${number}`;
-    this.#parameters = parameters === null ? null : tryDecode(() => decodePublicParameters(engine, fromHex(parameters)));
+    this.#parameters = parameters === null ? null : (decodedOrNothing(() => decodePublicParameters(engine, fromHex(parameters))) ?? null);
     this.#id = documentId({ attempt, pieces: [] });
     requireDistinct(next);
     if (number !== state.changes + 1)
@@ -179,7 +179,8 @@ export class ChangeRounds {
 
   /** Adds a piece to the open round. Returns false if the piece is invalid or its author is not in {@link missing}. */
   add(piece: Piece): boolean {
-    if (!this.missing.includes(piece.author) || !isSignedPiece(piece, this.#id) || !tryDecode(() => this.#accept(piece))) return false;
+    if (!this.missing.includes(piece.author) || !isSignedPiece(piece, this.#id) || !decodedOrNothing(() => this.#accept(piece)))
+      return false;
     this.#open.push(piece);
     return true;
   }
@@ -262,20 +263,9 @@ export class ChangeRounds {
     const bytes = encodePublishedShares(engine, sum);
     // Even if each deal is valid, the sum of the deals can contain the point at infinity, which clients refuse.
     // To detect this case, decode the sum in the same way as a client does.
-    const commitments = tryDecode(() =>
-      checkPublishedShares(engine, sum.parameters, decodePublishedShares(engine, bytes, this.next.length)),
-    );
+    const commitments =
+      decodedOrNothing(() => checkPublishedShares(engine, sum.parameters, decodePublishedShares(engine, bytes, this.next.length))) ?? null;
     if (commitments === null) throw changeInvalid(say`The new key shares do not match the network's public parameters.`);
     return { ...sum, commitments, published: toHex(bytes) };
-  }
-}
-
-/** Returns null if `decode` throws DecodeError. */
-function tryDecode<Value>(decode: () => Value): Value | null {
-  try {
-    return decode();
-  } catch (error) {
-    if (error instanceof DecodeError) return null;
-    throw error;
   }
 }

@@ -1,7 +1,7 @@
 /** Converts blocks between the ledger's type (`Block`) and the consensus's type (`ProposedBlock`). */
 import { encodeAs, optional } from '../../../base/binary-format.ts';
 import { equalBytes, type Hex, toHex } from '../../../base/bytes.ts';
-import { DecodeError } from '../../../base/codec.ts';
+import { decodedOrNothing } from '../../../base/codec.ts';
 import { members } from '../../../consensus/encoded-parts.ts';
 import type { Members } from '../../../consensus/membership.ts';
 import type { ProposedBlock } from '../../../consensus/proposal.ts';
@@ -89,13 +89,8 @@ export class ProposedBlocks {
   }
 
   #decode({ hash, height, parentHash, view, nextMembers, bytes }: ProposedBlock): Block | null {
-    let block: Block;
-    try {
-      block = decodeBlock(bytes);
-    } catch (error) {
-      if (error instanceof DecodeError) return null;
-      throw error;
-    }
+    const block = decodedOrNothing(() => decodeBlock(bytes));
+    if (block === undefined) return null;
     const { header, transactions } = block;
     const isConsistent =
       header.height === height &&
