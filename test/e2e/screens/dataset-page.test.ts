@@ -184,6 +184,7 @@ test('deletes several datasets with one question, and says how far it came if on
   const deletion = { name: 'Deleted', askedAtMs: nowMs, state: 'deleted' as const, nodes: [], obstacle: null, parts: [] };
   const screen = await show('/datasets', {
     responses: {
+      'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [] },
       'deletion.plan': ({ datasetId }) => ({ offers: { open: 0, keptUntil: null }, deletedIds: [datasetId], parts: [] }),
       'dataset.delete': ({ datasetId }) => (datasetId === items[0]?.datasetId ? { ...deletion, datasetId } : failure('DATASET_IN_TRADE')),
     },

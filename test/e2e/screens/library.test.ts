@@ -150,9 +150,8 @@ test('deletes the selected datasets, and ends the selection when they have left 
           datasets.filter(({ datasetId }) => !deleted.has(datasetId)),
           request,
         ),
-      'dataset.trades': ({ datasetIds }) => datasetIds.map(() => ({ offerParts: [], openOffers: [], recipients: [] })),
+      'dataset.holders': { covered: [], recipients: [], onOffer: [], unsold: [] },
       'deletion.plan': ({ datasetId }) => ({ offers: null, deletedIds: [datasetId], parts: [] }),
-      'listing.mine': { items: [], total: 0 },
       'dataset.delete': ({ datasetId }) => {
         deleted.add(datasetId);
         return { datasetId, name: 'Pump', askedAtMs: 0, state: 'deleted', nodes: [], obstacle: null, parts: [] };
