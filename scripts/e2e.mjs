@@ -43,7 +43,7 @@ const isolation = [
 ];
 
 /** These files start first, so that none of them runs alone at the end. */
-const slowFiles = /\/(?:feeds|host|imports|kills|lock|operator|owner|shares|three-companies|two-installations)\./;
+const slowFiles = /\/(?:buyers|feeds|fleet|lock|machines|operator|own-files|owner|shares|three-companies|two-installations)\./;
 
 /** Sets up the sample once for all files of a run. */
 const sampleProgram = 'test/e2e/kit/sample-app.ts';

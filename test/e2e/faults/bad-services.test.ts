@@ -11,7 +11,7 @@ import { ClockWatch } from '../../../core/platform/system/clock-watch.ts';
 import { systemClock } from '../../../core/platform/system/system-clock.ts';
 import { alone } from '../../kit/ledger/local-proposer.ts';
 import { alertOf } from '../kit/alert.ts';
-import { launch, picture } from '../kit/app.ts';
+import { picture } from '../kit/app.ts';
 import { killAtEachStart } from '../kit/app-processes.ts';
 import { ask, until } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
@@ -194,27 +194,6 @@ describe('damaged files', () => {
     heal();
     await ask(window, 'profile.switch', { profileId: sample.owner });
     expect((await ask(window, 'dataset.list', {})).total).toBeGreaterThan(0);
-  });
-
-  test('a damaged installation file is renamed, and the app starts empty', async () => {
-    const other = await launch();
-    await ask(other.window, 'app.settings', { theme: 'dark' });
-    await other.close();
-    const path = join(other.userData, 'installation.json');
-    writeFileSync(path, '{"state": {"version": 1, "profiles": "none"');
-    const again = await launch({ userData: other.userData });
-    try {
-      await again.window.getByRole('heading', { name: 'Welcome to Vouchsafe' }).first().waitFor();
-      const aside = readdirSync(other.userData).filter((name) => name.startsWith('installation.unreadable-'));
-      expect(aside).toHaveLength(1);
-      await again.window.getByText(aside[0] as string, { exact: false }).waitFor();
-      await picture(again.app, 'installation-unreadable');
-      expect(readFileSync(join(other.userData, aside[0] as string), 'utf8')).toContain('"profiles": "none"');
-      await ask(again.window, 'lock.begin', { withPassphrase: false });
-      expect((await ask(again.window, 'app.get', {})).lock).toBe('unlocked');
-    } finally {
-      await again.close();
-    }
   });
 });
 

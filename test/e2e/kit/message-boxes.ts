@@ -1,4 +1,4 @@
-/** Replaces the system's message boxes and save dialog, which a test cannot read or click. */
+/** Replaces the system's message boxes, which a test cannot read or click. */
 import type { ElectronApplication } from '@playwright/test';
 import { until } from './bridge.ts';
 import { inMain } from './in-main.ts';
@@ -42,11 +42,4 @@ export async function quitFromMenu(app: ElectronApplication, button: 'Quit' | 'K
   const question = await until('the question before quitting', read, (text) => text !== '', 60_000);
   await inMain(() => app.evaluate((_, label) => (Reflect.get(globalThis, 'openBox') as OpenBox).press(label), button));
   return question;
-}
-
-/** Answers all further save dialogs with `path`. */
-export async function saveTo(app: ElectronApplication, path: string): Promise<void> {
-  await app.evaluate(({ dialog }, filePath) => {
-    Reflect.set(dialog, 'showSaveDialog', async () => ({ canceled: false, filePath }));
-  }, path);
 }

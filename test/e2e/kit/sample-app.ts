@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { launch, newFolder, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { colocateValidators } from './colocated-validators.ts';
-import { type Sample, trySample } from './sample-trade.ts';
+import { type Sample, sampleOf, trySample } from './sample-trade.ts';
 
 const template = process.env.VOUCHSAFE_E2E_SAMPLE;
 
@@ -38,7 +38,7 @@ export async function launchSample({ environment = {}, separateGroups = false }:
 }
 
 export async function unlockSample({ window }: RunningApp): Promise<Sample> {
-  const { profiles } = await ask(window, 'lock.unlock', {});
+  const unlocked = await ask(window, 'lock.unlock', {});
   await until(
     'the services',
     () => ask(window, 'app.services', {}),
@@ -48,8 +48,7 @@ export async function unlockSample({ window }: RunningApp): Promise<Sample> {
   );
   // The window has cached that the network was offline during its start.
   await window.reload();
-  const idOf = (person: string) => profiles.find(({ name }) => name === person)?.id ?? '';
-  return { owner: idOf('Ada'), consumer: idOf('Carl') };
+  return sampleOf(unlocked);
 }
 
 async function setUpSample(userData: string): Promise<void> {

@@ -1,6 +1,8 @@
 /** A fixture for other tests. Uses the IPC bridge to set up the sample network, its two profiles and a complete trade. */
+
 import type { Page } from '@playwright/test';
 import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
+import type { AppView } from '../../../electron/views.ts';
 import { ask, until } from './bridge.ts';
 
 const COIN = 10n ** 18n;
@@ -9,6 +11,11 @@ const COIN = 10n ** 18n;
 export interface Sample {
   readonly owner: string;
   readonly consumer: string;
+}
+
+export function sampleOf({ profiles }: AppView): Sample {
+  const idOf = (person: string) => profiles.find(({ name }) => name === person)?.id ?? '';
+  return { owner: idOf('Ada'), consumer: idOf('Carl') };
 }
 
 /**

@@ -67,7 +67,7 @@ async function checkPage({ app, window }: Seen, name: string, page: Page, shorte
     const root = page.locator(page === window ? `html[data-theme="${theme}"][lang="${language}"]` : `html[data-theme="${theme}"]`);
     if ((await root.count()) === 1) return;
     // Styles and charts follow this attribute. The app's setting also reloads the system's theme, which costs several times as much.
-    // system.test.ts checks that the setting changes the attribute.
+    // app/desktop.steps.ts checks that the setting changes the attribute.
     await page.evaluate((value) => document.documentElement.setAttribute('data-theme', value), theme);
     if (page === window) await ask(window, 'app.settings', { language: language === 'de' ? 'de' : 'en' });
     await root.waitFor({ state: 'attached' });

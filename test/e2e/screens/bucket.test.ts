@@ -1,4 +1,4 @@
-/** Checks the form for a fleet's bucket. app/main-process.test.ts gives its credentials in the real app. */
+/** Checks the form for a fleet's bucket. data/main-process.steps.ts gives its credentials in the real app. */
 import { test } from 'vitest';
 import { show } from '../kit/recorded.ts';
 

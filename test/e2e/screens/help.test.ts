@@ -1,4 +1,4 @@
-/** Reads the manual in the app: before any set-up, from the search, and from an error. app/shell.test.ts opens it from the real menu. */
+/** Reads the manual in the app: before any set-up, from the search, and from an error. app/shell.steps.ts opens it from the real menu. */
 import { expect, test } from 'vitest';
 import { failure, type Responses, type Screen, show } from '../kit/recorded.ts';
 import { ids, recorded } from '../kit/recording.ts';

@@ -1,6 +1,6 @@
 /**
  * Tests the screens of datasets with a price: the owner's form and listing, and the buyer's catalogue and orders.
- * trades/locked-sales.test.ts sells in the real app, and test/integration/trades/listings.long.test.ts tests the rules.
+ * trades/locked-sales.steps.ts sells in the real app, and test/integration/trades/listings.long.test.ts tests the rules.
  */
 import { expect, test } from 'vitest';
 import type { ListingBuyerView, OrderView, OwnListingView } from '../../../core/features/listings/operations/listings.ts';

@@ -1,4 +1,4 @@
-/** Tests the screens with which a member adds a role or a gateway. app/main-process.test.ts performs both steps in the real app. */
+/** Tests the screens with which a member adds a role or a gateway. data/main-process.steps.ts performs both steps in the real app. */
 import { expect, test } from 'vitest';
 import { type Screen, show } from '../kit/recorded.ts';
 import { ids, nowMs, recorded } from '../kit/recording.ts';

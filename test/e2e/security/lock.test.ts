@@ -1,4 +1,8 @@
-/** Tests locking and unlocking in the real window. While the app is locked, the tests check its screen, IPC calls and processes. */
+/**
+ * Interrupts the app's work, first with the lock and then by killing its processes. Both need real proofs, so they share one sample.
+ * While the app is locked, the tests check its screen, IPC calls and processes.
+ */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -6,40 +10,40 @@ import type { RequirementDescriptionView } from '../../../core/trade/operations/
 import type { ChannelName, RequestOf } from '../../../electron/ipc-contract.ts';
 import type { ServiceKind } from '../../../electron/views.ts';
 import { sharePlan } from '../../kit/feeds/share-plan.ts';
-import { launch, picture, type RunningApp } from '../kit/app.ts';
+import { launch, picture } from '../kit/app.ts';
 import { killService, pidsOf } from '../kit/app-processes.ts';
 import { ask, until } from '../kit/bridge.ts';
+import { continueWith, running, steps } from '../kit/journey.ts';
+import { sampleOf } from '../kit/sample-trade.ts';
 import { answered, choosePassphrase, secretPage, typePassphrase } from '../kit/secret-page.ts';
 import { buy, importFewRows, offered, record, requireFewRows } from '../kit/small-trade.ts';
+import { passphrase } from './passphrase.ts';
 
-const passphrase = 'correct horse battery';
 const id = `0x${'11'.repeat(32)}`;
 /** The kinds of processes that hold a user's keys or data. */
 const personal: readonly ServiceKind[] = ['vault', 'delegate', 'operator', 'data', 'prover'];
 /** Names that are visible only while the app is unlocked. */
 const names = ['Ada', 'Carl', 'Machine temperature', 'Sample network', 'few-rows.csv', 'Secret rows'];
 
-describe('the lock', () => {
-  let running: RunningApp;
-  let consumer: string;
-  let owner: string;
+let consumer: string;
+let owner: string;
 
-  beforeAll(async () => {
-    // A quick proof could end before a test has seen it.
-    running = await launch({ realProofs: true });
-    const { app, window } = running;
-    window.setDefaultTimeout(120_000);
-    await window.getByRole('button', { name: /^Try with sample data/ }).click();
-    await window.getByText('The keychain and a passphrase').click();
-    await window.getByRole('button', { name: 'Choose a passphrase' }).click();
-    expect(await choosePassphrase(app, passphrase)).toContain('to unlock Vouchsafe');
-    await window.getByRole('button', { name: 'Set it up' }).click();
-    await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 250_000 });
-    const { profiles } = await ask(window, 'app.get', {});
-    consumer = profiles.find(({ name }) => name === 'Carl')?.id ?? '';
-    owner = profiles.find(({ name }) => name === 'Ada')?.id ?? '';
-  });
-  afterAll(() => running.close());
+beforeAll(async () => {
+  // A quick proof could end before a test has seen it.
+  continueWith(await launch({ realProofs: true }), 120_000);
+  const { app, window } = running;
+  await window.getByRole('button', { name: /^Try with sample data/ }).click();
+  await window.getByText('The keychain and a passphrase').click();
+  await window.getByRole('button', { name: 'Choose a passphrase' }).click();
+  expect(await choosePassphrase(app, passphrase)).toContain('to unlock Vouchsafe');
+  await window.getByRole('button', { name: 'Set it up' }).click();
+  await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor({ timeout: 250_000 });
+  ({ owner, consumer } = sampleOf(await ask(window, 'app.get', {})));
+});
+afterAll(() => running.close());
+
+describe('the lock', () => {
+  let requestId: string;
 
   const lockedScreen = () => running.window.getByRole('heading', { name: 'Vouchsafe is locked' });
   /** Waits until the app is locked and all processes with user data have exited. */
@@ -165,7 +169,7 @@ describe('the lock', () => {
   test('locking interrupts a proof, unlocking resumes it, and the trade completes', async () => {
     const { window } = running;
     await ask(window, 'profile.switch', { profileId: consumer });
-    const requestId = await requireFewRows(window);
+    requestId = await requireFewRows(window);
     await ask(window, 'profile.switch', { profileId: owner });
     const datasetId = await importFewRows(running, 'Secret rows');
     await record(window, datasetId);
@@ -201,8 +205,6 @@ describe('the lock', () => {
 
   test('the app keeps proving readings while it is locked, and the processes with user data exit after the last proof', async () => {
     const { app, window, userData } = running;
-    await ask(window, 'profile.switch', { profileId: consumer });
-    const requestId = await requireFewRows(window);
     await ask(window, 'profile.switch', { profileId: owner });
     const datasetId = await importFewRows(running, 'Many rows', 20_000);
     const offering = ask(window, 'offer.make', { requestId, datasetId, columns: null }).then(
@@ -251,6 +253,8 @@ describe('the lock', () => {
     }, label);
   }
 });
+
+steps('kill -9', () => import('./kills.steps.ts'));
 
 /** Returns the local network's newest block number, over JSON-RPC. */
 async function blockNumber(userData: string): Promise<number> {

@@ -2,27 +2,25 @@
  * Tests what the main process shows outside the page: the menu, the tray, message boxes and the secret window's errors.
  * All of it appears in German as soon as the language setting changes. The tests run in order, and need no network.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { alertOf } from '../kit/alert.ts';
-import { launch, newFolder, picture, type RunningApp, startBare } from '../kit/app.ts';
+import { launch, newFolder, picture, startBare } from '../kit/app.ts';
 import { ask, until } from '../kit/bridge.ts';
 import { drop } from '../kit/drop.ts';
+import { continueWith, running } from '../kit/journey.ts';
 import { readMessageBoxes } from '../kit/message-boxes.ts';
 import { answered, secretPage } from '../kit/secret-page.ts';
 import { hearShell } from '../kit/system-words.ts';
 
-let running: RunningApp;
 let shell: Awaited<ReturnType<typeof hearShell>>;
 beforeAll(async () => {
-  running = await launch();
-  running.window.setDefaultTimeout(30_000);
   shell = await hearShell(running.app);
   await ask(running.window, 'app.settings', { language: 'de' });
   await running.window.locator('html[lang="de"]').waitFor({ state: 'attached' });
 });
-afterAll(() => running.close());
 
 /** Chooses an entry of the Help menu, and waits until the manual shows this heading. */
 async function opensHelp(label: string, heading: string): Promise<void> {
@@ -91,7 +89,7 @@ test("the main process's errors are German in the window", async () => {
 test('the Help menu opens the manual while the app is locked', async () => {
   // With a passphrase, the lock screen would open its prompt over the manual.
   await running.close();
-  running = await launch();
+  continueWith(await launch());
   await ask(running.window, 'lock.begin', { withPassphrase: false });
   await ask(running.window, 'lock.lock', {});
   await running.window.getByRole('button', { name: 'Unlock' }).waitFor();

@@ -2,6 +2,7 @@
  * Tests a restart after which the system's keychain is missing or has been reset. The app then cannot decrypt its own sealed key. The app
  * must report the problem and leave the sealed key unchanged. It must offer to restore a profile from a backup or the recovery phrase.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -10,10 +11,10 @@ import { launch, newFolder, picture, type RunningApp, remove } from '../kit/app.
 import { ask, until } from '../kit/bridge.ts';
 import { drop } from '../kit/drop.ts';
 import { resetKeyring } from '../kit/keyring.ts';
-import { saveTo } from '../kit/message-boxes.ts';
-import { launchSample } from '../kit/sample-app.ts';
+import { confirmNewPhrase } from '../kit/secret-page.ts';
 import { givePassphrase } from '../kit/secret-window.ts';
-import { willChoose } from '../kit/system-dialogs.ts';
+import { importFewRows } from '../kit/small-trade.ts';
+import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
 const backupFolder = newFolder();
@@ -30,11 +31,13 @@ const kept = (name = 'installation.json') => JSON.parse(readFileSync(join(userDa
 const setAside = () => readdirSync(userData).filter((name) => name.startsWith('installation.locked-'));
 
 beforeAll(async () => {
-  running = await launchSample();
+  running = await launch();
   ({ userData } = running);
   const { app, window } = running;
-  datasets = (await ask(window, 'dataset.list', {})).items.map(({ datasetId }) => datasetId);
-  await saveTo(app, backup);
+  await ask(window, 'lock.begin', { withPassphrase: false });
+  await Promise.all([ask(window, 'profile.createStandalone', { name: 'Ada' }), confirmNewPhrase(app)]);
+  datasets = [await importFewRows(running, 'Few rows')];
+  await willSaveTo(app, backup);
   const saved = ask(window, 'backup.save', {});
   await givePassphrase(app, passphrase);
   expect((await saved).saved).toBe(true);

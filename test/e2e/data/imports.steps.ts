@@ -3,39 +3,17 @@
 import { once } from 'node:events';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { workbookOf, zipOf } from '../../kit/tables/zip.ts';
 import { alertOf } from '../kit/alert.ts';
-import { newFolder, picture, type RunningApp, remove } from '../kit/app.ts';
+import { newFolder, picture } from '../kit/app.ts';
 import { ask, until } from '../kit/bridge.ts';
 import { drop } from '../kit/drop.ts';
-import { launchSample } from '../kit/sample-app.ts';
-import { chooseFile, willChoose } from '../kit/system-dialogs.ts';
+import { hands, running } from '../kit/journey.ts';
 import { checkWindow } from '../kit/window-checks.ts';
+import { dropData, openImport } from './import-screen.ts';
 
-const dropData = 'Drop files or a folder here';
-let running: RunningApp;
 const folder = newFolder();
-beforeAll(async () => {
-  running = await launchSample();
-  running.window.setDefaultTimeout(30_000);
-});
-afterAll(async () => {
-  await running.close();
-  remove(folder);
-});
-
-/** Opens the import screen with no file selected. */
-async function openImport(): Promise<void> {
-  await running.window.evaluate(() => {
-    location.hash = '#/datasets/import';
-  });
-  const other = running.window.getByRole('button', { name: 'Other files', exact: true });
-  const zone = running.window.getByText(dropData).first();
-  await zone.or(other).first().waitFor();
-  if (await other.isVisible()) await other.click();
-  await zone.waitFor();
-}
 
 function openTab(name: string): Promise<void> {
   return running.window.getByRole('tab', { name }).click();
@@ -276,69 +254,6 @@ test('files with the same columns become one dataset, to which a later file is a
   await window.getByText('“day 1” now has version 2: 5 rows.').waitFor();
 });
 
-test('new files in a watched folder are imported and recorded, but only while the app is unlocked', async () => {
-  const { app, window } = running;
-  const watched = join(folder, 'measured');
-  mkdirSync(watched);
-  const write = (name: string, text = 'time,pressure\n2026-01-01 00:00,1.5\n2026-01-01 00:10,1.6\n') =>
-    writeFileSync(join(watched, name), text);
-  write('january.csv');
-  const { token } = await chooseFile(app, window, 'data', join(watched, 'january.csv'));
-  const settings = { columns: null, answers: { units: { pressure: { unit: 'bar' } } }, savePreset: { name: 'Pressure' } };
-  await ask(window, 'dataset.import', { file: token, name: 'January', pseudonymIndex: 0, ...settings });
-
-  await window.evaluate(() => {
-    location.hash = '#/datasets/watched';
-  });
-  await willChoose(app, watched);
-  await window.getByRole('button', { name: 'Choose a folder' }).click();
-  await window.getByRole('heading', { name: watched }).waitFor();
-  await ask(window, 'watch.change', { quietSeconds: 1 });
-  const february = 'time,pressure\n2026-02-01 00:00,1.7\n2026-02-01 00:10,1.8\n';
-  write('february.csv', february);
-  write('notes.csv', 'a,b\n1,2\n');
-  write('picture.csv', '\0\0\0');
-  const entry = (name: string, state: string) =>
-    window.getByRole('listitem').filter({ hasText: name }).getByText(state).waitFor({ timeout: 120_000 });
-  await entry('february.csv', 'Imported');
-  await entry('notes.csv', 'Waits for a preset');
-  await entry('picture.csv', 'Not imported');
-  expect(await checkWindow(running, 'watched-folder')).toEqual([]);
-
-  await ask(window, 'lock.lock', {});
-  await window.getByText('New files in watched folders are imported after you unlock.').waitFor();
-  write('march.csv', 'time,pressure\n2026-03-01 00:00,1.9\n2026-03-01 00:10,2.0\n');
-  await window.getByRole('button', { name: 'Unlock' }).click();
-  await entry('march.csv', 'Imported');
-  await entry('march.csv', 'The file arrived while Vouchsafe was locked or closed.');
-  await until(
-    'the records of both files',
-    () => ask(window, 'dataset.list', {}),
-    (all) => ['february', 'march'].every((name) => all.items.some((dataset) => dataset.name === name && dataset.state === 'ready')),
-    300_000,
-  );
-
-  write('february.csv', `${february}2026-02-01 00:20,1.7\n`);
-  write('march.csv', 'time,pressure\n2026-03-02 00:00,2.1\n2026-03-02 00:10,Error\n2026-03-02 00:20,2.2\n');
-  await entry('february.csv', 'This file has rows that the dataset "february" has too.');
-  await entry('march.csv', 'Does "Error" stand for a missing number?');
-  expect(await checkWindow(running, 'watched-waiting')).toEqual([]);
-  await window.getByRole('navigation').getByRole('link', { name: 'Home' }).click();
-  await window.getByText('4 files are not imported.').waitFor();
-  await picture(app, 'watched-home');
-  await window.getByRole('link', { name: 'See why' }).click();
-  await window.getByRole('button', { name: 'Import by hand: february.csv' }).click();
-  await window.getByRole('button', { name: 'Import 3 rows' }).click();
-  await window.getByRole('button', { name: 'Close details' }).click();
-  await window.getByRole('link', { name: 'Watched folder' }).click();
-  await entry('february.csv', 'The dataset “february” has some of the same rows.');
-  await window.getByRole('button', { name: 'Tasks' }).click();
-  await window.getByRole('complementary').getByText('Import from the watched folder').first().waitFor();
-  expect(await checkWindow(running, 'watched-tasks')).toEqual([]);
-  await window.getByRole('button', { name: 'Stop watching' }).click();
-  await window.getByText('No folder is watched').waitFor();
-});
-
 test('an archive with one file for each tag raises questions about the files and a quality code', async () => {
   const { window } = running;
   const path = join(folder, 'tags.zip');
@@ -380,64 +295,66 @@ test('doubtful times raise questions, and the user can choose a zone that is not
   await window.getByRole('button', { name: /UTC\+03:00/ }).waitFor();
 });
 
-test('ten million rows are read in bounded memory, while the window stays responsive', async () => {
-  const { window } = running;
-  const path = await rows('large.csv', 10_000_000, 'reading\n', (row) => `${row % 1000}\n`);
-  await openImport();
-  await drop(window, dropData, path);
-  await window.getByRole('progressbar').first().waitFor();
-  let questions = 0;
-  let largestKilobytes = 0;
-  await until(
-    'the preview of ten million rows',
-    async () => {
-      // Check that other calls are still answered, and measure the memory use.
-      await ask(window, 'dataset.list', {});
-      questions++;
-      largestKilobytes = Math.max(largestKilobytes, await memoryKilobytes());
-      return window.getByText('10,000,000').first().isVisible();
-    },
-    (isThere) => isThere,
-    850_000,
-  );
-  process.stdout.write(`ten million rows: ${questions} calls were answered meanwhile; the largest process used ${largestKilobytes} kB\n`);
-  await picture(running.app, 'ten-million-rows');
-  expect(questions).toBeGreaterThan(3);
-  expect(largestKilobytes).toBeLessThan(1_500_000);
-  rmSync(path);
-});
+describe('a file of ten million rows', () => {
+  let path: string;
+  beforeAll(async () => {
+    path = await rows('large.csv', 10_000_000, 'reading\n', (row) => `${row % 1000}\n`);
+  });
+  afterAll(() => rmSync(path));
 
-test('a long preview and a long import can be cancelled, and leave nothing behind', async () => {
-  const { window } = running;
-  const before = (await ask(window, 'dataset.list', {})).total;
-  const path = await rows('cancelled.csv', 3_000_000, 'reading\n', (row) => `${row % 1000}\n`);
-  const cancel = window.getByRole('button', { name: 'Cancel', exact: true });
-  await openImport();
-  await drop(window, dropData, path);
-  await cancel.click();
-  await window
-    .getByRole('main')
-    .getByRole('status')
-    .filter({ hasText: /cancelled/ })
-    .waitFor();
-  expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
-  await window.getByRole('button', { name: 'Try again' }).click();
-  await window.getByRole('button', { name: 'Import 3,000,000 rows' }).click({ timeout: 180_000 });
-  await window.getByRole('progressbar', { name: /Importing cancelled/ }).waitFor();
-  await cancel.click();
-  await window
-    .getByRole('main')
-    .getByRole('status')
-    .filter({ hasText: /cancelled/ })
-    .waitFor();
-  expect(await window.getByRole('main').getByRole('alert').count()).toBe(0);
-  expect((await ask(window, 'dataset.list', {})).items).toHaveLength(before);
-  const left = readdirSync(join(running.userData, 'profiles'), { recursive: true }).filter((entry) => String(entry).includes('.import'));
-  expect(left).toEqual([]);
-  await openImport();
-  await window.getByRole('button', { name: 'Use the sample data' }).click();
-  await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).waitFor();
-  rmSync(path);
+  async function cancel(): Promise<void> {
+    const main = running.window.getByRole('main');
+    await hands.press('Cancel');
+    await main
+      .getByRole('status')
+      .filter({ hasText: /cancelled/ })
+      .waitFor();
+    expect(await main.getByRole('alert').count()).toBe(0);
+  }
+
+  test('its preview can be cancelled', async () => {
+    await openImport();
+    await drop(running.window, dropData, path);
+    await cancel();
+  });
+
+  test('is read in bounded memory, while the window stays responsive', async () => {
+    const { window } = running;
+    await hands.press('Try again');
+    await window.getByRole('progressbar').first().waitFor();
+    let questions = 0;
+    let largestKilobytes = 0;
+    await until(
+      'the preview of ten million rows',
+      async () => {
+        // Check that other calls are still answered, and measure the memory use.
+        await ask(window, 'dataset.list', {});
+        questions++;
+        largestKilobytes = Math.max(largestKilobytes, await memoryKilobytes());
+        return window.getByText('10,000,000').first().isVisible();
+      },
+      (isThere) => isThere,
+      850_000,
+    );
+    process.stdout.write(`ten million rows: ${questions} calls were answered meanwhile; the largest process used ${largestKilobytes} kB\n`);
+    await picture(running.app, 'ten-million-rows');
+    expect(questions).toBeGreaterThan(3);
+    expect(largestKilobytes).toBeLessThan(1_500_000);
+  });
+
+  test('its import can be cancelled, and leaves nothing behind', async () => {
+    const { window } = running;
+    const before = (await ask(window, 'dataset.list', {})).total;
+    await hands.press('Import 10,000,000 rows');
+    await window.getByRole('progressbar', { name: /Importing large/ }).waitFor();
+    await cancel();
+    expect((await ask(window, 'dataset.list', {})).items).toHaveLength(before);
+    const left = readdirSync(join(running.userData, 'profiles'), { recursive: true }).filter((entry) => String(entry).includes('.import'));
+    expect(left).toEqual([]);
+    await openImport();
+    await window.getByRole('button', { name: 'Use the sample data' }).click();
+    await window.getByRole('button', { name: /^Import [\d,]+ rows/ }).waitFor();
+  });
 });
 
 /** Writes a large file in chunks. */

@@ -2,13 +2,13 @@
  * Tests a buyer's steps by mouse and keyboard, from searching the catalogue to saving the bought data.
  * Each test depends on the previous test.
  */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { newFolder, type RunningApp } from '../kit/app.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { newFolder } from '../kit/app.ts';
 import { ask, until } from '../kit/bridge.ts';
-import { handsAt } from '../kit/hands.ts';
-import { launchSample } from '../kit/sample-app.ts';
+import { hands, running } from '../kit/journey.ts';
 import { importFewRows, offered, record } from '../kit/small-trade.ts';
 import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
@@ -17,11 +17,8 @@ import { checkWindow } from '../kit/window-checks.ts';
 const PATIENCE_MS = 600_000;
 const TERMS = 'For use inside your company only.\n<b>Do not</b> pass the data on.';
 
-let running: RunningApp;
-let hands: ReturnType<typeof handsAt>;
 const datasets: string[] = [];
-const faults: string[] = [];
-const check = async (name: string) => faults.push(...(await checkWindow(running, `buyer-${name}`)));
+const check = async (name: string) => expect.soft(await checkWindow(running, `buyer-${name}`)).toEqual([]);
 const sees = (text: string | RegExp, timeout = 60_000) =>
   running.window.getByText(text).filter({ visible: true }).first().waitFor({ timeout });
 const field = (name: string) => running.window.getByRole('textbox', { name, exact: true }).inputValue();
@@ -35,13 +32,9 @@ async function openTermsOfPress(): Promise<void> {
 }
 
 beforeAll(async () => {
-  running = await launchSample();
-  running.window.setDefaultTimeout(60_000);
-  hands = handsAt(running.window);
   datasets.push(await importFewRows(running, 'Press 4', 600), await importFewRows(running, 'Press 5', 320));
   for (const datasetId of datasets) await record(running.window, datasetId);
 }, PATIENCE_MS);
-afterAll(() => running.close());
 
 test('an owner attaches terms of use to a dataset, and adds the dataset to the catalogue', async () => {
   await openTermsOfPress();
@@ -317,8 +310,4 @@ test("the operator saves the buyer's statement with a letterhead, as a page and 
   };
   expect(await saved('Page to print')).toMatch(/Alder Ltd<br>1 Mill Road.*Köln.*Payable within 30 days/s);
   expect(await saved('PDF')).toMatch(/^%PDF-.*\/Title \(Statement/s);
-});
-
-test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {
-  expect(faults).toEqual([]);
 });

@@ -1,4 +1,5 @@
 /** Connects an OPC UA server and an MQTT broker by following the screen alone, through mistakes and their cures, to a feed. */
+
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,21 +7,17 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { makeOwnCertificate } from '../../../core/features/sources/connectors/opcua/own-certificate.ts';
 import { type Broker, startBroker } from '../../kit/sources/broker.ts';
 import { freePort, type OpcuaServer, readingServices, startOpcuaServer } from '../../kit/sources/opcua-server.ts';
-import { newFolder, picture, type RunningApp } from '../kit/app.ts';
+import { newFolder, picture } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
-import { handsAt } from '../kit/hands.ts';
-import { launchSample } from '../kit/sample-app.ts';
+import { hands, running } from '../kit/journey.ts';
 import { answered, confirmNewPhrase, secretPage } from '../kit/secret-page.ts';
 import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
-let running: RunningApp;
-let hands: ReturnType<typeof handsAt>;
 let server: OpcuaServer;
 let broker: Broker;
 let heat: ReturnType<OpcuaServer['add']>;
 let ticking: NodeJS.Timeout;
-const faults: string[] = [];
 
 async function startPress(password: string, port?: number): Promise<void> {
   server = await startOpcuaServer({ users: { anna: password }, ...(port !== undefined && { port }) });
@@ -33,24 +30,19 @@ async function startPress(password: string, port?: number): Promise<void> {
 beforeAll(async () => {
   await startPress('right');
   broker = await startBroker();
-  running = await launchSample();
   ticking = setInterval(() => {
     const wave = Math.round(Math.sin(Date.now() / 2000) * 30);
     heat.set((600 + wave) / 10);
     void broker.publish('hall/oven', JSON.stringify({ measured: new Date().toISOString(), heat: 200 + wave, fan: 3 }));
     void broker.publish('hall/door', '1');
   }, 500);
-  const { window } = running;
-  window.setDefaultTimeout(60_000);
-  hands = handsAt(window);
 });
 afterAll(async () => {
   clearInterval(ticking);
-  await running.close();
   await Promise.all([server.stop(), broker.close()]);
 });
 
-const check = async (name: string) => void faults.push(...(await checkWindow(running, `machine-${name}`)));
+const check = async (name: string) => expect.soft(await checkWindow(running, `machine-${name}`)).toEqual([]);
 const snap = (name: string) => picture(running.app, `machine-${name}`, running.window);
 /** Waits for the state beside the title of the open feed or source. */
 const badge = (state: RegExp) => running.window.locator('h2 + *').getByText(state).filter({ visible: true }).waitFor();
@@ -371,8 +363,4 @@ test('a new owner can start to connect a machine from the empty Feeds page', asy
   await hands.press('Test the connection');
   await item(/^hall/).waitFor();
   expect(await window.getByRole('alert').count()).toBe(0);
-});
-
-test('the screens are accessible, and nothing overflows', () => {
-  expect(faults).toEqual([]);
 });

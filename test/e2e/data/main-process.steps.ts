@@ -1,20 +1,20 @@
 /**
  * Tests the steps of a member that the main process leads, with its dialogs, its secret window and its notifications.
- * They share one sample, and run in order. Their screens are tested in screens/roles.test.ts, names.test.ts and listings.test.ts.
+ * Their screens are tested in screens/roles.test.ts, names.test.ts and listings.test.ts.
  */
+
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { newFolder, picture } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
-import { handsAt } from '../kit/hands.ts';
 import { patience, says } from '../kit/installations.ts';
-import { launchSample, type SampleApp } from '../kit/sample-app.ts';
+import { hands, running } from '../kit/journey.ts';
 import { answered, choosePassphrase, secretPage } from '../kit/secret-page.ts';
 import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
@@ -23,16 +23,12 @@ const COIN = 10n ** 18n;
 const passphrase = 'four words for a gateway';
 const folder = newFolder();
 const gateway = memberAt(join(folder, 'hall'), { passphrase });
-let running: SampleApp;
 
-beforeAll(async () => {
-  writeFileSync(join(folder, 'keys'), '[plant]\naws_access_key_id=id\naws_secret_access_key=secret\naws_session_token=stored');
-  running = await launchSample({
-    environment: { AWS_SHARED_CREDENTIALS_FILE: join(folder, 'keys'), AWS_CONFIG_FILE: join(folder, 'config') },
-  });
-  running.window.setDefaultTimeout(120_000);
-}, 900_000);
-afterAll(() => running.close());
+// The sample machine would keep proving its periods during the rest of the journey.
+afterAll(async () => {
+  await hands.become('Ada');
+  for (const { name } of await ask(running.window, 'feed.list', {})) await ask(running.window, 'feed.end', { name });
+});
 
 test("the app saves a gateway's home, which gets the company's name", async () => {
   const { app, window } = running;
@@ -50,10 +46,10 @@ test("the app saves a gateway's home, which gets the company's name", async () =
 });
 
 test('an app that runs the network adds a role at once, also for the gateway', async () => {
-  const { window, sample } = running;
+  const { window } = running;
   expect(await ask(window, 'profile.addRole', { role: 'consumer' })).toMatchObject({ state: 'added' });
   const roles = ['owner', 'consumer'];
-  expect((await ask(window, 'app.get', {})).profiles.find(({ id }) => id === sample.owner)).toMatchObject({ roles });
+  expect((await ask(window, 'app.get', {})).profiles.find(({ name }) => name === 'Ada')).toMatchObject({ roles });
   expect(await gateway.cli('identity', 'show')).toMatchObject({ roles });
 });
 
@@ -67,7 +63,7 @@ test("the owner's listings have one name, and a buyer finds them by quantity and
   await ask(window, 'listing.add', { ...listing, admits: 'all' });
   await ask(window, 'profile.startSampleMachine', {});
 
-  await handsAt(window).become('Carl');
+  await hands.become('Carl');
   const search = async (filters: RequestOf<'listing.search'>) => (await ask(window, 'listing.search', filters)).items;
   const titles = async (filters: RequestOf<'listing.search'>) => (await search(filters)).map(({ title }) => title);
   const names = await ask(window, 'person.confirmed', { refresh: true });
@@ -111,7 +107,6 @@ test("the app sends a long session token to the bucket, and an AWS profile's tok
   onTestFinished(() => void server.close());
   writeFileSync(join(folder, 'presses.json'), JSON.stringify(template));
   const { app, window } = running;
-  const hands = handsAt(window);
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   await hands.open('Fleets');
   await hands.press('New fleet');

@@ -1,25 +1,28 @@
-/** An owner begins with a file and without a network, restarts, restores a backup, and then joins a network of its own with that profile. */
+/**
+ * An owner begins with its own files and without a network, restarts, restores a backup, and imports more files.
+ * It then joins a network of its own with that profile, which the last steps need.
+ */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { launch, newFolder, type RunningApp } from '../kit/app.ts';
+import { launch, newFolder } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
+import { continueWith, running, steps } from '../kit/journey.ts';
 import { choosePassphrase, confirmNewPhrase, secretPage, shownPhrase } from '../kit/secret-page.ts';
 import { givePassphrase } from '../kit/secret-window.ts';
 import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 
 const PATIENCE_MS = 300_000;
 const folder = newFolder();
+/** The viewer must show a dataset's times in the dataset's zone, and not in this one. */
+const environment = { TZ: 'Europe/Berlin' };
 
-let running: RunningApp;
 let phrase: string;
 let datasetId: string;
 
-beforeAll(async () => {
-  running = await launch();
-  running.window.setDefaultTimeout(40_000);
-});
+beforeAll(async () => continueWith(await launch({ environment })));
 afterAll(() => running.close());
 
 const listed = async () => (await ask(running.window, 'dataset.list', {})).items;
@@ -70,9 +73,8 @@ test('keeps the dataset through the lock and a restart, and restores it from a b
   await ask(running.window, 'lock.unlock', {});
   expect(await listed()).toMatchObject([{ datasetId }]);
   await running.close();
-  running = await launch({ userData: running.userData });
+  continueWith(await launch({ environment, userData: running.userData }));
   const { app, window } = running;
-  window.setDefaultTimeout(40_000);
   const { press, open } = handsAt(window);
   await press('Unlock');
 
@@ -90,6 +92,9 @@ test('keeps the dataset through the lock and a restart, and restores it from a b
   expect(await listed()).toMatchObject([{ datasetId, rows: 2 }]);
   expect(await services()).toEqual(['data', 'vault', 'vault']);
 });
+
+steps('imports', () => import('./imports.steps.ts'));
+steps('invalid data files', () => import('./bad-data-files.steps.ts'));
 
 test('founds a network, and joins it with the same phrase and dataset', async () => {
   const { app, window } = running;
@@ -111,3 +116,7 @@ test('founds a network, and joins it with the same phrase and dataset', async ()
   await window.getByRole('button', { name: /^Works: / }).waitFor();
   expect(await ask(window, 'dataset.publish', { datasetId })).toMatchObject({ datasetId, state: 'ready' });
 });
+
+steps('the viewer', () => import('./viewer.steps.ts'));
+steps('invalid network files', () => import('./bad-network-files.steps.ts'));
+steps('a watched folder', () => import('./watched-folder.steps.ts'));

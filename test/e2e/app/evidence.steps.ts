@@ -1,24 +1,21 @@
 /** An auditor verifies evidence in a newly installed app, without a profile, a key or a network. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { largeEvidence } from '../../kit/tables/large-evidence.ts';
 import { unzip, zipOf } from '../../kit/tables/zip.ts';
-import { launch, newFolder, type RunningApp } from '../kit/app.ts';
+import { newFolder } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
+import { running } from '../kit/journey.ts';
 import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
 const folder = newFolder();
 const vector = (name: string) => join(import.meta.dirname, '../../vectors/evidence', name);
-let running: RunningApp;
 
-beforeAll(async () => {
-  running = await launch();
-  running.window.setDefaultTimeout(60_000);
-});
-afterAll(() => running.close());
+afterAll(() => running.window.keyboard.press('Escape'));
 
 const press = (name: string) => handsAt(running.window).press(name);
 const see = (text: string) => running.window.getByText(text).first().waitFor();

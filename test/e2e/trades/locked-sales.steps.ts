@@ -1,15 +1,15 @@
 /** An owner sells and shares a dataset, and walks away. A buyer on the command line gets it after the owner's computer has restarted. */
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { delegateHome } from '../../../electron/main/profiles/delegate-key.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
-import { launch, newFolder, type RunningApp } from '../kit/app.ts';
+import { launch, newFolder } from '../kit/app.ts';
 import { pidsOf } from '../kit/app-processes.ts';
 import { ask, until } from '../kit/bridge.ts';
-import { handsAt } from '../kit/hands.ts';
-import { launchSample } from '../kit/sample-app.ts';
+import { continueWith, hands, running } from '../kit/journey.ts';
 import { answered, choosePassphrase, secretPage, typePassphrase } from '../kit/secret-page.ts';
 import { chooseFile, willSaveTo } from '../kit/system-dialogs.ts';
 import { checkWindow } from '../kit/window-checks.ts';
@@ -17,16 +17,14 @@ import { checkWindow } from '../kit/window-checks.ts';
 const patient = { timeout: 180_000 };
 const passphrase = 'a passphrase for this test';
 const folder = newFolder();
-const environment = { XDG_CONFIG_HOME: folder };
 const invitation = join(folder, 'maker.vouchsafe-share');
 const backup = join(folder, 'Ada.vouchsafe-backup');
 const buyer = memberAt(join(folder, 'maker'), { passphrase });
 
-let running: RunningApp;
 let datasetId: string;
 let link: string;
-const faults: string[] = [];
-const check = async (name: string) => void faults.push(...(await checkWindow(running, `locked-sales-${name}`)));
+let configFolder: string;
+const check = async (name: string) => expect.soft(await checkWindow(running, `locked-sales-${name}`)).toEqual([]);
 const text = (text: string | RegExp) => running.window.getByRole('main').getByText(text).first();
 const sees = (label: string | RegExp) => text(label).waitFor(patient);
 const listings = async () => (await ask(running.window, 'listing.mine', { datasetId })).items;
@@ -38,16 +36,15 @@ async function foldersOfCopies(): Promise<string[]> {
 }
 
 async function openSale(): Promise<void> {
-  const hands = handsAt(running.window);
   await hands.open('My data');
   await hands.choose(/Press line/);
   await running.window.getByRole('tab', { name: 'Who has this data?' }).click();
 }
 
 beforeAll(async () => {
-  running = await launchSample({ environment });
+  await hands.become('Ada');
   const { app, window } = running;
-  window.setDefaultTimeout(90_000);
+  configFolder = await app.evaluate(() => String(process.env.XDG_CONFIG_HOME));
   const path = join(folder, 'press.csv');
   writeFileSync(path, 'time,Force (kN)\n2025-03-10T10:00Z,61.5\n2025-03-10T10:05Z,88.25\n2025-03-10T10:10Z,70\n');
   const { token } = await chooseFile(app, window, 'data', path);
@@ -61,10 +58,8 @@ beforeAll(async () => {
   const { pseudonyms } = await buyer.cli('identity', 'enrol', '--count', '1');
   await ask(window, 'ownNetwork.fund', { networkId, address: pseudonyms[0].address, amount: String(10n ** 19n) });
 }, 900_000);
-afterAll(() => running.close());
 
 test('a new listing keeps delivering by default, and can be both unlisted and approved', async () => {
-  const hands = handsAt(running.window);
   await openSale();
   await hands.press('Sell');
   await hands.type({ Price: '2' });
@@ -100,13 +95,13 @@ test('the lock screen names what runs and what waits, and offers to continue aft
   await sees('Waiting until you unlock: 1 approval');
   await text('Start when I log in, and continue without me').click();
   await window.getByRole('checkbox', { checked: true }).waitFor({ state: 'attached' });
-  expect(existsSync(join(folder, 'autostart', 'vouchsafe.desktop'))).toBe(true);
+  expect(existsSync(join(configFolder, 'autostart', 'vouchsafe.desktop'))).toBe(true);
   await check('locked');
 });
 
 test("after a restart, the locked app runs the network and sells, without any person's key", async () => {
   await running.close();
-  running = await launch({ environment, userData: running.userData });
+  continueWith(await launch({ environment: { XDG_CONFIG_HOME: configFolder }, userData: running.userData }));
   const { app, window } = running;
   const state = () => ask(window, 'app.get', {});
   await until('the network', state, ({ networks }) => networks[0]?.state === 'running', patient.timeout);
@@ -150,8 +145,4 @@ test("deleting a dataset also deletes the delegate's copy, and a backup includes
   await answered(page, () => typePassphrase(page, passphrase));
   await restoring;
   expect(await foldersOfCopies()).toEqual(copies);
-});
-
-test('the screens are accessible, and nothing overflows', () => {
-  expect(faults).toEqual([]);
 });

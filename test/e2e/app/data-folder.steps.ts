@@ -1,8 +1,8 @@
-/** Tests a read-only data folder. The app must report the problem, keep the saved data, and still be able to quit. */
-import { chmodSync, readdirSync, readFileSync } from 'node:fs';
+/** Tests a read-only data folder and a damaged installation file. The app must report the problem, and keep the saved data. */
+import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
-import { launch, newFolder, remove, startBare } from '../kit/app.ts';
+import { launch, newFolder, picture, remove, startBare } from '../kit/app.ts';
 import { ask, until } from '../kit/bridge.ts';
 
 describe('a read-only data folder', () => {
@@ -45,4 +45,25 @@ describe('a read-only data folder', () => {
     expect((await ask(again.window, 'app.get', {})).settings.theme).toBe('light');
     await again.close();
   });
+});
+
+test('a damaged installation file is renamed, and the app starts empty', async () => {
+  const other = await launch();
+  await ask(other.window, 'app.settings', { theme: 'dark' });
+  await other.close();
+  const path = join(other.userData, 'installation.json');
+  writeFileSync(path, '{"state": {"version": 1, "profiles": "none"');
+  const again = await launch({ userData: other.userData });
+  try {
+    await again.window.getByRole('heading', { name: 'Welcome to Vouchsafe' }).first().waitFor();
+    const aside = readdirSync(other.userData).filter((name) => name.startsWith('installation.unreadable-'));
+    expect(aside).toHaveLength(1);
+    await again.window.getByText(aside[0] as string, { exact: false }).waitFor();
+    await picture(again.app, 'installation-unreadable');
+    expect(readFileSync(join(other.userData, aside[0] as string), 'utf8')).toContain('"profiles": "none"');
+    await ask(again.window, 'lock.begin', { withPassphrase: false });
+    expect((await ask(again.window, 'app.get', {})).lock).toBe('unlocked');
+  } finally {
+    await again.close();
+  }
 });
