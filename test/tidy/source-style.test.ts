@@ -17,7 +17,7 @@ function linesMatching(pattern: RegExp, among: readonly string[]): string[] {
 
 describe('names', () => {
   test('file names are in kebab-case, except Solidity files, which are in PascalCase', () => {
-    const kebab = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:(?:\.long)?\.test|\.config|\.t|\.d)?\.[a-z]+$/;
+    const kebab = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:(?:\.long)?\.test|\.steps|\.config|\.t|\.d)?\.[a-z]+$/;
     const contract = /^[A-Z][A-Za-z0-9]*(?:\.t|\.s)?\.sol$/;
     const misnamed = code.filter((file) => {
       const name = file.slice(file.lastIndexOf('/') + 1);
