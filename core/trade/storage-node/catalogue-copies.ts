@@ -8,11 +8,8 @@
 import { termsHash } from '../../platform/rules/market/terms-of-use.ts';
 import { type CatalogueStore, isOwnersEntry, storeCopiedTerms, storedEntry, storedTerms, storeEntry } from './catalogue.ts';
 import type { CopyKind } from './copier.ts';
-import type { DeletionOrders } from './deletion-orders.ts';
 
-export type CatalogueCopyOptions = CatalogueStore & { readonly orders: DeletionOrders };
-
-export function termsCopies(options: CatalogueCopyOptions, signal: AbortSignal): CopyKind {
+export function termsCopies(options: CatalogueStore, signal: AbortSignal): CopyKind {
   return {
     need: async ({ id }) => (storedTerms(options.database, id) === undefined ? 'missing' : 'settled'),
     async copy({ id }, { client, signingKey }) {
@@ -24,7 +21,7 @@ export function termsCopies(options: CatalogueCopyOptions, signal: AbortSignal):
   };
 }
 
-export function entryCopies(options: CatalogueCopyOptions, signal: AbortSignal): CopyKind {
+export function entryCopies(options: CatalogueStore, signal: AbortSignal): CopyKind {
   const { database, chain, orders } = options;
   return {
     async need({ id, revision }) {

@@ -9,18 +9,10 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
-import type { ChainEntity, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
-import {
-  type CatalogueDeployment,
-  type CataloguePage,
-  type Entry,
-  entrySchema,
-  isEntrySigned,
-  PAGE_ENTRIES,
-} from '../../platform/rules/market/catalogue.ts';
+import { type CataloguePage, type Entry, entrySchema, isEntrySigned, PAGE_ENTRIES } from '../../platform/rules/market/catalogue.ts';
 import { termsHash, termsSchema } from '../../platform/rules/market/terms-of-use.ts';
-import type { DiskSpace } from './disk-space.ts';
 import { isFreed, notFreed } from './footprint.ts';
+import type { NodeBasics } from './node-basics.ts';
 
 /** The tables added in version 3 of the proxy's database. */
 export const catalogueSchema = `
@@ -43,25 +35,13 @@ export interface CatalogueLimits {
   readonly totalEntriesMax: number;
 }
 
-export interface CatalogueStore {
-  readonly database: DatabaseSync;
-  readonly chain: ChainReader;
-  readonly disk: DiskSpace;
-  readonly network: CatalogueDeployment;
+export interface CatalogueStore extends NodeBasics {
   readonly limits: CatalogueLimits;
-  /** Throws if the owner has deleted the dataset. */
-  readonly requireKept: (datasetId: Hex) => void;
-}
-
-export interface Authenticators {
-  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
-  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
 const selectEntries = 'SELECT 2 AS version, dataset_id AS datasetId, owner, serial, words, signature FROM catalogue';
 
-export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueStore & Authenticators): void {
+export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueStore): void {
   const { database, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/catalogue', async (request, reply) => {
     storeEntry(options, await readAuthorizedEntry(options, request));
@@ -130,7 +110,7 @@ export async function isOwnersEntry({ chain, network }: CatalogueStore, entry: E
  * Only the owner can add a dataset to the catalogue.
  * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
  */
-async function readAuthorizedEntry(options: CatalogueStore & Authenticators, request: FastifyRequest): Promise<Entry> {
+async function readAuthorizedEntry(options: CatalogueStore, request: FastifyRequest): Promise<Entry> {
   const entry = readJsonBody(bodyBytes(request), entrySchema);
   const isWithdrawal = entry.words === '';
   const { pseudonym } = await (isWithdrawal ? options.authenticateParty : options.authenticateOwner)(request);
@@ -145,7 +125,7 @@ async function readAuthorizedEntry(options: CatalogueStore & Authenticators, req
 export function storeEntry(options: CatalogueStore, { datasetId, owner, serial, words, signature }: Entry): void {
   const { database } = options;
   if (isFreed(database, owner)) return;
-  if (words !== '') options.requireKept(datasetId);
+  if (words !== '') options.orders.requireKept(datasetId);
   const known = storedEntry(database, datasetId);
   if (known === undefined) requireRoom(options, 'catalogue', owner);
   else if (known.serial === serial && known.words === words) return;

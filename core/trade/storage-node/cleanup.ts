@@ -3,30 +3,23 @@
  * revoked pseudonyms (accounts) whose storage the operator frees. See docs/spec/deleting.md.
  * Invariants: a buyer can still fetch what it has bought. Each removal is decided from a new block, because an old one can lack a record.
  */
-import type { DatabaseSync, SQLInputValue } from 'node:sqlite';
+import type { SQLInputValue } from 'node:sqlite';
 import type { Hex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
-import type { Freshness } from '../../platform/hosting/service-chain.ts';
-import type { ServiceLog } from '../../platform/http/server/http-service.ts';
-import type { ChainDataRecord, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
+import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
 import { unrecordedLifetimeMs } from '../../platform/rules/messages/proxy-messages.ts';
-import type { ClockWatch } from '../../platform/system/clock-watch.ts';
 import type { ProxyDeletions } from './deletions.ts';
+import type { NodeBasics } from './node-basics.ts';
 import type { SaleMarket } from './sales.ts';
 import type { ProxyUploads } from './uploads.ts';
 
-interface CleanupOptions {
-  readonly database: DatabaseSync;
-  readonly watch: ClockWatch;
-  readonly chain: ChainReader;
+interface CleanupOptions extends Pick<NodeBasics, 'database' | 'watch' | 'chain' | 'freshness' | 'log'> {
   readonly index: SaleMarket['index'] | undefined;
-  readonly freshness?: Freshness | undefined;
   readonly uploads: ProxyUploads;
   /** Removes what the node's extensions keep for this pseudonym. */
   readonly freeExtensions: (owner: Hex) => Promise<void>;
   readonly deletions: ProxyDeletions;
-  readonly log: ServiceLog;
   readonly signal: AbortSignal;
 }
 

@@ -15,26 +15,21 @@ import type { CopyStatus } from '../../platform/rules/messages/copies.ts';
 import { resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { everyProxy } from '../../platform/rules/network/network-proxies.ts';
-import type { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
-import { type CatalogueCopyOptions, entryCopies, termsCopies } from './catalogue-copies.ts';
+import type { CatalogueStore } from './catalogue.ts';
+import { entryCopies, termsCopies } from './catalogue-copies.ts';
 import { Copier, type CopyKind, type Peer } from './copier.ts';
 import { CopyQueue } from './copy-queue.ts';
 import { DatasetCopies, type DatasetCopyOptions } from './dataset-copies.ts';
-import { checkNextFiles, type FileCheckOptions } from './file-checks.ts';
+import { checkNextFiles } from './file-checks.ts';
 import { nameCopies } from './names.ts';
 import type { SaleMarket } from './sales.ts';
-import type { ProxyKeys } from './state.ts';
 
 export interface Copying {
   /** Holds the current network, which names the other proxies. */
   readonly followed: { readonly network: Network };
 }
 
-type CopiesOptions = Copying &
-  DatasetCopyOptions &
-  CatalogueCopyOptions &
-  FileCheckOptions &
-  SaleMarket & { readonly keys: ProxyKeys; readonly artifactsFolder: string | undefined; readonly scheduler: ServiceScheduler };
+type CopiesOptions = Copying & DatasetCopyOptions & CatalogueStore & SaleMarket & { readonly artifactsFolder: string | undefined };
 
 const ROUND_MS = 10_000;
 /**

@@ -10,33 +10,22 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { toHex } from '../../base/bytes.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
-import type { ServiceLog } from '../../platform/http/server/http-service.ts';
-import type { ChainDataRecord, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
+import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
 import { isDeletionMark } from '../../platform/rules/market/deletion.ts';
 import { downloadTimeoutMs } from '../../platform/rules/messages/proxy-messages.ts';
 import { unlessMissing } from '../../platform/system/atomic-file.ts';
-import { type RecordDeployment, readHeader } from '../rules/header-check.ts';
+import { readHeader } from '../rules/header-check.ts';
 import type { CopyKind, Peer } from './copier.ts';
-import type { DamagedFiles, HeldFile } from './damaged-files.ts';
-import type { DeletionOrders } from './deletion-orders.ts';
+import type { HeldFile } from './damaged-files.ts';
 import type { ProxyDeletions } from './deletions.ts';
-import type { DiskSpace } from './disk-space.ts';
 import type { ProxyHeaders } from './headers.ts';
+import type { NodeBasics } from './node-basics.ts';
 import type { ProxyUploads } from './uploads.ts';
 
-export interface DatasetCopyOptions {
-  readonly home: string;
-  readonly engine: PairingEngine;
-  readonly network: RecordDeployment;
-  readonly chain: ChainReader;
+export interface DatasetCopyOptions extends NodeBasics {
   readonly headers: ProxyHeaders;
   readonly uploads: ProxyUploads;
-  readonly disk: DiskSpace;
-  readonly damaged: DamagedFiles;
-  readonly orders: DeletionOrders;
   readonly deletions: ProxyDeletions;
-  readonly log: ServiceLog;
 }
 
 export class DatasetCopies {

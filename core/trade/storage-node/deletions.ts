@@ -6,39 +6,31 @@
  * It deletes nothing while a buyer may need the data. An order that has to wait, or that a crash interrupts, is finished later.
  */
 
-import type { DatabaseSync } from 'node:sqlite';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { decodeGrantContext, decodeSourceContext } from '../../crypto/context.ts';
 import { parseIdentity } from '../../crypto/identity.ts';
 import { inTransaction } from '../../platform/home/service-database.ts';
-import type { Freshness } from '../../platform/hosting/service-chain.ts';
-import { bodyBytes, readJsonBody, type ServiceLog } from '../../platform/http/server/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
 import { secondsView } from '../../platform/operations/shapes.ts';
-import type { ChainDataRecord, ChainEntity, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
+import type { ChainDataRecord } from '../../platform/rules/chain/chain-reader.ts';
 import { deletionOrderSchema } from '../../platform/rules/market/deletion.ts';
 import { isServed, KEPT_SECONDS, type TradeReader } from '../../platform/rules/market/market.ts';
-import type { ClockWatch } from '../../platform/system/clock-watch.ts';
-import type { DatasetOrder, DeletionOrders } from './deletion-orders.ts';
+import type { DatasetOrder } from './deletion-orders.ts';
 import { isFreed } from './footprint.ts';
 import type { ProxyGrants } from './grants.ts';
+import type { Authenticate, NodeBasics } from './node-basics.ts';
 import { deletePreviewsOf } from './previews.ts';
 import type { ProxyUploads } from './uploads.ts';
 
-interface DeletionsOptions {
-  readonly database: DatabaseSync;
-  readonly watch: ClockWatch;
-  readonly orders: DeletionOrders;
-  readonly chain: ChainReader;
-  readonly freshness?: Freshness | undefined;
+interface DeletionsOptions extends NodeBasics {
   /** Reads offers from the market contracts. Undefined if the network still uses only version 1 of the trade protocol. */
   readonly trade: TradeReader | undefined;
   readonly uploads: ProxyUploads;
   readonly grants: ProxyGrants;
-  readonly log: ServiceLog;
   /** Authenticates the sender. Accepts expired and revoked pseudonyms (accounts) too, because they still own their data. */
-  readonly authenticate: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticate: Authenticate;
 }
 
 /** `offerIds` are the offers whose key shares must be deleted. `times` has one deadline for each sale that still needs the data. */

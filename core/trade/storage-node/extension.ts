@@ -2,23 +2,18 @@
  * Defines how a feature extends a storage node (proxy) with its own tables, routes and copies.
  * The node starts with an explicit list of extensions, which is in core/program/storage-node/start.ts.
  */
-import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
-import type { Clock, Random } from '../../base/ports.ts';
-import type { ChainEntity, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
-import type { CatalogueDeployment } from '../../platform/rules/market/catalogue.ts';
+import type { Random } from '../../base/ports.ts';
 import type { NodeLimits } from '../../platform/rules/market/messages.ts';
-import type { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
-import type { ClockWatch } from '../../platform/system/clock-watch.ts';
-import type { Authenticators, CatalogueLimits } from './catalogue.ts';
+import type { CatalogueLimits } from './catalogue.ts';
 import type { CopyKind } from './copier.ts';
-import type { DiskSpace } from './disk-space.ts';
 import type { NewsSource } from './news-tickets.ts';
+import type { Authenticate, NodeBasics } from './node-basics.ts';
 import type { PreviewLimits } from './previews.ts';
 import type { SaleMarket } from './sales.ts';
-import type { SeparateStore, StorageUsage } from './usage.ts';
+import type { SeparateStore } from './usage.ts';
 
 export interface NodeExtension {
   /** The SQL that the extension adds to the migrations of the node's database. */
@@ -58,19 +53,11 @@ export interface OpenExtension {
 }
 
 /** What a running storage node provides to its extensions. */
-export interface NodeContext extends Authenticators {
-  readonly database: DatabaseSync;
-  readonly chain: ChainReader;
-  readonly network: CatalogueDeployment;
+export interface NodeContext extends NodeBasics {
   /** Undefined if the network still uses only version 1 of the trade protocol. */
   readonly sales: SaleMarket | undefined;
-  readonly disk: DiskSpace;
-  readonly usage: StorageUsage;
   readonly limits: CatalogueLimits & PreviewLimits;
-  readonly clock: Clock;
-  readonly watch: ClockWatch;
-  readonly scheduler: ServiceScheduler;
   /** Authenticates the member who sends a message, before the request's body is read. */
-  readonly authenticateAuthor: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateAuthor: Authenticate;
   readonly authenticatePeer: (request: FastifyRequest) => Promise<unknown>;
 }

@@ -3,14 +3,12 @@
  * A damaged file is marked, and stays until a good copy replaces it.
  */
 import { createHash } from 'node:crypto';
-import type { DatabaseSync } from 'node:sqlite';
 import { pipeline } from 'node:stream/promises';
 import { toHex } from '../../base/bytes.ts';
 import { DAY_MS } from '../../base/durations.ts';
-import type { Clock } from '../../base/ports.ts';
 import type { BlobStore } from '../../platform/blobs/blob-store.ts';
-import type { ServiceLog } from '../../platform/http/server/http-service.ts';
-import type { DamagedFiles, HeldFile } from './damaged-files.ts';
+import type { HeldFile } from './damaged-files.ts';
+import type { NodeBasics } from './node-basics.ts';
 
 /** Added in version 7 of the proxy's database. `checked` is the last hash of the running pass, and null between two passes. */
 export const fileCheckSchema = `
@@ -22,17 +20,8 @@ const PASS_MS = { disk: 7 * DAY_MS, bucket: 30 * DAY_MS };
 const STEP_FILES = 100;
 const STEP_BYTES = 64 * 2 ** 20;
 
-export interface FileCheckOptions {
-  readonly database: DatabaseSync;
-  readonly blobs: BlobStore;
-  readonly hasBucket: boolean;
-  readonly damaged: DamagedFiles;
-  readonly clock: Clock;
-  readonly log: ServiceLog;
-}
-
 /** Checks the next files, if a pass runs or is due. @throws AppError `PROXY_BUCKET_FAILED` */
-export async function checkNextFiles(options: FileCheckOptions, signal: AbortSignal): Promise<void> {
+export async function checkNextFiles(options: NodeBasics, signal: AbortSignal): Promise<void> {
   const { database, blobs, hasBucket, damaged, clock, log } = options;
   const nowMs = Math.floor(clock.nowMs());
   database

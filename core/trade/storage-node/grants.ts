@@ -7,21 +7,18 @@
  * After the grant ends, the proxy deletes the share and signs a receipt for the deletion.
  */
 
-import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import type { Clock } from '../../base/ports.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, type GrantContext } from '../../crypto/context.ts';
 import { formatIdentity } from '../../crypto/identity.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { signWithRequestKey } from '../../crypto/request-key.ts';
 import { decodeGrant, type Grant } from '../../crypto/scheme-encodings.ts';
 import { grantHash as hashOfGrant } from '../../crypto/scheme-hashes.ts';
-import { bodyBytes, readJsonBody, type ServiceLog } from '../../platform/http/server/http-service.ts';
-import { firstRecords, type RecordAddresses } from '../../platform/rules/chain/chain.ts';
-import type { ChainEntity, ChainGrant, ChainOffer, ChainReader, OfferState } from '../../platform/rules/chain/chain-reader.ts';
+import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
+import { firstRecords } from '../../platform/rules/chain/chain.ts';
+import type { ChainEntity, ChainGrant, ChainOffer, OfferState } from '../../platform/rules/chain/chain-reader.ts';
 import {
   type DeletionReceipt,
   deletionReceiptSchema,
@@ -32,31 +29,13 @@ import {
   type SignedFragment,
   type StoredGrant,
 } from '../../platform/rules/messages/proxy-messages.ts';
-import type { ClockWatch } from '../../platform/system/clock-watch.ts';
-import type { DiskSpace } from './disk-space.ts';
 import { decodeRequestField, headerNotRecorded, type ProxyHeaders } from './headers.ts';
-import type { ProxyShares } from './shares.ts';
-import type { ProxyKeys } from './state.ts';
+import type { NodeBasics } from './node-basics.ts';
+import { notTheBuyer, type ProxyShares } from './shares.ts';
 
-interface GrantsOptions {
-  readonly database: DatabaseSync;
-  readonly engine: PairingEngine;
+interface GrantsOptions extends NodeBasics {
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
-  readonly chain: ChainReader;
-  readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
-  readonly keys: ProxyKeys;
-  readonly clock: Clock;
-  readonly disk: DiskSpace;
-  readonly watch: ClockWatch;
-  readonly log: ServiceLog;
-  /**
-   * Authenticates the signer.
-   * Accepts a pseudonym (a member's account) even if its enrolment has expired, because a trade must still be able to finish.
-   */
-  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Authenticates a request for a fragment, and waits for a recent block. */
-  readonly authenticateReceiver: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
 interface GrantRow {
@@ -273,12 +252,7 @@ export class ProxyGrants {
     const { offerId } = readJsonBody(bodyBytes(request), fragmentRequestSchema);
     const row = this.#row(offerId);
     const { offer, live, ended } = await this.#chainStatus(row);
-    if (offer === null || offer.consumer !== caller.pseudonym)
-      throw new AppError('PROXY_NOT_THE_CONSUMER', {
-        what: 'Only the buyer of this offer may fetch the fragments of its key.',
-        consequence: 'The storage node did not supply its fragment of the key.',
-        remedy: 'Sign with the account (pseudonym) that published the request.',
-      });
+    if (offer === null || offer.consumer !== caller.pseudonym) throw notTheBuyer();
     if (ended) this.#deleteShare(row);
     if (!live || row.share_box === null) throw grantNotLive();
     const context = decodeGrantContext(row.context);

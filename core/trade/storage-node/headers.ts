@@ -3,45 +3,23 @@
  * buyer needs it to decrypt the dataset. Each header is stored under its hash, with its owner.
  */
 
-import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeSourceContext } from '../../crypto/context.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodeHeader } from '../../crypto/scheme-encodings.ts';
 import { headerHash as hashOfHeader } from '../../crypto/scheme-hashes.ts';
 import { bodyBytes, readJsonBody } from '../../platform/http/server/http-service.ts';
-import { allRecords, type RecordAddresses } from '../../platform/rules/chain/chain.ts';
-import type { ChainEntity } from '../../platform/rules/chain/chain-reader.ts';
+import { allRecords } from '../../platform/rules/chain/chain.ts';
 import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../../platform/rules/messages/proxy-messages.ts';
-import type { ClockWatch } from '../../platform/system/clock-watch.ts';
-import type { DiskSpace } from './disk-space.ts';
-import type { StorageUsage } from './usage.ts';
-
-interface HeadersOptions {
-  readonly database: DatabaseSync;
-  readonly engine: PairingEngine;
-  readonly network: RecordAddresses & { readonly chainId: bigint };
-  readonly usage: StorageUsage;
-  readonly disk: DiskSpace;
-  readonly watch: ClockWatch;
-  /** Throws if the owner has deleted the dataset. */
-  readonly requireKept: (datasetId: Hex) => void;
-  /** Returns the signer, who must be an enrolled owner. */
-  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /**
-   * Authenticates a reader, which may be any member (even with an expired enrolment) or another proxy that replicates this proxy's data.
-   */
-  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
-}
+import type { NodeBasics } from './node-basics.ts';
 
 export class ProxyHeaders {
-  readonly #options: HeadersOptions;
+  readonly #options: NodeBasics;
 
-  constructor(options: HeadersOptions) {
+  constructor(options: NodeBasics) {
     this.#options = options;
   }
 
@@ -79,7 +57,7 @@ export class ProxyHeaders {
         consequence: 'The header was not stored.',
         remedy: "Send it with the owner's account (pseudonym), to a storage node of the dataset's network.",
       });
-    this.#options.requireKept(context.datasetId);
+    this.#options.orders.requireKept(context.datasetId);
     this.keep(name, owner.pseudonym, body);
   }
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { isAppError } from '../../base/app-error.ts';
-import { type Hex, toHex } from '../../base/bytes.ts';
+import { toHex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
@@ -37,7 +37,6 @@ import { type RateLimit, RateLimiter } from '../../platform/http/server/rate-lim
 import { createReplayStore } from '../../platform/http/server/replay-store.ts';
 import { networkConfirmsDate } from '../../platform/network-file/network-date.ts';
 import { defaultQuotas, type QuotaSettings } from '../../platform/operations/unattended.ts';
-import type { RecordAddresses } from '../../platform/rules/chain/chain.ts';
 import { type ChainReader, entityRoles } from '../../platform/rules/chain/chain-reader.ts';
 import type { Documents } from '../../platform/rules/documents/documents.ts';
 import { ENTRIES_MAX } from '../../platform/rules/market/catalogue.ts';
@@ -62,6 +61,7 @@ import { addInventoryRoute } from './inventory.ts';
 import { proxyMigrations } from './migrations.ts';
 import { addNameRoutes } from './names.ts';
 import { NewsTickets } from './news-tickets.ts';
+import type { NodeBasics } from './node-basics.ts';
 import { peerAuthentication } from './peer-authentication.ts';
 import type { PreviewLimits } from './previews.ts';
 import { quotaWatch } from './quota-watch.ts';
@@ -111,7 +111,7 @@ export interface StorageNodeConfig {
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
   readonly freshness?: Freshness | undefined;
-  readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
+  readonly network: NodeBasics['network'];
   /** Reads the market contracts. Absent if the network still uses only version 1 of the trade protocol. */
   readonly sales?: SaleMarket;
   /**
@@ -271,7 +271,6 @@ async function addProxy(
   });
   const authenticated = (terms: EntityTerms) => (request: FastifyRequest) => authentication.entity(request, chain, terms);
   const liveOwner: EntityTerms = { roles: entityRoles.owner, expiredAllowed: false };
-  const authenticateOwner = authenticated(liveOwner);
   // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
   const party: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined };
   const isClosed = () => config.copying?.followed.network.closed === true;
@@ -281,12 +280,9 @@ async function addProxy(
     return entity;
   };
   const authenticateParty = withAccess(party);
-  const authenticateReceiver = withAccess({ ...party, freshness });
   refuseOlderPrograms(app, isClosed);
   const { authenticatePeer, authenticateReader } = peerAuthentication(authentication, config.copying, authenticateParty);
-  const damaged = new DamagedFiles(database);
   const orders = new DeletionOrders(database);
-  const { requireKept, requireFileKept } = orders;
   const separate = combinedUsage(extensions.flatMap(({ store }) => store ?? []));
   const usage = new StorageUsage(database, limits, separate);
   const disk = new DiskSpace({ home: config.home, database, limits, separate, hasBucket: bucket !== null });
@@ -294,19 +290,6 @@ async function addProxy(
   const tickets = new NewsTickets(clock, random, newsSources);
   if (config.listen.front !== undefined)
     tickets.addRoutes(app, { authenticateParty, networkSerial: () => config.copying?.followed.network.serial ?? 0 });
-  const common = {
-    database,
-    disk,
-    clock,
-    limits,
-    usage,
-    damaged,
-    log,
-    authenticateOwner,
-    authenticateReader,
-    requireKept,
-    requireFileKept,
-  };
   const watch = new ClockWatch(config.home, clock);
   scheduler.repeat('clock-jumped', CLOCK_POLL_MS, async (signal) => {
     if (watch.isDateUnset() && config.networkFile !== undefined) {
@@ -315,79 +298,68 @@ async function addProxy(
     }
     return checkClock(watch);
   });
-  const node: NodeContext = {
-    ...common,
+  const basics: NodeBasics = {
+    home: config.home,
+    database,
+    blobs,
+    hasBucket: bucket !== null,
+    disk,
+    usage,
+    damaged: new DamagedFiles(database),
+    orders,
+    engine,
+    keys,
     chain,
+    freshness,
     network,
-    sales: config.sales,
+    clock,
     watch,
     scheduler,
+    log,
+    authenticateOwner: authenticated(liveOwner),
     authenticateParty,
-    authenticateAuthor: authenticated({ roles: 0, expiredAllowed: true, bodyFollows: true }),
-    authenticatePeer,
+    authenticateReceiver: withAccess({ ...party, freshness }),
+    authenticateReader,
   };
+  const authenticateAuthor = authenticated({ roles: 0, expiredAllowed: true, bodyFollows: true });
+  const node: NodeContext = { ...basics, limits, sales: config.sales, authenticateAuthor, authenticatePeer };
   let sales: ProxySales | undefined;
   const uploads = await ProxyUploads.open({
-    ...common,
+    ...basics,
+    limits,
     clock: { nowMs: () => watch.trustedMs() },
     folder: join(config.home, 'uploads'),
-    blobs,
     authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
     requireFree: async (sha256) => sales?.requireFree(sha256),
   });
   scheduler.repeat('stray-files-not-removed', deletionMs, () => uploads.removeStrayFiles(scheduler.signal));
-  const headers = new ProxyHeaders({ ...common, engine, network, watch });
+  const headers = new ProxyHeaders(basics);
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
-  const saleDependencies = {
-    database,
-    disk,
-    log,
-    engine,
-    headers,
-    shares,
-    chain,
-    freshness,
-    network,
-    keys,
-    orders,
-    watch,
-    authenticateReceiver,
-  };
-  const grants = new ProxyGrants({ ...saleDependencies, clock, authenticateParty });
+  const grants = new ProxyGrants({ ...basics, headers, shares });
   const authenticate = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: true });
-  const deletions = new ProxyDeletions({ ...saleDependencies, trade: config.sales?.trade, uploads, grants, authenticate });
-  const files = {
-    home: config.home,
-    artifactsFolder: config.artifactsFolder,
-    blobs,
-    hasBucket: bucket !== null,
-    uploads,
-    deletions,
-    scheduler,
-  };
+  const deletions = new ProxyDeletions({ ...basics, trade: config.sales?.trade, uploads, grants, authenticate });
+  const files = { artifactsFolder: config.artifactsFolder, headers, uploads, deletions };
   const copyKinds = extensions.flatMap((extension) => Object.entries(extension.copyKinds(node)));
   const copies =
-    config.sales &&
-    config.copying &&
-    new ProxyCopies({ ...common, ...saleDependencies, ...files, ...config.sales, ...config.copying }, copyKinds);
+    config.sales && config.copying && new ProxyCopies({ ...basics, limits, ...files, ...config.sales, ...config.copying }, copyKinds);
   copies?.attach(app);
   if (config.sales !== undefined) {
     sales = new ProxySales({
-      ...saleDependencies,
+      ...basics,
       ...config.sales,
       limits,
       rules: config.rules,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),
       hasFile: (record) => uploads.hasWhole(record),
       copyNow: async (record) => copies?.copyNow(record),
-      authenticateOwner,
-      authenticateBuyer: authenticateParty,
+      headers,
+      shares,
     });
     sales.addRoutes(app);
   }
   deletions.addRoutes(app);
   const cleanup = new ProxyCleanup({
-    ...saleDependencies,
+    ...basics,
     index: config.sales?.index,
     uploads,
     async freeExtensions(owner) {
@@ -432,11 +404,11 @@ async function addProxy(
     };
     return Object.assign(ownLimits, ...extensions.map((extension) => extension.limitsOf(node, pseudonym)));
   });
-  addProxyReadiness(app, { ...files, clock, world: config.world, log, chain, usage, disk });
+  addProxyReadiness(app, { ...basics, world: config.world });
   uploads.addRoutes(app);
   headers.addRoutes(app);
   grants.addRoutes(app);
-  addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
+  addCatalogueRoutes(app, node);
   for (const extension of extensions) extension.attach(app, node);
   if (config.copying !== undefined) {
     const authenticateMember = authenticated({ roles: 0, expiredAllowed: true });

@@ -7,25 +7,11 @@ import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { DAY_MS } from '../../base/durations.ts';
-import type { BlobStore } from '../../platform/blobs/blob-store.ts';
-import type { ServiceLog } from '../../platform/http/server/http-service.ts';
 import { addReadinessRoute, probe, probeDisk, type Reporter, ROOM_BYTES_MIN } from '../../platform/monitoring/readiness.ts';
-import type { ChainReader } from '../../platform/rules/chain/chain-reader.ts';
-import type { ServiceScheduler } from '../../platform/scheduler/service-scheduler.ts';
 import { partialSuffix } from '../../platform/system/atomic-file.ts';
-import type { DiskSpace } from './disk-space.ts';
-import type { StorageUsage } from './usage.ts';
+import type { NodeBasics } from './node-basics.ts';
 
-interface ReadinessPorts extends Reporter {
-  readonly home: string;
-  readonly scheduler: ServiceScheduler;
-  readonly log: ServiceLog;
-  readonly chain: ChainReader;
-  readonly disk: DiskSpace;
-  readonly usage: StorageUsage;
-  readonly blobs: BlobStore;
-  readonly hasBucket: boolean;
-}
+type ReadinessPorts = NodeBasics & Reporter;
 
 const unusedPseudonym = toHex(new Uint8Array(20));
 

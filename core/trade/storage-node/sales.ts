@@ -8,37 +8,31 @@
  * promise (deletions.ts). The proxy makes fragments only for the buyer, and only after the sale is final.
  */
 
-import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, type GrantContext } from '../../crypto/context.ts';
 import { formatIdentity, parseIdentity } from '../../crypto/identity.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodeGrant } from '../../crypto/scheme-encodings.ts';
 import { grantHash as hashOfGrant } from '../../crypto/scheme-hashes.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
-import type { Freshness } from '../../platform/hosting/service-chain.ts';
-import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../../platform/http/server/http-service.ts';
+import { bodyBytes, readJsonBody, takeFromRate } from '../../platform/http/server/http-service.ts';
 import type { RateLimiter } from '../../platform/http/server/rate-limiter.ts';
-import type { ChainDataRecord, ChainEntity, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
+import type { ChainDataRecord, ChainEntity } from '../../platform/rules/chain/chain-reader.ts';
 import { isServed, KEPT_SECONDS, type TradeRequest } from '../../platform/rules/market/market.ts';
 import type { Markets } from '../../platform/rules/market/markets.ts';
 import { saleFragmentSchema, saleGrantSchema, signReceipt, tradeMessagesVersion } from '../../platform/rules/market/messages.ts';
 import { bindingClaimIn, newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../platform/rules/market/preview-claim.ts';
 import { proxyMessagesVersion, type SignedFragment, type StoredGrant } from '../../platform/rules/messages/proxy-messages.ts';
 import type { TradeMarket } from '../../platform/rules/network/network-file.ts';
-import type { ClockWatch } from '../../platform/system/clock-watch.ts';
 import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
 import { requireFreeElsewhere } from '../rules/exclusivity.ts';
 import { identityOfDataset, readHeader } from '../rules/header-check.ts';
-import type { DeletionOrders } from './deletion-orders.ts';
-import type { DiskSpace } from './disk-space.ts';
 import { decodeRequestField, type ProxyHeaders } from './headers.ts';
+import type { NodeBasics } from './node-basics.ts';
 import { deletePreviews, type PreviewLimits, storedPreview, storePreview } from './previews.ts';
-import type { KeptShare, ProxyShares } from './shares.ts';
-import type { ProxyKeys } from './state.ts';
+import { type KeptShare, notTheBuyer, type ProxyShares } from './shares.ts';
 
 /** The markets that a proxy serves. */
 export interface SaleMarket {
@@ -46,30 +40,15 @@ export interface SaleMarket {
   readonly index: Pick<ChainIndex, 'reading'>;
 }
 
-interface SalesOptions extends SaleMarket {
+interface SalesOptions extends SaleMarket, NodeBasics {
   /** The rules that the node announces. */
   readonly rules: readonly string[];
-  readonly database: DatabaseSync;
-  readonly disk: DiskSpace;
-  readonly watch: ClockWatch;
-  readonly engine: PairingEngine;
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
   /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
   /** Tries to get the dataset from another proxy, if this one lacks it. */
   readonly copyNow: (record: ChainDataRecord) => Promise<void>;
-  readonly orders: DeletionOrders;
-  readonly chain: ChainReader;
-  readonly freshness?: Freshness | undefined;
-  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
-  readonly keys: ProxyKeys;
-  readonly log: ServiceLog;
-  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Authenticates the signer. Accepts expired and revoked pseudonyms too, because the proxy must still deliver data that is sold. */
-  readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Authenticates a request for a fragment, and waits for a recent block. */
-  readonly authenticateReceiver: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
   readonly heavyLimiter: RateLimiter;
   readonly limits: PreviewLimits;
@@ -116,7 +95,7 @@ export class ProxySales {
       receipt: await this.#keep(request, request.params.offerId),
     }));
     app.get<OfferRoute>('/v2/grants/:offerId', async (request): Promise<StoredGrant> => {
-      await this.#options.authenticateBuyer(request);
+      await this.#options.authenticateParty(request);
       const row = await this.#keptRow(request.params.offerId);
       return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
     });
@@ -356,7 +335,7 @@ export class ProxySales {
    */
   async #preview(request: FastifyRequest, offerIdText: string): Promise<Uint8Array> {
     const { database, trade } = this.#options;
-    const { pseudonym } = await this.#options.authenticateBuyer(request);
+    const { pseudonym } = await this.#options.authenticateParty(request);
     const offer = await trade.offer(BigInt(this.#row(offerIdText).offer_id));
     const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.publishedOffer(offer.offerId)).words) : null;
     const box = claim && storedPreview(database, offerIdText, claim.hash);
@@ -374,12 +353,7 @@ export class ProxySales {
     const { offerId } = readJsonBody(bodyBytes(request), saleFragmentSchema);
     const row = this.#row(offerId);
     const offer = await trade.offer(BigInt(offerId));
-    if (offer?.buyer !== caller.pseudonym)
-      throw new AppError('PROXY_NOT_THE_CONSUMER', {
-        what: 'Only the buyer of this offer may fetch the fragments of its key.',
-        consequence: 'The storage node did not supply its fragment of the key.',
-        remedy: 'Sign with the account (pseudonym) that published the request.',
-      });
+    if (offer?.buyer !== caller.pseudonym) throw notTheBuyer();
     if (!isServed(offer, await trade.blockSeconds()))
       throw new AppError('PROXY_OFFER_NOT_SOLD', {
         what: 'This offer is not recorded as sold, or it was paid more than 30 days ago.',

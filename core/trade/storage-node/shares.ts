@@ -9,7 +9,6 @@ import { DecodeError } from '../../base/codec.ts';
 import type { Random } from '../../base/ports.ts';
 import { decodeGrantContext, decodeSourceContext, type GrantContext } from '../../crypto/context.ts';
 import { openBox } from '../../crypto/message-box.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { checkProxyShare, commitmentsAgree, createFragment } from '../../crypto/re-encryption.ts';
 import { signWithRequestKey } from '../../crypto/request-key.ts';
 import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
@@ -22,12 +21,10 @@ import {
   type SignedFragment,
 } from '../../platform/rules/messages/proxy-messages.ts';
 import { headerNotRecorded, type ProxyHeaders } from './headers.ts';
-import type { ProxyKeys } from './state.ts';
+import type { NodeBasics } from './node-basics.ts';
 
-interface SharesOptions {
-  readonly engine: PairingEngine;
+interface SharesOptions extends Pick<NodeBasics, 'engine' | 'keys'> {
   readonly parameters: PublicParameters;
-  readonly keys: ProxyKeys;
   readonly random: Random;
   readonly headers: ProxyHeaders;
 }
@@ -121,4 +118,12 @@ export class ProxyShares {
       throw error;
     }
   }
+}
+
+export function notTheBuyer(): AppError {
+  return new AppError('PROXY_NOT_THE_CONSUMER', {
+    what: 'Only the buyer of this offer may fetch the fragments of its key.',
+    consequence: 'The storage node did not supply its fragment of the key.',
+    remedy: 'Sign with the account (pseudonym) that published the request.',
+  });
 }

@@ -18,19 +18,17 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
-import type { Clock } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { blobNameOf, sendBlob } from '../../platform/blobs/blob-response.ts';
-import type { BlobStore } from '../../platform/blobs/blob-store.ts';
 import { inTransaction } from '../../platform/home/service-database.ts';
 import { requireSignedBody } from '../../platform/hosting/request-authentication.ts';
-import { bodyBytes, type ServiceLog } from '../../platform/http/server/http-service.ts';
+import { bodyBytes } from '../../platform/http/server/http-service.ts';
 import type { ChainDataRecord, ChainEntity } from '../../platform/rules/chain/chain-reader.ts';
 import { uploadChunkBytesMax, uploadIdOf } from '../../platform/rules/messages/proxy-messages.ts';
 import { unlessMissing } from '../../platform/system/atomic-file.ts';
-import type { DamagedFiles, HeldFile } from './damaged-files.ts';
-import type { DiskSpace } from './disk-space.ts';
-import type { StorageUsage, UsageLimits } from './usage.ts';
+import type { HeldFile } from './damaged-files.ts';
+import type { Authenticate, NodeBasics } from './node-basics.ts';
+import type { UsageLimits } from './usage.ts';
 
 export interface UploadLimits {
   /** The maximum size of one ciphertext. */
@@ -45,26 +43,13 @@ export interface UploadLimits {
   readonly uploadStartMs: number;
 }
 
-interface UploadsOptions {
+interface UploadsOptions extends NodeBasics {
   readonly folder: string;
-  readonly database: DatabaseSync;
-  readonly blobs: BlobStore;
-  readonly damaged: DamagedFiles;
-  readonly clock: Clock;
   readonly limits: UploadLimits & UsageLimits;
-  readonly usage: StorageUsage;
-  readonly disk: DiskSpace;
-  readonly log: ServiceLog;
-  /** Returns the signer, who must be an enrolled owner. */
-  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Authenticates the owner before the proxy reads the body of the request. Call {@link requireSignedBody} after reading the body. */
-  readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateUploader: Authenticate;
   /** Throws if the proxy has promised to keep the file for an offer. */
   readonly requireFree: (sha256: Hex) => Promise<void>;
-  /** Throws if the owner has deleted the dataset of this file. */
-  readonly requireFileKept: (owner: Hex, sha256: Hex) => void;
-  /** Accepts any enrolled pseudonym (a member's account), and other proxies that replicate this one. */
-  readonly authenticateReader: (request: FastifyRequest) => Promise<unknown>;
 }
 
 /** Statistics on a proxy's ciphertexts, unfinished uploads and free disk space. */
@@ -288,7 +273,7 @@ export class ProxyUploads {
   }
 
   async #create(request: FastifyRequest, reply: FastifyReply, owner: ChainEntity): Promise<FastifyReply> {
-    const { database, clock, limits, requireFileKept } = this.#options;
+    const { database, clock, limits, orders } = this.#options;
     await this.dropExpired();
     const size = announcedSize(request.headers['upload-length'], limits.ciphertextBytesMax);
     const sha256 = announcedHash(request.headers['upload-metadata']);
@@ -298,7 +283,7 @@ export class ProxyUploads {
     if (!this.#isStray(sha256) && (await this.#intactSize(sha256)) === size) {
       // Another owner may have uploaded the same file. Record this owner too, so the proxy keeps the file until both have deleted it.
       inTransaction(database, () => {
-        requireFileKept(owner.pseudonym, sha256);
+        orders.requireFileKept(owner.pseudonym, sha256);
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
         this.#options.disk.requireRoom(owner.pseudonym, limits.overheadBytes);
@@ -313,7 +298,7 @@ export class ProxyUploads {
     this.#options.disk.requireRoom(owner.pseudonym, size);
     this.#requireRoom({ owner: owner.pseudonym, sha256, size });
     inTransaction(database, () => {
-      requireFileKept(owner.pseudonym, sha256);
+      orders.requireFileKept(owner.pseudonym, sha256);
       this.#requireQuota(owner.pseudonym, id, size);
       database
         .prepare('INSERT OR REPLACE INTO upload (id, owner, sha256, size, created_ms, state) VALUES (?, ?, ?, ?, ?, NULL)')

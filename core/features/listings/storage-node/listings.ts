@@ -10,11 +10,10 @@ import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { inTransaction } from '../../../platform/home/service-database.ts';
 import { bodyBytes, readJsonBody } from '../../../platform/http/server/http-service.ts';
-import type { CatalogueDeployment } from '../../../platform/rules/market/catalogue.ts';
 import { newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../../platform/rules/market/preview-claim.ts';
-import type { Authenticators, CatalogueLimits } from '../../../trade/storage-node/catalogue.ts';
-import type { DiskSpace } from '../../../trade/storage-node/disk-space.ts';
+import type { CatalogueLimits } from '../../../trade/storage-node/catalogue.ts';
 import { notFreed } from '../../../trade/storage-node/footprint.ts';
+import type { NodeBasics } from '../../../trade/storage-node/node-basics.ts';
 import { deletePreviews, type PreviewLimits, storePreview } from '../../../trade/storage-node/previews.ts';
 import {
   isListingSigned,
@@ -44,14 +43,11 @@ CREATE TABLE listing_version (
 /** The quota for versions is this many times the quota for listings. */
 const VERSIONS_EACH = 4;
 
-export interface ListingStore {
-  readonly database: DatabaseSync;
-  readonly disk: DiskSpace;
-  readonly network: CatalogueDeployment;
+export interface ListingStore extends NodeBasics {
   readonly limits: CatalogueLimits & PreviewLimits;
 }
 
-export function addListingRoutes(app: FastifyInstance, options: ListingStore & Authenticators): void {
+export function addListingRoutes(app: FastifyInstance, options: ListingStore): void {
   const { database, network, authenticateOwner, authenticateParty, authenticateReader } = options;
   app.put('/v2/listings', { bodyLimit: 4 * PRICED_BYTES_MAX }, async (request, reply) => {
     const { listing } = readJsonBody(bodyBytes(request), listingMessageSchema);
