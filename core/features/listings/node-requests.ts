@@ -1,7 +1,7 @@
 /** Sends listings and their previews to one storage node, and fetches them (docs/spec/listings.md). The caller checks signatures and hashes. */
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { nullIfAbsent } from '../../platform/clients/proxy.ts';
+import { nullIfAbsent } from '../../platform/clients/missing-route.ts';
 import { tradeMessagesVersion } from '../../platform/rules/market/messages.ts';
 import type { SignedRequests } from '../../platform/rules/market/ports.ts';
 import { previewBoxSchema } from '../../platform/rules/market/preview-claim.ts';

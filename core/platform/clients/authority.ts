@@ -45,6 +45,7 @@ import type { AuthorityCard, Network } from '../rules/network/network-file.ts';
 import { poll, retry } from '../system/polling.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
+import { explainIfAbsent, nullIfAbsent } from './missing-route.ts';
 
 const POLL_MS = 500;
 const RATE_WAIT_MS = 30_000;
@@ -73,54 +74,43 @@ export class AuthorityOperatorClient {
 
   /** Returns the proposals that have neither expired nor been dropped. */
   async approvals(): Promise<Approval[]> {
-    return (await this.#list()).approvals;
+    return (await this.#list('/v3/approvals', approvalListSchema)).approvals;
   }
 
   /** Returns all proposals that the authority remembers. */
   async history(): Promise<Approval[]> {
-    const { past, approvals } = await this.#list();
+    const { past, approvals } = await this.#list('/v3/approvals', approvalListSchema);
     return [...past, ...approvals];
   }
 
-  #list() {
-    const request = { method: 'GET', path: '/v3/approvals', signer: this.signer, responseBytesMax: 32 << 20 };
-    return this.connection.requestJson(request, approvalListSchema);
+  #post<Value>(path: string, value: object, schema: z.ZodType<Value>, signal?: AbortSignal): Promise<Value> {
+    return this.connection.requestJson({ method: 'POST', path, signer: this.signer, value: { version: 3, ...value }, signal }, schema);
   }
 
-  /** Returns null if the authority is too old to have the route. */
-  async #listIfSupported<List>(path: string, schema: z.ZodType<List>): Promise<List | null> {
-    try {
-      return await this.connection.requestJson({ method: 'GET', path, signer: this.signer, responseBytesMax: 32 << 20 }, schema);
-    } catch (error) {
-      if (isAppError(error, 'NOT_FOUND')) return null;
-      throw error;
-    }
+  #list<List>(path: string, schema: z.ZodType<List>): Promise<List> {
+    return this.connection.requestJson({ method: 'GET', path, signer: this.signer, responseBytesMax: 32 << 20 }, schema);
   }
 
   /** Returns the members' requests for an additional role. The list is empty if the authority is too old to support them. */
   async roles(): Promise<RequestedRole[]> {
-    return (await this.#listIfSupported('/v3/roles', roleListSchema))?.requests ?? [];
+    return (await this.#list('/v3/roles', roleListSchema).catch(nullIfAbsent))?.requests ?? [];
   }
 
   /** Sends the operator's decision on a member's request for a role. @throws AppError `ROLE_*`, `ROLES_UNSUPPORTED`, `PKG_*` */
   async decideRole(decision: RoleDecision): Promise<RoleStatus> {
-    const request = { method: 'POST', path: '/v3/role-decisions', signer: this.signer, value: { version: 3, ...decision } };
-    return this.connection.requestJson(request, roleStatusSchema).catch((error: unknown) => {
-      throw isAppError(error, 'NOT_FOUND') ? rolesUnsupported() : error;
-    });
+    return this.#post('/v3/role-decisions', decision, roleStatusSchema).catch(explainIfAbsent(rolesUnsupported));
   }
 
   /** Returns the members' requests for a confirmed name. The list is empty if the authority is too old to support them. */
   async names(): Promise<RequestedName[]> {
-    return (await this.#listIfSupported('/v3/names', nameListSchema))?.names ?? [];
+    return (await this.#list('/v3/names', nameListSchema).catch(nullIfAbsent))?.names ?? [];
   }
 
   /** Sends the operator's decision on a member's request for a confirmed name. @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*` */
   async decideName(decision: NameDecision): Promise<RequestedName> {
-    const request = { method: 'POST', path: '/v3/name-decisions', signer: this.signer, value: { version: 3, ...decision } };
-    const { state } = await this.connection.requestJson(request, nameStatusSchema.pick({ state: true })).catch((error: unknown) => {
-      throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
-    });
+    const { state } = await this.#post('/v3/name-decisions', decision, nameStatusSchema.pick({ state: true })).catch(
+      explainIfAbsent(namesUnsupported),
+    );
     return { applicationId: decision.applicationId, name: decision.name, state };
   }
 
@@ -130,42 +120,37 @@ export class AuthorityOperatorClient {
    * @throws AppError `ADMISSION*`
    */
   async admit(admission: NewAdmission) {
-    const request = { method: 'POST', path: '/v3/admissions', signer: this.signer, value: { version: 3, ...admission } };
-    const send = () => this.connection.requestJson(request, admissionReceiptSchema).catch(explainMissingRoute);
+    const send = () => this.#post('/v3/admissions', admission, admissionReceiptSchema).catch(explainIfAbsent(admissionsUnsupported));
     return retry(send, (error) => isAppError(error, 'REQUEST_RATE_LIMITED'), { everyMs: POLL_MS, forMs: RATE_WAIT_MS });
   }
 
   /** Returns the admissions, newest first. The list is empty if the authority's software is too old to support them. */
   async admissions(): Promise<IssuedAdmission[]> {
-    return (await this.#listIfSupported('/v3/admissions', admissionListSchema))?.admissions ?? [];
+    return (await this.#list('/v3/admissions', admissionListSchema).catch(nullIfAbsent))?.admissions ?? [];
   }
 
   async admitsWithCoins(): Promise<boolean> {
     const request = { method: 'GET', path: '/v3/admission-coins', signer: this.signer };
-    return (await this.connection.requestJson(request, admissionCoinsSchema).catch(explainMissingRoute)).paysCoins;
+    return (await this.connection.requestJson(request, admissionCoinsSchema).catch(explainIfAbsent(admissionsUnsupported))).paysCoins;
   }
 
   /** @throws AppError `ADMISSION*` */
   withdrawAdmission(admissionId: Hex): Promise<IssuedAdmission> {
-    const request = { method: 'POST', path: '/v3/admission-withdrawals', signer: this.signer, value: { version: 3, admissionId } };
-    return this.connection.requestJson(request, issuedAdmissionSchema).catch(explainMissingRoute);
+    return this.#post('/v3/admission-withdrawals', { admissionId }, issuedAdmissionSchema).catch(explainIfAbsent(admissionsUnsupported));
   }
 
   chainReaders(): Promise<ChainReaders> {
-    const request = { method: 'GET', path: '/v3/chain-readers', signer: this.signer, responseBytesMax: 32 << 20 };
-    return this.connection.requestJson(request, chainReadersSchema);
+    return this.#list('/v3/chain-readers', chainReadersSchema);
   }
 
   /** Allows an auditor to read the network's blockchain. @throws AppError `AUDITORS_FULL` */
   async addAuditor(auditor: NewAuditor): Promise<Auditor> {
-    const request = { method: 'POST', path: '/v3/auditors', signer: this.signer, value: { version: 3, ...auditor } };
-    return (await this.connection.requestJson(request, auditorResponseSchema)).auditor;
+    return (await this.#post('/v3/auditors', auditor, auditorResponseSchema)).auditor;
   }
 
   /** @throws AppError `AUDITOR_UNKNOWN` */
   async removeAuditor(auditorId: Hex): Promise<Auditor> {
-    const request = { method: 'POST', path: '/v3/auditor-removals', signer: this.signer, value: { version: 3, auditorId } };
-    return (await this.connection.requestJson(request, auditorResponseSchema)).auditor;
+    return (await this.#post('/v3/auditor-removals', { auditorId }, auditorResponseSchema)).auditor;
   }
 
   /**
@@ -173,24 +158,13 @@ export class AuthorityOperatorClient {
    * Returns the amount that applies, which is fixed once the member has enrolled.
    */
   async grantStartingCoins(applicationId: Hex, wei: bigint): Promise<bigint> {
-    const request = {
-      method: 'POST',
-      path: '/v3/starting-coins',
-      signer: this.signer,
-      value: { version: 3, applicationId, wei: String(wei) },
-    };
-    return BigInt((await this.connection.requestJson(request, startingCoinsSchema)).wei);
+    return BigInt((await this.#post('/v3/starting-coins', { applicationId, wei: String(wei) }, startingCoinsSchema)).wei);
   }
 
   /** Reports starting coins that the operator's own program pays, so the authority can inform the member. */
   async announceStartingCoins(applicationId: Hex, wei: bigint): Promise<void> {
-    const value = { version: 3, applicationId, wei: String(wei) };
-    try {
-      await this.connection.requestJson({ method: 'POST', path: '/v3/granted-coins', signer: this.signer, value }, startingCoinsSchema);
-    } catch (error) {
-      // An older authority lacks the route. The coins are paid anyway.
-      if (!isAppError(error, 'NOT_FOUND')) throw error;
-    }
+    // An older authority lacks the route. The coins are paid anyway.
+    await this.#post('/v3/granted-coins', { applicationId, wei: String(wei) }, startingCoinsSchema).catch(nullIfAbsent);
   }
 
   /**
@@ -199,8 +173,7 @@ export class AuthorityOperatorClient {
    * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
    */
   async decide(id: Hex, outcome: 'approved' | 'refused', reason?: string): Promise<Approval> {
-    const request = { method: 'POST', path: '/v3/approvals', signer: this.signer, value: { version: 3, id, outcome, reason } };
-    const decided = await this.connection.requestJson(request, approvalSchema);
+    const decided = await this.#post('/v3/approvals', { id, outcome, reason }, approvalSchema);
     if (decided.state !== 'approved' || decided.call === undefined) return decided;
     await this.propose(decided.call);
     return (await this.approvals()).find((approval) => approval.id === id) ?? decided;
@@ -212,12 +185,7 @@ export class AuthorityOperatorClient {
    * @throws AppError `CALL_REFUSED`, `CHAIN_*`
    */
   async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {
-    const request = { method: 'POST', path: '/v3/proposals', signer: this.signer, value: { version: 3, call, support }, signal };
-    const ask = async () => (await this.connection.requestJson(request, proposalResponseSchema)).progress ?? undefined;
+    const ask = async () => (await this.#post('/v3/proposals', { call, support }, proposalResponseSchema, signal)).progress ?? undefined;
     return poll(ask, { everyMs: POLL_MS });
   }
-}
-
-function explainMissingRoute(error: unknown): never {
-  throw isAppError(error, 'NOT_FOUND') ? admissionsUnsupported() : error;
 }

@@ -6,6 +6,7 @@
  */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
+import type { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
 import { decodedOrNothing } from '../../base/codec.ts';
@@ -66,6 +67,7 @@ import {
   type RevocationList,
   revocationListSchema,
 } from '../rules/messages/pkg-messages.ts';
+import { explainIfAbsent, nullIfAbsent } from './missing-route.ts';
 import { rulesOf } from './rules.ts';
 
 interface PkgClientOptions extends Destination {
@@ -85,14 +87,8 @@ export class PkgClient {
   constructor(options: PkgClientOptions) {
     const { url, authority, clock, random, timeoutMs, network, company } = options;
     this.#network = network;
-    this.#connection = new ServiceConnection({
-      url,
-      authority,
-      serviceName: company === undefined ? say`PKG` : say`authority of ${company}`,
-      clock,
-      random,
-      ...(timeoutMs === undefined ? {} : { timeoutMs }),
-    });
+    const serviceName = company === undefined ? say`PKG` : say`authority of ${company}`;
+    this.#connection = new ServiceConnection({ url, authority, serviceName, clock, random, timeoutMs });
   }
 
   /** The account of the authority. */
@@ -116,10 +112,7 @@ export class PkgClient {
   /** Submits an application for membership. It is safe to repeat this call. `applicant` signs with the key created for this application. */
   async apply(applicant: RequestSigner, application: Applicant, signal?: AbortSignal): Promise<ApplicationStatus> {
     const send = (details: Applicant) =>
-      this.#connection.requestJson(
-        { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...details }, signer: applicant, signal },
-        applicationStatusSchema,
-      );
+      this.#post(applicant, '/v1/applications', { version: pkgMessagesVersion, ...details }, applicationStatusSchema, signal);
     const plain = { ...application, name: withoutJoiners(application.name), contact: withoutJoiners(application.contact) };
     if (plain.name === application.name && plain.contact === application.contact) return send(application);
     return send(application).catch((error: unknown) => {
@@ -139,13 +132,9 @@ export class PkgClient {
     proof: AdmissionProof,
     signal?: AbortSignal,
   ): Promise<AdmissionOutcome> {
-    const request = { method: 'POST', path: '/v3/admission-uses', value: { version: 3, applicant, ...proof }, signer, signal };
-    try {
-      return (await this.#connection.requestJson(request, admissionOutcomeSchema)).outcome;
-    } catch (error) {
-      if (isAppError(error, 'NOT_FOUND')) return 'unknown';
-      throw error;
-    }
+    const value = { version: 3, applicant, ...proof };
+    const response = await this.#post(signer, '/v3/admission-uses', value, admissionOutcomeSchema, signal).catch(nullIfAbsent);
+    return response?.outcome ?? 'unknown';
   }
 
   /** Asks whether somebody has joined with the admission that has this public key. */
@@ -174,15 +163,8 @@ export class PkgClient {
 
   /** Sends the operator's decision on an application. */
   async decide(operator: RequestSigner, applicationId: Hex, decision: Omit<DecisionRequest, 'version'>): Promise<ApplicationStatus> {
-    return this.#connection.requestJson(
-      {
-        method: 'POST',
-        path: `/v1/applications/${applicationId}/decision`,
-        value: { version: pkgMessagesVersion, ...decision },
-        signer: operator,
-      },
-      applicationStatusSchema,
-    );
+    const value = { version: pkgMessagesVersion, ...decision };
+    return this.#post(operator, `/v1/applications/${applicationId}/decision`, value, applicationStatusSchema);
   }
 
   /** Returns a map from each member's application id to that member's pseudonyms. Only the operator may call this. */
@@ -203,15 +185,13 @@ export class PkgClient {
   /** Returns how much two datasets have in common. Returns null while the comparison is still running. Only the operator may call this. */
   async comparison(operator: RequestSigner, datasets: readonly [Hex, Hex]): Promise<ComparisonResponse['comparison']> {
     const value = { version: tradeMessagesVersion, datasets };
-    const request = { method: 'POST', path: '/v2/comparisons', value, signer: operator };
-    return (await this.#connection.requestJson(request, comparisonResponseSchema)).comparison;
+    return (await this.#post(operator, '/v2/comparisons', value, comparisonResponseSchema)).comparison;
   }
 
   /** Returns the judge's findings on an offer. Returns null while the judge is still checking. Only the operator may call this. */
   async judgement(operator: RequestSigner, offerId: bigint, decide: boolean): Promise<JudgementResponse['judgement']> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString(), decide };
-    const request = { method: 'POST', path: '/v2/judgements', value, signer: operator };
-    return (await this.#connection.requestJson(request, judgementResponseSchema)).judgement;
+    return (await this.#post(operator, '/v2/judgements', value, judgementResponseSchema)).judgement;
   }
 
   /**
@@ -226,16 +206,8 @@ export class PkgClient {
     { expiry, signal }: { readonly expiry?: number | undefined; readonly signal?: AbortSignal } = {},
   ): Promise<SignedEnrolment[]> {
     const requestedPseudonyms = await Promise.all(pseudonyms.map(({ keys, roles }) => this.#proven(applicant, keys, roles)));
-    const { enrolments } = await this.#connection.requestJson(
-      {
-        method: 'POST',
-        path: '/v1/enrolments',
-        value: { version: pkgMessagesVersion, applicationId, pseudonyms: requestedPseudonyms, expiry },
-        signal,
-        signer: applicant,
-      },
-      enrolmentsResponseSchema,
-    );
+    const value = { version: pkgMessagesVersion, applicationId, pseudonyms: requestedPseudonyms, expiry };
+    const { enrolments } = await this.#post(applicant, '/v1/enrolments', value, enrolmentsResponseSchema, signal);
     const good =
       enrolments.length === requestedPseudonyms.length &&
       enrolments.every((entry, position) => this.#isEnrolmentOf(entry, requestedPseudonyms[position]));
@@ -255,15 +227,16 @@ export class PkgClient {
   async revocation(applicant: RequestSigner, applicationId: Hex, keys: PseudonymKeys, signal?: AbortSignal): Promise<Hex> {
     const { chainId, entityRegistry, enrolmentAddress } = this.#network;
     const value = { version: pkgMessagesVersion, applicationId, pseudonym: await this.#proven(applicant, keys, entityRolesAll) };
-    const request = { method: 'POST', path: '/v3/own-revocations', value, signer: applicant, signal };
-    const { signature } = await this.#connection.requestJson(request, ownRevocationResponseSchema).catch((error: unknown) => {
-      if (!isAppError(error, 'NOT_FOUND')) throw error;
-      throw new AppError('PKG_CANNOT_REVOKE', {
-        what: "The network's key service (PKG) runs an older version of Vouchsafe, which cannot revoke just one of a member's accounts (pseudonyms).",
-        consequence: 'The account gets no more coins from you, but it stays valid until its registration expires.',
-        remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
-      });
-    });
+    const { signature } = await this.#post(applicant, '/v3/own-revocations', value, ownRevocationResponseSchema, signal).catch(
+      (error: unknown) => {
+        if (!isAppError(error, 'NOT_FOUND')) throw error;
+        throw new AppError('PKG_CANNOT_REVOKE', {
+          what: "The network's key service (PKG) runs an older version of Vouchsafe, which cannot revoke just one of a member's accounts (pseudonyms).",
+          consequence: 'The account gets no more coins from you, but it stays valid until its registration expires.',
+          remedy: "Ask the network's operator to update Vouchsafe, then repeat the step.",
+        });
+      },
+    );
     const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), revocationTypes, { pseudonym: keys.account.address });
     if (signerOf(digest as Hex, signature) === enrolmentAddress) return signature;
     throw new AppError('PKG_REVOCATION_INVALID', {
@@ -279,10 +252,8 @@ export class PkgClient {
    * @throws AppError `NAME_*`, `NAMES_UNSUPPORTED`, `PKG_*`
    */
   async name(applicant: RequestSigner, nameRequest: NameRequest, digest: Hex, signal?: AbortSignal): Promise<NameStatus> {
-    const request = { method: 'POST', path: '/v3/names', value: { version: 3, ...nameRequest }, signer: applicant, signal };
-    const status = await this.#connection.requestJson(request, nameStatusSchema).catch((error: unknown) => {
-      throw isAppError(error, 'NOT_FOUND') ? namesUnsupported() : error;
-    });
+    const value = { version: 3, ...nameRequest };
+    const status = await this.#post(applicant, '/v3/names', value, nameStatusSchema, signal).catch(explainIfAbsent(namesUnsupported));
     // Drop a signature that we did not ask for. Otherwise a single authority could make the member's program treat the name as final.
     if (nameRequest.step !== 'sign' || status.signature === null) return { ...status, signature: null };
     if (signerOf(digest, status.signature) === this.#network.enrolmentAddress) return status;
@@ -296,10 +267,8 @@ export class PkgClient {
 
   /** Asks for a further role, and returns the decision so far. @throws AppError `ROLES_UNSUPPORTED`, `PKG_*` */
   async role(applicant: RequestSigner, roleRequest: RoleRequest, signal?: AbortSignal): Promise<RoleStatus> {
-    const request = { method: 'POST', path: '/v3/roles', value: { version: 3, ...roleRequest }, signer: applicant, signal };
-    return this.#connection.requestJson(request, roleStatusSchema).catch((error: unknown) => {
-      throw isAppError(error, 'NOT_FOUND') ? rolesUnsupported() : error;
-    });
+    const value = { version: 3, ...roleRequest };
+    return this.#post(applicant, '/v3/roles', value, roleStatusSchema, signal).catch(explainIfAbsent(rolesUnsupported));
   }
 
   /** Returns the starting coins that this authority's operator has granted to the applicant, in wei. */
@@ -344,10 +313,8 @@ export class PkgClient {
     identity: string,
     scheme: { readonly engine: PairingEngine; readonly parameters: PublicParameters },
   ): Promise<IdentityKey> {
-    const response = await this.#connection.requestJson(
-      { method: 'POST', path: '/v1/identity-keys', value: { version: pkgMessagesVersion, identity }, signer: pseudonymSigner(keys) },
-      identityKeyResponseSchema,
-    );
+    const value = { version: pkgMessagesVersion, identity };
+    const response = await this.#post(pseudonymSigner(keys), '/v1/identity-keys', value, identityKeyResponseSchema);
     const plaintext =
       response.identity === identity && isHex(response.box)
         ? await openBox(keys.messageKey, identityKeyLabel(identity), fromHex(response.box))
@@ -359,7 +326,11 @@ export class PkgClient {
 
   /** Asks for this authority's part of a key. The caller decrypts and checks the part. */
   async keyPart(signer: RequestSigner, value: KeyPartRequest, signal?: AbortSignal): Promise<KeyPartResponse> {
-    return this.#connection.requestJson({ method: 'POST', path: '/v3/key-parts', value, signer, signal }, keyPartResponseSchema);
+    return this.#post(signer, '/v3/key-parts', value, keyPartResponseSchema, signal);
+  }
+
+  #post<Value>(signer: RequestSigner, path: string, value: object, schema: z.ZodType<Value>, signal?: AbortSignal): Promise<Value> {
+    return this.#connection.requestJson({ method: 'POST', path, value, signer, signal }, schema);
   }
 }
 

@@ -45,6 +45,7 @@ import {
   uploadIdOf,
 } from '../rules/messages/proxy-messages.ts';
 import { newsPaths, ticketSchema } from '../rules/nodes/news.ts';
+import { nullIfAbsent } from './missing-route.ts';
 import { rulesOf } from './rules.ts';
 
 interface ProxyClientOptions extends Destination {
@@ -71,12 +72,6 @@ interface FileRequest {
   readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
 }
 
-/** Turns "not found" into null. Proxies of older releases lack some routes, such as those for limits, copies and names. */
-export function nullIfAbsent(error: unknown): null {
-  if (error instanceof AppError && error.code === 'NOT_FOUND') return null;
-  throw error;
-}
-
 export class ProxyClient implements SignedRequests {
   readonly #connection: ServiceConnection;
   readonly #options: ProxyClientOptions;
@@ -84,14 +79,7 @@ export class ProxyClient implements SignedRequests {
   constructor(options: ProxyClientOptions) {
     const { url, authority, index, clock, random, timeoutMs } = options;
     this.#options = options;
-    this.#connection = new ServiceConnection({
-      url,
-      authority,
-      serviceName: say`storage node ${index}`,
-      clock,
-      random,
-      ...(timeoutMs === undefined ? {} : { timeoutMs }),
-    });
+    this.#connection = new ServiceConnection({ url, authority, serviceName: say`storage node ${index}`, clock, random, timeoutMs });
   }
 
   async info(signal?: AbortSignal): Promise<ProxyInfo> {
@@ -116,13 +104,7 @@ export class ProxyClient implements SignedRequests {
    * Uploads a ciphertext, or resumes an earlier upload. Returns at once if the proxy already has the file.
    * @throws AppError `PROXY_QUOTA_EXCEEDED`, `PROXY_STORAGE_FULL`, `PROXY_UPLOAD_DIGEST_MISMATCH`, `REQUEST_*`, `SERVICE_*`
    */
-  async uploadCiphertext(file: {
-    readonly path: string;
-    readonly sha256: Hex;
-    readonly bytes: number;
-    readonly signal?: AbortSignal;
-    readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
-  }): Promise<void> {
+  async uploadCiphertext(file: Omit<FileRequest, 'destination'> & { readonly path: string }): Promise<void> {
     const signer = this.#signer();
     const { path, sha256, bytes, signal, onProgress } = file;
     // The upload library is loaded on demand, because it would slow the start of every command.
@@ -180,11 +162,10 @@ export class ProxyClient implements SignedRequests {
    * The source context ties the header to one dataset (docs/spec/formats.md, "Contexts").
    */
   async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
-    await this.#connection.sendJson({
+    await this.sendJson({
       method: 'PUT',
       path: `/v1/headers/${headerHash}`,
       value: { version: proxyMessagesVersion, header: toHex(header), context: toHex(context) },
-      signer: this.#signer(),
       signal,
     });
   }
@@ -193,10 +174,7 @@ export class ProxyClient implements SignedRequests {
    * Returns the encoded header and its source context. A proxy may lie, so the caller must compare their hash with the hash on the chain.
    */
   async getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }> {
-    const stored = await this.#connection.requestJson(
-      { method: 'GET', path: `/v1/headers/${headerHash}`, signer: this.#signer(), signal },
-      storedHeaderSchema,
-    );
+    const stored = await this.requestJson({ method: 'GET', path: `/v1/headers/${headerHash}`, signal }, storedHeaderSchema);
     return { header: fromHex(stored.header), context: fromHex(stored.context) };
   }
 
@@ -205,22 +183,17 @@ export class ProxyClient implements SignedRequests {
    * `shareBox` is the share, encrypted for the proxy. That encryption uses the label `proxyShareLabel`.
    */
   async putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void> {
-    await this.#connection.sendJson({
+    await this.sendJson({
       method: 'PUT',
       path: `/v1/grants/${offerId}`,
       value: { version: proxyMessagesVersion, grant: toHex(grant), context: toHex(context), shareBox: toHex(shareBox) },
-      signer: this.#signer(),
       signal,
     });
   }
 
   /** Returns the encoded grant and its context. The caller must compare their hash with the hash on the chain. */
   async getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
-    const stored = await this.#connection.requestJson(
-      { method: 'GET', path: `/v1/grants/${offerId}`, signer: this.#signer(), signal },
-      storedGrantSchema,
-    );
-    return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
+    return this.#grant(`/v1/grants/${offerId}`, signal);
   }
 
   /**
@@ -229,18 +202,7 @@ export class ProxyClient implements SignedRequests {
    * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
    */
   async fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
-    const fragment = await this.#connection.requestJson(
-      {
-        method: 'POST',
-        path: '/v1/fragments',
-        value: { version: proxyMessagesVersion, offerId: offerId.toString() },
-        signer: this.#signer(),
-        signal,
-      },
-      signedFragmentSchema,
-    );
-    if (!isFragmentSignedBy(this.#options.signingKey, fragment)) throw this.#unsigned(say`fragment`);
-    return fragment;
+    return this.#fragment('/v1/fragments', proxyMessagesVersion, offerId, signal);
   }
 
   /** Stores the grant and this proxy's key share for an offer. Returns the receipt, the proxy's signed promise to deliver. */
@@ -249,28 +211,30 @@ export class ProxyClient implements SignedRequests {
     grant: { readonly requestId: Hex; readonly grant: Hex; readonly context: Hex; readonly shareBox: Hex },
     signal?: AbortSignal,
   ): Promise<Hex> {
-    const { receipt } = await this.#connection.requestJson(
-      { method: 'PUT', path: `/v2/grants/${offerId}`, value: { version: tradeMessagesVersion, ...grant }, signer: this.#signer(), signal },
+    const { receipt } = await this.requestJson(
+      { method: 'PUT', path: `/v2/grants/${offerId}`, value: { version: tradeMessagesVersion, ...grant }, signal },
       receiptSchema,
     );
     return receipt;
   }
 
   async saleGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
-    const stored = await this.#connection.requestJson(
-      { method: 'GET', path: `/v2/grants/${offerId}`, signer: this.#signer(), signal },
-      storedGrantSchema,
-    );
+    return this.#grant(`/v2/grants/${offerId}`, signal);
+  }
+
+  async #grant(path: string, signal: AbortSignal | undefined): Promise<{ grant: Uint8Array; context: Uint8Array }> {
+    const stored = await this.requestJson({ method: 'GET', path, signal }, storedGrantSchema);
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
   /** Works like {@link fragment}, but for an offer that was sold through version 2 of the market contract. */
   async saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
-    const value = { version: tradeMessagesVersion, offerId: offerId.toString() };
-    const fragment = await this.#connection.requestJson(
-      { method: 'POST', path: '/v2/fragments', value, signer: this.#signer(), signal },
-      signedFragmentSchema,
-    );
+    return this.#fragment('/v2/fragments', tradeMessagesVersion, offerId, signal);
+  }
+
+  async #fragment(path: string, version: number, offerId: bigint, signal: AbortSignal | undefined): Promise<SignedFragment> {
+    const value = { version, offerId: offerId.toString() };
+    const fragment = await this.requestJson({ method: 'POST', path, value, signal }, signedFragmentSchema);
     if (!isFragmentSignedBy(this.#options.signingKey, fragment)) throw this.#unsigned(say`fragment`);
     return fragment;
   }
@@ -281,10 +245,7 @@ export class ProxyClient implements SignedRequests {
    * Repeated calls return the same receipt.
    */
   async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
-    const receipt = await this.#connection.requestJson(
-      { method: 'DELETE', path: `/v1/grants/${offerId}`, signer: this.#signer() },
-      deletionReceiptSchema,
-    );
+    const receipt = await this.requestJson({ method: 'DELETE', path: `/v1/grants/${offerId}` }, deletionReceiptSchema);
     if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
     return receipt;
   }
@@ -295,29 +256,29 @@ export class ProxyClient implements SignedRequests {
    */
   async deleteDataset(datasetId: Hex, order: DeletionOrder, signal?: AbortSignal): Promise<number | null> {
     const value = { version: tradeMessagesVersion, ...order };
-    const request = { method: 'PUT', path: `/v2/deletions/${datasetId}`, value, signer: this.#signer(), signal } as const;
-    return (await this.#connection.requestJson(request, deletionResponseSchema)).keptUntil;
+    const request = { method: 'PUT', path: `/v2/deletions/${datasetId}`, value, signal } as const;
+    return (await this.requestJson(request, deletionResponseSchema)).keptUntil;
   }
 
   /** Returns the mark of the signer's order to delete a dataset, or null if the proxy has no such order. The caller must check it. */
   async deletionMark(datasetId: Hex, signal?: AbortSignal): Promise<Hex | null> {
-    const request = { method: 'GET', path: `/v2/deletions/${datasetId}`, signer: this.#signer(), signal } as const;
-    return (await this.#connection.requestJson(request, deletionMarkSchema)).mark;
+    const request = { method: 'GET', path: `/v2/deletions/${datasetId}`, signal } as const;
+    return (await this.requestJson(request, deletionMarkSchema)).mark;
   }
 
   /** Deletes a ciphertext only. @throws AppError `PROXY_UPLOAD_UNKNOWN`, `PROXY_FILE_PROMISED` */
   async deleteCiphertext(sha256: Hex, signal?: AbortSignal): Promise<void> {
-    await this.#connection.request({ method: 'DELETE', path: ciphertextPath(sha256), signer: this.#signer(), signal });
+    await this.request({ method: 'DELETE', path: ciphertextPath(sha256), signal });
   }
 
   async putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void> {
     const value = { version: tradeMessagesVersion, hash, box: toHex(box) };
-    await this.#connection.sendJson({ method: 'PUT', path: `/v2/previews/${offerId}`, value, signer: this.#signer() });
+    await this.sendJson({ method: 'PUT', path: `/v2/previews/${offerId}`, value });
   }
 
   async preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array> {
-    const request = { method: 'GET', path: `/v2/previews/${offerId}`, signer: this.#signer(), signal };
-    return fromHex((await this.#connection.requestJson(request, previewBoxSchema)).box);
+    const request = { method: 'GET', path: `/v2/previews/${offerId}`, signal };
+    return fromHex((await this.requestJson(request, previewBoxSchema)).box);
   }
 
   rules(signal?: AbortSignal): Promise<readonly string[]> {
@@ -326,8 +287,8 @@ export class ProxyClient implements SignedRequests {
 
   /** Returns the proxy's limits, or null if its software is too old to announce them. */
   async limits(signal?: AbortSignal): Promise<NodeLimits | null> {
-    const request = { method: 'GET', path: '/v2/limits', signer: this.#signer(), signal } as const;
-    return this.#connection.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
+    const request = { method: 'GET', path: '/v2/limits', signal } as const;
+    return this.requestJson(request, nodeLimitsSchema).catch(nullIfAbsent);
   }
 
   /**
@@ -344,48 +305,42 @@ export class ProxyClient implements SignedRequests {
    */
   async inventory(after: InventoryCursor | undefined, signal?: AbortSignal): Promise<InventoryPage> {
     const path = `/v2/inventory/${after?.run ?? 'first'}/${after?.position ?? 0}`;
-    return this.#connection.requestJson({ method: 'GET', path, signer: this.#signer(), signal }, inventoryPageSchema);
+    return this.requestJson({ method: 'GET', path, signal }, inventoryPageSchema);
   }
 
   async entry(datasetId: Hex, signal?: AbortSignal): Promise<Entry | null> {
-    const request = { method: 'GET', path: `/v2/catalogue-entries/${datasetId}`, signer: this.#signer(), signal };
-    return (await this.#connection.requestJson(request, storedEntrySchema)).entry;
+    const request = { method: 'GET', path: `/v2/catalogue-entries/${datasetId}`, signal };
+    return (await this.requestJson(request, storedEntrySchema)).entry;
   }
 
   async putEntry(entry: Entry): Promise<void> {
-    await this.#connection.sendJson({ method: 'PUT', path: '/v2/catalogue', value: entry, signer: this.#signer() });
+    await this.sendJson({ method: 'PUT', path: '/v2/catalogue', value: entry });
   }
 
   async cataloguePage(from: Hex): Promise<CataloguePage> {
-    return this.#connection.requestJson({ method: 'GET', path: `/v2/catalogue/${from}`, signer: this.#signer() }, pageSchema);
+    return this.requestJson({ method: 'GET', path: `/v2/catalogue/${from}` }, pageSchema);
   }
 
   async putName(entry: NameEntry): Promise<void> {
-    await this.#connection.sendJson({ method: 'PUT', path: '/v2/names', value: entry, signer: this.#signer() });
+    await this.sendJson({ method: 'PUT', path: '/v2/names', value: entry });
   }
 
   async namePage(from: Hex, signal?: AbortSignal): Promise<NamePage> {
-    const request = { method: 'GET', path: `/v2/names/${from}`, signer: this.#signer(), signal };
-    return (await this.#connection.requestJson(request, namePageSchema).catch(nullIfAbsent)) ?? { version: 2, entries: [], next: null };
+    const request = { method: 'GET', path: `/v2/names/${from}`, signal };
+    return (await this.requestJson(request, namePageSchema).catch(nullIfAbsent)) ?? { version: 2, entries: [], next: null };
   }
 
   async newsTicket(signal: AbortSignal): Promise<string> {
-    const request = { method: 'GET', path: newsPaths.ticket, signer: this.#signer(), signal };
-    return (await this.#connection.requestJson(request, ticketSchema)).ticket;
+    const request = { method: 'GET', path: newsPaths.ticket, signal };
+    return (await this.requestJson(request, ticketSchema)).ticket;
   }
 
   async putTerms(text: string): Promise<void> {
-    await this.#connection.sendJson({
-      method: 'PUT',
-      path: '/v2/terms',
-      value: { version: tradeMessagesVersion, text },
-      signer: this.#signer(),
-    });
+    await this.sendJson({ method: 'PUT', path: '/v2/terms', value: { version: tradeMessagesVersion, text } });
   }
 
   async terms(hash: Hex, signal?: AbortSignal): Promise<string> {
-    return (await this.#connection.requestJson({ method: 'GET', path: `/v2/terms/${hash}`, signer: this.#signer(), signal }, termsSchema))
-      .text;
+    return (await this.requestJson({ method: 'GET', path: `/v2/terms/${hash}`, signal }, termsSchema)).text;
   }
 
   async request(request: BinaryRequest): Promise<ServiceResponse> {

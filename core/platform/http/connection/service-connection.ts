@@ -28,7 +28,7 @@ interface ServiceConnectionOptions extends Destination {
   readonly clock: Clock;
   readonly random: Random;
   /** Timeout for one request, including its response. */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
   /** A pool of connections, instead of the shared one. */
   readonly agent?: Agent;
 }
