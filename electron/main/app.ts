@@ -156,6 +156,7 @@ function createComponents(frame: WindowFrame) {
   window.show();
 
   const { logs, log, services, tasks } = openServices(window, appFolders, changed);
+  const shared = { services, installation, appFolders, log };
   const files = new ChosenFiles();
   const networkText = (token: string) => files.text(token, readChosenText);
   const secretWindow = new SecretWindow(() => window.window, language);
@@ -219,50 +220,35 @@ function createComponents(frame: WindowFrame) {
   const key = () => lock.key();
   const serviceKey = () => lock.serviceKey();
   const networks = new Networks({
+    ...shared,
     changed: () => window.notify('app.changed', {}),
-    services,
-    installation,
-    appFolders,
     key,
     serviceKey,
     onEvent,
-    log,
     onUpgraded: (id) => void profiles.reopenThoseOn(id),
   });
-  const validators = new JoinedValidators({ services, installation, appFolders, serviceKey, onEvent, networks, networkText, log });
+  const validators = new JoinedValidators({ ...shared, serviceKey, onEvent, networks, networkText });
   const warn = (error: unknown) => showWarning(viewOfError(error), translate);
   const stopDelegate = (profile: string) => delegates.stop(profile);
-  const profiles = new Profiles({ services, installation, networks, appFolders, key, ask, onEvent, networkText, log, warn, stopDelegate });
+  const profiles = new Profiles({ ...shared, networks, key, ask, onEvent, networkText, warn, stopDelegate });
   const beforeReplacing = (profile: string) => copies.deleteAll(profile);
-  const delegates: Delegates = new Delegates({
-    services,
-    installation,
-    profiles,
-    appFolders,
-    key: serviceKey,
-    onEvent,
-    beforeReplacing,
-    log,
-  });
+  const delegates: Delegates = new Delegates({ ...shared, profiles, key: serviceKey, onEvent, beforeReplacing });
   const copies: Copies = new Copies({ services, installation, profiles, delegates, log });
   const vaultOf = (profile: string) => profiles.startVault(profile);
   const queueSender: QueueSender = new QueueSender({ ask: services.call.bind(services), vaultOf, delegates, copies, log }, tasks);
   const dialogs = new Dialogs(window);
   const links = new PendingLinks(userData, { keychain: systemKeychain, changed, log });
-  const invitations = new Invitations({ links, installation, appFolders, services, profiles, delegates, log });
+  const invitations = new Invitations({ ...shared, links, profiles, delegates });
   const askWhereToSave = (defaultPath: string) => dialogs.askWhereToSave(defaultPath);
-  const backups = new Backups({ services, installation, networks, profiles, delegates, copies, appFolders, key, ask, askWhereToSave, log });
+  const backups = new Backups({ ...shared, networks, profiles, delegates, copies, key, ask, askWhereToSave });
   return {
+    ...shared,
     window,
     translate,
     tray,
     show,
-    installation,
-    appFolders,
     setAside: unreadable,
-    services,
     logs,
-    log,
     tasks,
     files,
     networkText,

@@ -5,19 +5,16 @@
 import { join } from 'node:path';
 import type { EvidenceView } from '../../../core/program/operations/evidence.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
-import type { UserFolders } from '../folders.ts';
+import type { MainPorts } from '../main-ports.ts';
 import { readNetworkText } from '../networks/network-files.ts';
 import type { Profiles } from '../profiles/profiles.ts';
-import type { Services } from '../services/supervisor.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
 import type { CallContext, MainHandlers } from './call-routing.ts';
 import type { ChosenFiles } from './file-tokens.ts';
 
-interface EvidenceParts {
-  readonly appFolders: UserFolders;
+interface EvidenceParts extends MainPorts {
   readonly files: ChosenFiles;
   readonly dialogs: Dialogs;
-  readonly services: Services;
   readonly profiles: Profiles;
   readonly networkText: (token: string) => Promise<string>;
 }

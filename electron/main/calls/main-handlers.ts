@@ -24,10 +24,9 @@ import type { WatchedFolderView } from '../../../core/trade/operations/datasets.
 import type { RequestOf } from '../../ipc-contract.ts';
 import { chosenLanguage, decimalMarkOf } from '../../language.ts';
 import type { AppView, SettingsView } from '../../views.ts';
-import { sampleFile, type UserFolders } from '../folders.ts';
+import { sampleFile } from '../folders.ts';
 import type { Backups } from '../installation/backups.ts';
 import { earlierInstallations, goBackTo } from '../installation/earlier-installations.ts';
-import type { Installation } from '../installation/installation.ts';
 import { setStartAtLogin, startsAtLogin } from '../lifecycle/start-at-login.ts';
 import { type Updates, updatesItself } from '../lifecycle/updates.ts';
 import { inviteAll } from '../links/customer-invitations.ts';
@@ -38,6 +37,7 @@ import { networkCodesOf } from '../links/saved-invitations.ts';
 import { keychainBackend, systemKeychain } from '../lock/keychain.ts';
 import type { Lock } from '../lock/lock.ts';
 import type { Recovery } from '../lock/recovery.ts';
+import type { MainPorts } from '../main-ports.ts';
 import type { JoinedValidators } from '../networks/joined-validators.ts';
 import { readNetworkText, viewOfNetworkFile, viewOfValidatorFile } from '../networks/network-files.ts';
 import type { Networks } from '../networks/networks.ts';
@@ -52,7 +52,6 @@ import { startSampleMachine } from '../profiles/sample-market.ts';
 import type { Collecting } from '../services/running-work.ts';
 import { formatLogLine, type ServiceLogs } from '../services/service-logs.ts';
 import { askOnce } from '../services/short-lived-service.ts';
-import type { Services } from '../services/supervisor.ts';
 import type { Tasks } from '../services/tasks.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
 import { pdfOf } from '../windows/pdf.ts';
@@ -62,13 +61,9 @@ import { clockHandlers } from './clock-handlers.ts';
 import { evidenceHandlers } from './evidence-handlers.ts';
 import type { ChosenFiles } from './file-tokens.ts';
 
-interface HandlerParts extends GatewayPorts {
+interface HandlerParts extends Omit<GatewayPorts, 'services'>, MainPorts {
   readonly window: MainWindow;
-  readonly installation: Installation;
-  readonly appFolders: UserFolders;
-  readonly services: Services;
   readonly logs: ServiceLogs;
-  readonly log: (line: string) => void;
   readonly tasks: Tasks;
   readonly files: ChosenFiles;
   readonly links: PendingLinks;

@@ -13,32 +13,26 @@ import { clearInterruptedRestores } from '../../../core/platform/home/interrupte
 import type { Handlers } from '../../../core/platform/hosting/link.ts';
 import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import type { UserFolders } from '../folders.ts';
 import { passphraseProblem } from '../lock/phrase-checks.ts';
+import type { MainPorts } from '../main-ports.ts';
 import type { Networks } from '../networks/networks.ts';
 import type { Copies } from '../profiles/copies.ts';
 import { delegateHome, delegateKey } from '../profiles/delegate-key.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { type Profiles, summaryResponse, vaultId } from '../profiles/profiles.ts';
 import { askOnce } from '../services/short-lived-service.ts';
-import type { Services } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
 import type { Acceptance } from '../windows/secret-window.ts';
 import { requireBackupFolder } from './disk.ts';
-import type { Installation } from './installation.ts';
 
-export interface BackupPorts {
-  readonly services: Services;
-  readonly installation: Installation;
+export interface BackupPorts extends MainPorts {
   readonly networks: Networks;
   readonly profiles: Profiles;
   readonly delegates: Delegates;
   readonly copies: Copies;
-  readonly appFolders: UserFolders;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   askWhereToSave(suggestion: string): Promise<string | null>;
-  readonly log: (line: string) => void;
 }
 
 export class Backups {

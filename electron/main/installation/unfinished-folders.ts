@@ -6,6 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { unlessMissing } from '../../../core/platform/system/atomic-file.ts';
 
 const suffix = '.unfinished';
 
@@ -50,16 +51,11 @@ export function markUnfinished(folder: string): void {
  * Call this function once at startup.
  */
 export async function clearUnfinished(parent: string, known: readonly string[]): Promise<void> {
-  for (const mark of await readdir(parent).catch(noFolder)) {
+  for (const mark of (await readdir(parent).catch(unlessMissing)) ?? []) {
     if (!mark.endsWith(suffix)) continue;
     const id = basename(mark, suffix);
     // Remove the marker last. If the app crashes before that, it finishes the removal at its next start.
     if (!known.includes(id)) await rm(join(parent, id), { recursive: true, force: true });
     await rm(join(parent, mark), { force: true });
   }
-}
-
-function noFolder(error: unknown): string[] {
-  if ((error as NodeJS.ErrnoException).code === 'ENOENT') return []; // the parent folder does not exist yet
-  throw error;
 }

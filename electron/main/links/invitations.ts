@@ -26,8 +26,7 @@ import {
 } from '../../ipc-contract.ts';
 import { isStandalone } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import type { UserFolders } from '../folders.ts';
-import type { Installation } from '../installation/installation.ts';
+import type { MainPorts } from '../main-ports.ts';
 import { networkIdentity, networkOf, readNetworkText } from '../networks/network-files.ts';
 import type { Delegates } from '../profiles/delegates.ts';
 import { type Newcomer, type Profiles, vaultId } from '../profiles/profiles.ts';
@@ -36,14 +35,11 @@ import type { PendingLink, PendingLinks } from './pending-links.ts';
 
 type NamedMachine = Omit<RequestOf<'fleet.add'>, 'listing'>;
 
-interface InvitationPorts {
+interface InvitationPorts extends Omit<MainPorts, 'services'> {
   readonly links: PendingLinks;
-  readonly installation: Installation;
-  readonly appFolders: UserFolders;
   readonly services: Pick<Services, 'call'>;
   readonly profiles: Pick<Profiles, 'startVault' | 'create'>;
   readonly delegates: Pick<Delegates, 'of' | 'funded'>;
-  log(line: string): void;
 }
 
 const linkKinds = { share: 'invitation', invitation: 'network-invitation', fleet: 'fleet-invitation' } as const;

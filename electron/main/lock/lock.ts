@@ -5,7 +5,7 @@
  * It passes the key to each service that it starts.
  */
 
-import { AppError, isAppError } from '../../../core/base/app-error.ts';
+import { AppError, cancelled, isAppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import type { SecretPurpose } from '../../ipc-contract.ts';
@@ -261,7 +261,7 @@ export class Lock {
       return null;
     });
     if (failure !== undefined) throw failure;
-    if (!given || key === undefined) throw promptCancelled();
+    if (!given || key === undefined) throw cancelled();
     return { key };
   }
 
@@ -286,7 +286,7 @@ export class Lock {
       if (problem === null) passphrase = text;
       return problem;
     });
-    if (!given || passphrase === undefined) throw promptCancelled();
+    if (!given || passphrase === undefined) throw cancelled();
     return passphrase;
   }
 
@@ -334,8 +334,4 @@ function notEmpty(): AppError {
 /** Returns the delay before the next passphrase is checked, after `wrong` failures. */
 export function tryDelayMs(wrong: number): number {
   return wrong < attemptsWithoutDelay ? 0 : Math.min(retryDelayMs.max, retryDelayMs.first * 2 ** (wrong - attemptsWithoutDelay));
-}
-
-function promptCancelled(): DOMException {
-  return new DOMException('cancelled', 'AbortError');
 }

@@ -21,18 +21,15 @@ import { textFile } from '../../../core/platform/system/text-file.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
 import { type OwnNetworkView, ownNetworkView } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import type { UserFolders } from '../folders.ts';
-import type { Installation, NetworkRecord } from '../installation/installation.ts';
+import type { NetworkRecord } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
-import type { ServicePlan, Services } from '../services/supervisor.ts';
+import type { MainPorts } from '../main-ports.ts';
+import type { ServicePlan } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
 import { networkIdentity, networkOf, readNetworkText } from './network-files.ts';
 import { holdsLoneNode, holdsNode, nodeServices } from './node-services.ts';
 
-export interface NetworkPorts {
-  readonly services: Services;
-  readonly installation: Installation;
-  readonly appFolders: UserFolders;
+export interface NetworkPorts extends MainPorts {
   key(): Uint8Array;
   /** Like `key`, returns the key that encrypts the app's secrets. Use it for services that may run while the app is locked. */
   serviceKey(): Uint8Array;
@@ -46,7 +43,6 @@ export interface NetworkPorts {
    * This callback is needed only if neither the installation nor the supervisor reports the change.
    */
   changed(): void;
-  log(line: string): void;
 }
 
 /** A step that calls the operator's service, whose id it receives. */

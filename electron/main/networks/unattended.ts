@@ -18,17 +18,13 @@ import { type DaySpans, daySpans, type NetworkPart, nearlyUsedQuotas, withSample
 import { ServiceScheduler } from '../../../core/platform/scheduler/service-scheduler.ts';
 import { writeFileAtomically } from '../../../core/platform/system/atomic-file.ts';
 import type { ProxyStorage } from '../../../core/trade/storage-node/proxy.ts';
-import type { UserFolders } from '../folders.ts';
-import type { Installation, NetworkRecord } from '../installation/installation.ts';
+import type { NetworkRecord } from '../installation/installation.ts';
+import type { MainPorts } from '../main-ports.ts';
 import type { Services } from '../services/supervisor.ts';
 import { holdsNode, storageNumbersIn } from './node-services.ts';
 
-interface WatchPorts {
-  readonly services: Services;
-  readonly installation: Installation;
-  readonly appFolders: UserFolders;
+interface WatchPorts extends MainPorts {
   notify(notice: object): void;
-  log(line: string): void;
 }
 
 const sampleMs = 30_000;

@@ -14,24 +14,21 @@ import { viewOfError } from '../../../core/platform/hosting/link.ts';
 import type { DelegateView } from '../../../core/platform/operations/delegates.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../../core/platform/operations/table.ts';
 import { renameDurably } from '../../../core/platform/system/atomic-file.ts';
-import { sampleFile, type UserFolders } from '../folders.ts';
-import type { Installation } from '../installation/installation.ts';
+import { sampleFile } from '../folders.ts';
+import type { MainPorts } from '../main-ports.ts';
 import type { Services } from '../services/supervisor.ts';
 import { delegateHome, delegateId, delegateKey } from './delegate-key.ts';
 import type { Profiles } from './profiles.ts';
 import { type Entered, reserveOutOf, workingBalanceFor } from './working-balance.ts';
 
-export interface DelegatePorts {
+export interface DelegatePorts extends Omit<MainPorts, 'services'> {
   readonly services: Pick<Services, 'start' | 'stop' | 'stopKinds' | 'call'>;
-  readonly installation: Installation;
   readonly profiles: Pick<Profiles, 'startVault'>;
-  readonly appFolders: UserFolders;
   /** Returns a copy of the sealing key, which encrypts all of the app's secrets. @throws AppError `LOCKED` */
   key(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
   /** Called before an ended delegate's home is put aside. */
   beforeReplacing?(profile: string): Promise<void>;
-  log(line: string): void;
 }
 
 export class Delegates {

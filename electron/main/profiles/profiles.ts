@@ -20,10 +20,10 @@ import type { Admission } from '../../../core/platform/rules/membership/admissio
 import type { RequestOf, ResponseOf, SecretPurpose } from '../../ipc-contract.ts';
 import { isStandalone } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import type { UserFolders } from '../folders.ts';
-import type { Installation, ProfileRecord } from '../installation/installation.ts';
+import type { ProfileRecord } from '../installation/installation.ts';
 import { whileForgetting, whileMaking } from '../installation/unfinished-folders.ts';
 import { confirmationProblem, phraseProblem, rehearsalProblem } from '../lock/phrase-checks.ts';
+import type { MainPorts } from '../main-ports.ts';
 import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
 import { askOnce } from '../services/short-lived-service.ts';
@@ -46,11 +46,8 @@ export const summaryResponse = z.object({
   isStandalone: z.boolean(),
 });
 
-export interface ProfilePorts {
-  readonly services: Services;
-  readonly installation: Installation;
+export interface ProfilePorts extends MainPorts {
   readonly networks: Networks;
-  readonly appFolders: UserFolders;
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   onEvent(service: string, event: string, value: unknown): void;
@@ -60,7 +57,6 @@ export interface ProfilePorts {
    */
   networkText(token: string): Promise<string>;
   stopDelegate(profile: string): Promise<void>;
-  log(line: string): void;
   /** Shows the error in a message box. */
   warn(error: AppError): void;
 }

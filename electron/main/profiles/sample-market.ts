@@ -7,16 +7,13 @@ import { createQueue } from '../../../core/base/task-queue.ts';
 import type { ResponseOf } from '../../../core/platform/operations/table.ts';
 import { sampleData } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import type { Installation } from '../installation/installation.ts';
-import type { Services } from '../services/supervisor.ts';
+import type { MainPorts } from '../main-ports.ts';
 import type { MainWindow } from '../windows/windows.ts';
 import type { Delegates } from './delegates.ts';
 import type { Profiles } from './profiles.ts';
 import { sampleDatasetName, showNamesOf } from './sample.ts';
 
-interface SampleMarketPorts {
-  readonly services: Services;
-  readonly installation: Installation;
+interface SampleMarketPorts extends MainPorts {
   readonly profiles: Profiles;
   readonly delegates: Delegates;
   readonly window: MainWindow;

@@ -12,11 +12,10 @@ import { writing } from '../../../core/platform/system/atomic-file.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
 import { sampleData, sampleNetworkName } from '../../views.ts';
 import type { CallContext } from '../calls/call-routing.ts';
-import { sampleFile, type UserFolders } from '../folders.ts';
-import type { Installation } from '../installation/installation.ts';
+import { sampleFile } from '../folders.ts';
 import { markUnfinished } from '../installation/unfinished-folders.ts';
+import type { MainPorts } from '../main-ports.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
-import type { Services } from '../services/supervisor.ts';
 import type { Profiles } from './profiles.ts';
 
 /** The number of sample rows that the owner gets. This many rows are enough to explore the app, and they can be proved in a minute. */
@@ -25,12 +24,9 @@ export const sampleDatasetName = 'Machine temperature';
 const stuckDatasetName = 'Stuck sensor (made up)';
 const sampleCompany = 'Ada Machines Ltd';
 
-export interface SamplePorts {
-  readonly services: Services;
-  readonly installation: Installation;
+export interface SamplePorts extends Omit<MainPorts, 'log'> {
   readonly networks: Networks;
   readonly profiles: Profiles;
-  readonly appFolders: UserFolders;
 }
 
 /**
