@@ -11,7 +11,7 @@ import { FIELD_WORDS, type FieldHash, fieldHash, prf, toField } from '../field.t
 import { fillChildren, treeLevels } from '../poseidon-tree.ts';
 import { type Cells, numberCells, timeCells } from './cells.ts';
 import { COLUMN_LEVELS, KINDS, PACK_CELLS, SEGMENT_CELLS, TAG_LEAF, TAG_ROOT, TAG_STATE, TAG_SUMMARY } from './constants.ts';
-import { conversionOf } from './conversion.ts';
+import { type Conversion, conversionOf } from './conversion.ts';
 import { numberFacts, textFacts, timeFacts } from './facts.ts';
 import { checkpoint, type Interruptible } from './interruptible.ts';
 import { type Column, checkColumns, requireTable, type Table } from './table.ts';
@@ -23,12 +23,8 @@ const SEGMENTS_AT_ONCE = 128;
  * The description of a column, which becomes public when the owner offers the column for sale. `quantity`, `numerator`, `denominator` and
  * `shift` describe its conversion to SI units. `heading` is a hash of its title, unit and precision.
  */
-export interface Description {
+export interface Description extends Conversion {
   readonly kind: bigint;
-  readonly quantity: bigint;
-  readonly numerator: bigint;
-  readonly denominator: bigint;
-  readonly shift: bigint;
   readonly heading: bigint;
 }
 

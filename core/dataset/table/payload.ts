@@ -36,11 +36,8 @@ const manifest = z.strictObject({
 });
 
 /** Describes the table and the original file. The manifest comes before a payload's frames. */
-export interface Manifest {
+export interface Manifest extends Readonly<Omit<z.infer<typeof manifest>, 'columns'>> {
   readonly columns: readonly Column[];
-  readonly rows: number;
-  readonly seed: Hex;
-  readonly original: { readonly name: string; readonly size: number } | null;
 }
 
 /** Encodes the start of a payload: magic bytes, version and manifest. */

@@ -27,6 +27,7 @@ import {
 } from '../../crypto/file-stream.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
 import { AtomicFile, clearAbandoned } from '../system/atomic-file.ts';
+import { readFully } from '../system/encrypted-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { systemSealing } from './argon2id.ts';
@@ -425,17 +426,11 @@ async function openBackup(path: string): Promise<FileHandle> {
 /** Reads `length` bytes from `position`, or fewer if the file ends first. `buffer` is an optional buffer to read into. */
 async function readAt(input: FileHandle, position: number, length: number, buffer?: Uint8Array): Promise<Uint8Array> {
   const bytes = buffer?.subarray(0, Math.max(0, length)) ?? new Uint8Array(Math.max(0, length));
-  let filled = 0;
   try {
-    while (filled < bytes.length) {
-      const { bytesRead } = await input.read(bytes, filled, bytes.length - filled, position + filled);
-      if (bytesRead === 0) break;
-      filled += bytesRead;
-    }
+    return bytes.subarray(0, await readFully(input, bytes, position));
   } catch (cause) {
     throw notReadable('The backup', cause);
   }
-  return bytes.subarray(0, filled);
 }
 
 /** Makes an untrusted name safe to display. */

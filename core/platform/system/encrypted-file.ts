@@ -258,7 +258,7 @@ function notReadable(path: string, cause: unknown): AppError {
 }
 
 /** Reads until `buffer` is full or the file ends. Returns the number of bytes read. */
-async function readFully(input: FileHandle, buffer: Uint8Array, position: number): Promise<number> {
+export async function readFully(input: FileHandle, buffer: Uint8Array, position: number): Promise<number> {
   let length = 0;
   while (length < buffer.length) {
     const { bytesRead } = await input.read(buffer, length, buffer.length - length, position + length);

@@ -14,6 +14,7 @@ import type { TradingHome } from '../../platform/member/home/ports.ts';
 import { recordedBy } from '../../platform/operations/confirmed-names.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { writeFileAtomically } from '../../platform/system/atomic-file.ts';
+import type { JoinedOffer } from '../../platform/tables/export/export-table.ts';
 import { termsText } from '../../trade/datasets/terms-of-use.ts';
 import { notePathOf, onlySigned } from '../../trade/operations/purchases.ts';
 import { failedTestWarning } from '../../trade/rules/failed-tests.ts';
@@ -35,10 +36,7 @@ export interface SavedFile {
   readonly notes?: readonly LocalizedText[];
 }
 
-export interface JoinedPurchase {
-  readonly offerId: string;
-  readonly seller: string;
-  readonly positions: readonly number[];
+export interface JoinedPurchase extends JoinedOffer {
   readonly origin: Origin;
 }
 

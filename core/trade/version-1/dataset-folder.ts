@@ -12,7 +12,7 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { renameDurably } from '../../platform/system/atomic-file.ts';
+import { renameDurably, unlessMissing } from '../../platform/system/atomic-file.ts';
 import { KeyedFile, type KeyedPath } from '../../platform/system/keyed-file.ts';
 import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from '../../platform/tables/keyed-folder.ts';
 import { type ColumnReader, columnLength, storedBytes } from './canonical-column.ts';
@@ -23,7 +23,6 @@ const FOLDER_VERSION = 1;
 const DOCUMENT_NAME = 'dataset.json';
 const SOURCE_NAME = 'original';
 const PARTIAL_SUFFIX = '.partial';
-const READ_CHUNK_BYTES = 256 * 1024;
 
 const storedText = z
   .string()
@@ -158,14 +157,12 @@ export class DatasetFolder implements ColumnReader {
   readonly document: DatasetDocument;
   /** The original file. */
   readonly source: KeyedPath;
-  readonly #folder: KeyedFolder;
   readonly #columns: readonly KeyedFile[];
 
   private constructor(folder: KeyedFolder, document: DatasetDocument, source: KeyedPath, columns: readonly KeyedFile[]) {
     this.path = resolve(folder.path);
     this.document = document;
     this.source = source;
-    this.#folder = folder;
     this.#columns = columns;
   }
 
@@ -207,36 +204,6 @@ export class DatasetFolder implements ColumnReader {
     return bytes;
   }
 
-  /**
-   * Yields the bytes of a committed column.
-   * @throws AppError `DATASET_FOLDER_DAMAGED` after the last chunk, if the column's hash has changed
-   */
-  columnBytes(position: number): AsyncIterable<Uint8Array> {
-    return this.#verified(columnName(position), this.document.columnHashes[position]);
-  }
-
-  /**
-   * Yields the bytes of the original file.
-   * @throws AppError `DATASET_FOLDER_DAMAGED` after the last chunk, if the file's hash has changed
-   */
-  sourceBytes(): AsyncIterable<Uint8Array> {
-    return this.#verified(SOURCE_NAME, this.document.file.sha256);
-  }
-
-  async *#verified(name: string, sha256: Hex | undefined): AsyncGenerator<Uint8Array> {
-    const hash = createHash('sha256');
-    try {
-      for await (const chunk of KeyedFile.pieces(await storedFile(this.#folder, name), READ_CHUNK_BYTES)) {
-        hash.update(chunk);
-        yield chunk;
-      }
-    } catch (error) {
-      // Ignore the error for damaged data here, because the hash check below then fails and reports the damage.
-      if (!isAppError(error, 'STORED_DATA_DAMAGED')) throw error;
-    }
-    if (toHex(hash.digest()) !== sha256) throw damaged(this.path, say`the file "${name}" was changed`);
-  }
-
   async close(): Promise<void> {
     for (const file of this.#columns) await file.close();
   }
@@ -272,13 +239,7 @@ function columnName(position: number): string {
 }
 
 async function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ENOENT') return false;
-      throw error;
-    },
-  );
+  return (await stat(path).catch(unlessMissing)) !== undefined;
 }
 
 /** Runs a file operation and converts system errors to an AppError with the path. */

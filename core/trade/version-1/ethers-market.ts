@@ -59,10 +59,6 @@ export function createEthersMarket(index: ChainIndex): MarketReader {
       const document = readRequirementJson(published.args.words, fields);
       return { requestId, state: state === 1n ? 'open' : 'closed', publisher, escrow, requirementHash, fields, document, terms };
     },
-    requirementIds: ({ publisher } = {}) =>
-      index.read((tables) =>
-        tables.firstIds('firstPublisher').filter((id) => publisher === undefined || tables.item('firstPublisher', id) === publisher),
-      ),
     marketOffer: (offerId) => index.remembered(offerId, 'market offer', () => offerOf(offerId)),
     offerIds: ({ requestId, owner }) =>
       index.read((tables) => {

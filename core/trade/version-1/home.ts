@@ -4,41 +4,28 @@
  */
 
 import type { Hex } from '../../base/bytes.ts';
-import type { Clock, Random } from '../../base/ports.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
-import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
 import type { BlockClock } from '../../platform/chain/readers/block-clock.ts';
 import type { ChainReader } from '../../platform/rules/chain/chain-reader.ts';
-import type { Documents, RecordReader } from '../../platform/rules/documents/documents.ts';
-import type { PkgPort, Proxies, TransferOptions } from '../../platform/rules/messages/service-ports.ts';
+import type { RecordReader } from '../../platform/rules/documents/documents.ts';
+import type { Proxies } from '../../platform/rules/messages/service-ports.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
 import { firstProxies } from '../../platform/rules/network/network-proxies.ts';
-import type { Outbox } from '../../platform/rules/workflows/outbox.ts';
+import type { DatasetPorts } from '../rules/datasets/dataset-workflow.ts';
 import type { DatasetDocument } from './dataset-folder.ts';
 import type { DatasetRef, FirstWorker } from './dataset-work.ts';
 import { createEthersMarket } from './ethers-market.ts';
 import type { MarketReader } from './market.ts';
 
 /** The parts of an open home that the code for version 1 uses. `OpenHome` implements this interface. */
-export interface HomeAccess {
+export interface HomeAccess extends Omit<DatasetPorts, 'policy' | 'files' | 'proxies'> {
   /** Folder of the home. */
   readonly home: string;
-  readonly documents: Documents;
-  readonly network: Network;
-  readonly engine: PairingEngine;
-  readonly parameters: PublicParameters;
   readonly chain: ChainReader;
   readonly index: ChainIndex;
   readonly blockClock: BlockClock;
-  readonly clock: Clock;
-  readonly outbox: Outbox;
-  readonly pkg: PkgPort;
   readonly proxies: (keys: PseudonymKeys, listed: Network['proxies']) => ReturnType<Proxies>;
-  readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
-  readonly random: Random;
-  readonly transfer: TransferOptions;
   readonly pseudonyms: readonly { readonly index: number; readonly address: Hex }[];
   readonly records: RecordReader['records'];
 }

@@ -60,8 +60,6 @@ export interface PostedDelivery {
 /** Reads the market's state from finalized blocks. */
 export interface MarketReader {
   requirement(requestId: Hex): Promise<MarketRequirement | null>;
-  /** Returns the ids of all requirements, oldest first. */
-  requirementIds(filter?: { publisher?: Hex }): Promise<Hex[]>;
   marketOffer(offerId: bigint): Promise<MarketOffer | null>;
   /** Returns the ids of the matching offers, oldest first. */
   offerIds(filter: { requestId?: Hex; owner?: Hex }): Promise<bigint[]>;

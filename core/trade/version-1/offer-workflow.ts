@@ -14,7 +14,6 @@ import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
 import { decodeGrantContext, decodeSourceContext, encodeGrantContext, type GrantContext } from '../../crypto/context.ts';
 import { formatIdentity } from '../../crypto/identity.ts';
-import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import { sealBox } from '../../crypto/message-box.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '../../crypto/re-encryption.ts';
@@ -31,15 +30,14 @@ import { grantHash, grantPreimage, headerPreimage } from '../../crypto/scheme-ha
 import { firstRecords, type MethodCall } from '../../platform/rules/chain/chain.ts';
 import { type OfferOutcome, offerOutcomes, outcomeOf } from '../../platform/rules/chain/chain-reader.ts';
 import { grantTypes, signTypedData } from '../../platform/rules/chain/typed-data.ts';
-import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
+import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 import { proxyShareLabel } from '../../platform/rules/messages/proxy-messages.ts';
-import { failureToReport, type Proxies, type ProxyPort, resultsOf } from '../../platform/rules/messages/service-ports.ts';
+import { failureToReport, type ProxyPort, resultsOf } from '../../platform/rules/messages/service-ports.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
-import type { Outbox } from '../../platform/rules/workflows/outbox.ts';
 import { type Machine, submitOrAcceptDone } from '../../platform/rules/workflows/workflow.ts';
 import type { ReadyDataset } from '../rules/datasets/dataset-record.ts';
-import { datasetKeyOf } from '../rules/datasets/dataset-workflow.ts';
+import { datasetKeyOf, type WorkflowPorts } from '../rules/datasets/dataset-workflow.ts';
 import type { MarketOffer, MarketReader, MarketTerms, PostedDelivery } from './market.ts';
 
 const decimal = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
@@ -89,16 +87,9 @@ export const offerWorkSchema = z.discriminatedUnion('state', [
 export type OfferWork = z.infer<typeof offerWorkSchema>;
 export type OfferWorkState = OfferWork['state'];
 
-export interface OfferPorts {
-  readonly documents: Documents;
-  readonly network: Network;
-  readonly engine: PairingEngine;
-  readonly parameters: PublicParameters;
+export interface OfferPorts extends WorkflowPorts {
   readonly market: MarketReader;
-  readonly outbox: Outbox;
-  readonly proxies: Proxies;
   readonly dataset: ReadyDataset;
-  readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly random: Random;
   readonly signal?: AbortSignal;
 }

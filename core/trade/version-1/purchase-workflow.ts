@@ -15,27 +15,17 @@ import { DecodeError, decodedOrNothing } from '../../base/codec.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, decodeSourceContext, type SourceContext } from '../../crypto/context.ts';
 import { ciphertextLength, type FileLabel, fileLabelOf, isChunkSize, plaintextBytesMax } from '../../crypto/file-stream.ts';
-import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import { type Delivery, isOfRecordedSize, type OpenVerdict, open, verifyFragment } from '../../crypto/re-encryption.ts';
-import type { Fragment, PublicParameters } from '../../crypto/scheme-algebra.ts';
+import type { Fragment } from '../../crypto/scheme-algebra.ts';
 import { decodeFragment, decodeGrant, decodeHeader, decodeIdentityKey, encodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { decodeGrantPreimage, grantHash, headerHash } from '../../crypto/scheme-hashes.ts';
 import type { MethodCall } from '../../platform/rules/chain/chain.ts';
 import type { ChainDataRecord, ChainReader } from '../../platform/rules/chain/chain-reader.ts';
-import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
+import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
-import {
-  type PkgPort,
-  type Proxies,
-  type ProxyPort,
-  resultsOf,
-  type TransferOptions,
-} from '../../platform/rules/messages/service-ports.ts';
-import type { Network } from '../../platform/rules/network/network-file.ts';
-import type { Outbox } from '../../platform/rules/workflows/outbox.ts';
+import { type PkgPort, type ProxyPort, resultsOf, type TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import type { Machine } from '../../platform/rules/workflows/workflow.ts';
-import { datasetIdentity } from '../rules/datasets/dataset-workflow.ts';
+import { datasetIdentity, type WorkflowPorts } from '../rules/datasets/dataset-workflow.ts';
 import type { MarketOffer, MarketReader } from './market.ts';
 import { receivingIdentity } from './offer-workflow.ts';
 
@@ -88,18 +78,11 @@ export interface ReceivedFiles {
   ): Promise<void>;
 }
 
-export interface PurchasePorts {
-  readonly documents: Documents;
+export interface PurchasePorts extends WorkflowPorts {
   readonly files: ReceivedFiles;
-  readonly network: Network;
-  readonly engine: PairingEngine;
-  readonly parameters: PublicParameters;
   readonly chain: ChainReader;
   readonly market: MarketReader;
-  readonly outbox: Outbox;
   readonly pkg: PkgPort;
-  readonly proxies: Proxies;
-  readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly transfer: TransferOptions;
   /**
    * The user's decisions. If `accept` is true, the workflow may lock the price.

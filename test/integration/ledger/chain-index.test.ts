@@ -68,7 +68,10 @@ function open(held = { network: chain.network() }, folder = home): ChainIndex {
   return index;
 }
 
-const idsIn = async (index: ChainIndex) => indexedMarkets(index).requestIds();
+async function idsIn(index: ChainIndex) {
+  const { items } = await index.requests({ markets: index.network.markets.map(({ address }) => address) });
+  return items.map(({ requestId }) => requestId).reverse();
+}
 const mine = (blocks: number) => chain.provider.send('anvil_mine', [blocks]);
 const snapshot = (): Promise<string> => chain.provider.send('evm_snapshot', []);
 const revert = (id: string) => chain.provider.send('evm_revert', [id]);

@@ -40,10 +40,6 @@ function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
   return {
     request: (requestId) => request(requestId).then((found) => found && tradeRequest(found)),
     requestDescription: async (requestId) => (await request(requestId))?.words ?? '',
-    async requestIds({ buyer } = {}) {
-      const { items } = await index.requests({ buyers: buyer && [buyer], markets: markets() });
-      return items.map(({ requestId }) => requestId).reverse();
-    },
     offer: (offerId) => offer(offerId).then((found) => found && tradeOffer(found)),
     async publishedOffer(offerId) {
       const found = await offer(offerId);

@@ -67,8 +67,6 @@ export interface TradeReader {
   request(requestId: Hex): Promise<TradeRequest | null>;
   /** Returns the request's conditions as the JSON that the buyer published. The caller must check it against `requirementHash`. */
   requestDescription(requestId: Hex): Promise<string>;
-  /** Returns the ids of the matching requests, oldest first. */
-  requestIds(filter?: { readonly buyer?: Hex }): Promise<Hex[]>;
   offer(offerId: bigint): Promise<TradeOffer | null>;
   /** Returns the data published with an offer. If the offer was made more than once, returns the latest version. */
   publishedOffer(offerId: bigint): Promise<PublishedOfferData>;

@@ -60,18 +60,22 @@ export interface DatasetPolicies {
   ofDataset(work: DatasetWork): Promise<DatasetPolicy>;
 }
 
-export interface DatasetPorts {
-  readonly policy: DatasetPolicies;
+/** What this workflow shares with the workflows of version 1. */
+export interface WorkflowPorts {
   readonly documents: Documents;
-  readonly files: DatasetFiles;
   readonly network: Network;
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
-  readonly chain: Pick<ChainReader, 'dataRecord'>;
   readonly outbox: Outbox;
-  readonly pkg: PkgPort;
   readonly proxies: Proxies;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
+}
+
+export interface DatasetPorts extends WorkflowPorts {
+  readonly policy: DatasetPolicies;
+  readonly files: DatasetFiles;
+  readonly chain: Pick<ChainReader, 'dataRecord'>;
+  readonly pkg: PkgPort;
   readonly clock: Clock;
   readonly random: Random;
   readonly transfer: TransferOptions;

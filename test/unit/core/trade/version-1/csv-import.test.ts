@@ -5,6 +5,7 @@ import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { importCsv } from '../../../../../core/trade/version-1/csv-import.ts';
 import { csvRecords, csvText } from '../../../../../core/trade/version-1/csv-records.ts';
 import { DatasetFolder } from '../../../../../core/trade/version-1/dataset-folder.ts';
@@ -170,7 +171,7 @@ describe('the dataset folder', () => {
     await writeFile(file, 'changed');
     const folder = await DatasetFolder.open(keyed(join(home, 'out')));
     expect(folder.document).toEqual(document);
-    expect(Buffer.concat(await collect(folder.sourceBytes())).toString()).toBe(content);
+    expect(Buffer.concat(await collect(KeyedFile.pieces(folder.source, 4096))).toString()).toBe(content);
     await folder.close();
   });
 
@@ -198,10 +199,6 @@ describe('the dataset folder', () => {
     const file = await save(content);
     const out = join(home, 'out');
     await importCsv(file, schema, commas, keyed(out));
-    const opened = await DatasetFolder.open(keyed(out));
-    await writeFile(join(out, 'original'), 'a\n1\n3\n');
-    await expect(collect(opened.sourceBytes())).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
-    await opened.close();
     await appendFile(join(out, 'column-0'), 'x');
     await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
     const document = JSON.parse(await readFile(join(out, 'dataset.json'), 'utf8'));

@@ -11,6 +11,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } fr
 import { fromHex, toHex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
+import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import type { ColumnReader } from '../../../../../core/trade/version-1/canonical-column.ts';
 import { commitDataset } from '../../../../../core/trade/version-1/commitment.ts';
 import { importCsv } from '../../../../../core/trade/version-1/csv-import.ts';
@@ -18,7 +19,7 @@ import { DatasetFolder } from '../../../../../core/trade/version-1/dataset-folde
 import { type ExpectedDataset, type ReceivedPayload, receivePayload } from '../../../../../core/trade/version-1/dataset-payload.ts';
 import { MANIFEST_BYTES_MAX, type PayloadManifest } from '../../../../../core/trade/version-1/payload.ts';
 import { keyed } from '../../../../kit/crypto/folder-keys.ts';
-import { payloadBytes, payloadLength, payloadManifest } from './payload-writer.ts';
+import { contentOf, payloadBytes, payloadLength, payloadManifest } from './payload-writer.ts';
 
 const seed = `0x${'07'.repeat(32)}` as const;
 const owner = `0x${'b2'.repeat(20)}` as const;
@@ -48,7 +49,7 @@ beforeAll(async () => {
   const { datasetRoot } = await commitDataset(facts, fromHex(seed), folder, await loadPoseidon());
   const manifest = payloadManifest(folder.document, seed, keywords);
   const chunks: Uint8Array[] = [];
-  for await (const chunk of payloadBytes(manifest, folder)) chunks.push(chunk);
+  for await (const chunk of payloadBytes(manifest, contentOf(folder))) chunks.push(chunk);
   payload = Buffer.concat(chunks);
   expected = { length: payloadLength(manifest), owner, datasetId, datasetRoot };
   await folder.close();
@@ -108,7 +109,7 @@ describe('a payload', () => {
       received: { seed, keywords: expect.arrayContaining(['machine', 'level']) },
     });
     const file: Uint8Array[] = [];
-    for await (const part of received.sourceBytes()) file.push(part);
+    for await (const part of KeyedFile.pieces(received.source, 4096)) file.push(part);
     expect(Buffer.concat(file).toString()).toBe(content);
     for (const position of [0, 1, 2]) expect(await received.read(position, 0, 1500)).toEqual(await sent.read(position, 0, 1500));
     await received.close();
@@ -120,7 +121,7 @@ describe('a payload', () => {
     const manifest = payloadManifest({ ...folder.document, rows: 1499 }, seed, []);
     const writing = async () => {
       let length = 0;
-      for await (const chunk of payloadBytes(manifest, folder)) length += chunk.length;
+      for await (const chunk of payloadBytes(manifest, contentOf(folder))) length += chunk.length;
       return length;
     };
     await expect(writing()).rejects.toThrow('must have the length given in the manifest');
@@ -144,7 +145,7 @@ describe('a payload whose original file differs from the committed cells', () =>
     const facts = { ...manifest, totalRows: manifest.rows, fileHash: sha256, owner, datasetId };
     const { datasetRoot } = await commitDataset(facts, fromHex(seed), folder satisfies ColumnReader, await loadPoseidon());
     const chunks: Uint8Array[] = [];
-    const bytes = { columnBytes: (position: number) => folder.columnBytes(position), sourceBytes: () => cut(source, 4096) };
+    const bytes = { ...contentOf(folder), sourceBytes: () => cut(source, 4096) };
     for await (const chunk of payloadBytes(manifest, bytes)) chunks.push(chunk);
     await folder.close();
     return receive(Buffer.concat(chunks), { length: payloadLength(manifest), datasetRoot });

@@ -2,7 +2,9 @@
 import { assert } from '../../../../../core/base/assert.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { Encoder } from '../../../../../core/base/codec.ts';
+import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { columnLength } from '../../../../../core/trade/version-1/canonical-column.ts';
+import type { DatasetFolder } from '../../../../../core/trade/version-1/dataset-folder.ts';
 import type { DatasetDescription } from '../../../../../core/trade/version-1/description.ts';
 import {
   contentLength,
@@ -20,6 +22,15 @@ export interface PayloadContent {
   columnBytes(position: number): AsyncIterable<Uint8Array>;
   /** Yields the bytes of the original file. */
   sourceBytes(): AsyncIterable<Uint8Array>;
+}
+
+export function contentOf(folder: DatasetFolder): PayloadContent {
+  return {
+    async *columnBytes(position) {
+      yield await folder.read(position, 0, folder.document.rows);
+    },
+    sourceBytes: () => KeyedFile.pieces(folder.source, 4096),
+  };
 }
 
 /** Builds a dataset's manifest. The keywords are normalized and sorted. */

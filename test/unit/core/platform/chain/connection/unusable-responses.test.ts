@@ -55,7 +55,7 @@ test.each([
       new ChainIndex(provider, { network: { contracts, markets: [], chain: { chainId: 5, confirmations: 0 } } }, null),
     );
     const sender = new EthersTransactionSender(provider, contracts, 0);
-    expect(await codeOf(market.requirementIds())).toBe('CHAIN_UNREACHABLE');
+    expect(await codeOf(market.offerIds({}))).toBe('CHAIN_UNREACHABLE');
     expect(await codeOf(market.marketOffer(5n))).toBe('CHAIN_UNREACHABLE');
     expect(await codeOf(sender.nextNonce(account))).toBe('CHAIN_UNREACHABLE');
     const call = { contract: 'sharingMarket', method: 'reclaim', arguments: [signed.hash] } as const;
