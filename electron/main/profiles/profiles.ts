@@ -27,7 +27,7 @@ import type { MainPorts } from '../main-ports.ts';
 import { networkOf, readNetworkText } from '../networks/network-files.ts';
 import { type Networks, scaled } from '../networks/networks.ts';
 import { askOnce } from '../services/short-lived-service.ts';
-import type { ServicePlan, Services } from '../services/supervisor.ts';
+import type { ServicePlan } from '../services/supervisor.ts';
 import { newLocalId } from '../services/tasks.ts';
 import type { Acceptance } from '../windows/secret-window.ts';
 
