@@ -52,7 +52,7 @@ const storedSchema = z.strictObject({
   /** The import that is in progress. Its result is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
-const watchDocument = singleDocument('watched-folder', storedSchema);
+export const watchDocument = singleDocument('watched-folder', storedSchema);
 type KnownFile = z.infer<typeof knownSchema>;
 type Stored = z.infer<typeof storedSchema>;
 
