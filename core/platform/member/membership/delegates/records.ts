@@ -45,8 +45,13 @@ export async function ownAddresses({ pseudonyms, documents }: LocalHome): Promis
   return [...pseudonyms, ...(await delegatesIn(documents))].map(({ address }) => address);
 }
 
-/** Whether a restore has found the delegate, and the user has not funded it since. */
-export const isFoundByRestore = ({ topUpsMax }: DelegateRecord) => topUpsMax === '0';
+const foundName = (number: number) => `delegate-${number}`;
+
+/**
+ * Whether a restore has found the delegate, and the user has not funded it since.
+ * The name is needed too, because a member without coins starts its own delegate without top-ups.
+ */
+export const isFoundByRestore = ({ number, name, topUpsMax }: DelegateRecord) => name === foundName(number) && topUpsMax === '0';
 
 export const predecessorsSchema = z.strictObject({ version: z.literal(1), addresses: z.array(hexOfLength(20)) });
 /** A document in a delegate's home. It lists the pseudonym that pays for the delegate, and the earlier delegates of the same member. */
@@ -95,7 +100,7 @@ export async function findDelegates(openHome: OpenHome): Promise<{ record: Deleg
       stored ??
       (await saveDelegate(documents, {
         number,
-        name: `delegate-${number}`,
+        name: foundName(number),
         address,
         state: entity.revoked ? 'ending' : 'working',
         pseudonymIndex: funder.index,
