@@ -6,16 +6,22 @@ import { ask } from './bridge.ts';
 import { handsAt } from './hands.ts';
 import { choosePassphrase, confirmNewPhrase } from './secret-page.ts';
 import { givePassphrase } from './secret-window.ts';
-import { chooseFile, willSaveTo } from './system-dialogs.ts';
+import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 import { checkWindow } from './window-checks.ts';
 
 const passphrase = 'seven pumps hum in the valley tonight';
 export const patience = { timeout: 280_000, interval: 1_000 };
 
+/** Starts the app, with a timeout that is long enough for a step in a network. */
+export async function startApp(options: Parameters<typeof launch>[0] = {}): Promise<RunningApp> {
+  const running = await launch(options);
+  running.window.setDefaultTimeout(120_000);
+  return running;
+}
+
 /** Starts an empty installation that protects its keys with the system's keychain. */
 export async function start(): Promise<RunningApp> {
-  const running = await launch();
-  running.window.setDefaultTimeout(120_000);
+  const running = await startApp();
   await ask(running.window, 'lock.begin', { withPassphrase: false });
   return running;
 }
@@ -78,4 +84,48 @@ export async function moved(company: RunningApp): Promise<RunningApp> {
   const { token } = await chooseFile(next.app, next.window, 'backup', backup);
   await Promise.all([ask(next.window, 'backup.restore', { file: token }), givePassphrase(next.app, passphrase)]);
   return next;
+}
+
+export const networkOf = async ({ window }: RunningApp) => ({ networkId: (await ask(window, 'app.get', {})).networks[0]?.id ?? '' });
+
+/** Changes a lone node's address. `locksOut` is set if members with an older version cannot follow, which the operator must confirm. */
+export async function moveTo(running: RunningApp, host: string, { locksOut = false } = {}): Promise<void> {
+  const { open, press, type, agree } = handsAt(running.window);
+  await open('Overview');
+  await press('Change the address');
+  await type({ 'New name or address of this computer': host });
+  await expectGoodLayout(running, 'host-move');
+  await agree('Make the change');
+  if (locksOut) {
+    await says(running, /^Members with an older version of Vouchsafe lose their last chain node/);
+    await running.window.getByText('Lock out members who have not updated').click();
+    await agree('Make the change');
+  }
+  await says(running, 'The change has started.');
+  await listedAt(running, host);
+}
+
+/** Waits until the network file lists the lone node at `host`. */
+export async function listedAt(running: RunningApp, host: string): Promise<void> {
+  const network = await networkOf(running);
+  const status = () => ask(running.window, 'ownNetwork.status', network).catch(String);
+  const companies = [{ url: expect.stringContaining(host) }];
+  // A move to one port takes minutes on a busy computer.
+  await expect.poll(status, { ...patience, timeout: 600_000 }).toMatchObject({ membership: 'listed', changes: [], companies });
+}
+
+/** Starts a fresh installation, chooses "Run a validator", and accepts the file of the operator's network. */
+export async function beginValidator(operator: RunningApp): Promise<RunningApp> {
+  const file = join(newFolder(), 'network.json');
+  await willSaveTo(operator.app, file);
+  await ask(operator.window, 'ownNetwork.saveFile', await networkOf(operator));
+  const running = await startApp();
+  await willChoose(running.app, file);
+  for (const name of ['Run a validator', 'Continue', 'Choose a file', 'Join this network']) await handsAt(running.window).press(name);
+  return running;
+}
+
+/** Opens a link or a file as the system does. */
+export async function openOutside({ app }: RunningApp, argument: string): Promise<void> {
+  await app.evaluate(({ app: main }, argv) => main.emit('second-instance', {}, argv, '/'), ['vouchsafe', argument]);
 }

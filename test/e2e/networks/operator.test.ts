@@ -2,6 +2,7 @@
  * Operates the sample's network through the real app's processes, also while the app is locked. The tests build on each other.
  * The files screens/operator-*.test.ts test the operator's screens.
  */
+
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -17,6 +18,7 @@ import { killService, restarted } from '../kit/app-processes.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
 import { patience, says } from '../kit/installations.ts';
+import { continueWith, steps } from '../kit/journey.ts';
 import { quitFromMenu } from '../kit/message-boxes.ts';
 import { launchSample, type SampleApp } from '../kit/sample-app.ts';
 import { answered, choosePassphrase, secretPage } from '../kit/secret-page.ts';
@@ -33,7 +35,7 @@ const validators = () => ask(running.window, 'ownNetwork.validators', { networkI
 beforeAll(async () => {
   // The autostart file must not reach the desktop of the person who runs the test.
   running = await launchSample({ separateGroups: true, environment: { XDG_CONFIG_HOME: folder } });
-  running.window.setDefaultTimeout(120_000);
+  continueWith(running, 120_000);
   networkId = (await ask(running.window, 'app.get', {})).networks[0]?.id ?? '';
 }, 900_000);
 afterAll(() => running.close());
@@ -182,7 +184,10 @@ test('while the app is locked, a verified backup replaces the older one', async 
   await expect.poll(backups, patience).toEqual([expect.not.stringContaining(first)]);
   expect(await rehearseBackup(join(backupFolder, backups()[0] ?? ''), passphrase)).toMatchObject({ kind: 'network' });
   await ask(window, 'lock.unlock', {});
+  await ask(window, 'ownNetwork.endSchedule', { networkId });
 });
+
+steps('other companies', () => import('./other-companies.steps.ts'));
 
 test('the last day names the groups that were stopped, and a saved copy of the logs contains no identifying data', async () => {
   const { app, window, userData } = running;

@@ -1,7 +1,7 @@
 /**
  * An operator runs a network of single services, as released versions made it.
  * A buyer joins from a second installation over 127.0.0.2 and buys data.
- * The operator then marks the buyer's debt as paid in the monthly settlement.
+ * The operator then settles the debt, moves to a new installation, and converts the network to one port. The tests build on each other.
  */
 
 import { readFileSync } from 'node:fs';
@@ -11,12 +11,11 @@ import { readNetworkFile } from '../../../core/platform/rules/network/network-fi
 import { newFolder, type RunningApp } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
-import { expectGoodLayout, patience, says, setUpProfile, start } from '../kit/installations.ts';
+import { expectGoodLayout, listedAt, moved, moveTo, patience, says, setUpProfile, start } from '../kit/installations.ts';
 import { paid } from '../kit/sample-trade.ts';
-import { choosePassphrase, confirmNewPhrase } from '../kit/secret-page.ts';
-import { givePassphrase } from '../kit/secret-window.ts';
+import { confirmNewPhrase } from '../kit/secret-page.ts';
 import { importFewRows, offered, record, requireFewRows } from '../kit/small-trade.ts';
-import { chooseFile, willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
 
 const folder = newFolder();
@@ -135,18 +134,7 @@ test('the operator sees who owes what, marks a debt as paid and saves the settle
 });
 
 test('in a new installation, a backup restores the network’s TLS certificates and the record of paid debts', async () => {
-  const backup = join(folder, 'network.vouchsafe-backup');
-  const passphrase = 'seven pumps hum in the valley tonight';
-  const { open, press } = handsAt(operator.window);
-  await open('Overview');
-  await willSaveTo(operator.app, backup);
-  await press('Back up network…');
-  await choosePassphrase(operator.app, passphrase);
-  await says(operator, /^The last backup is from/);
-  await operator.close();
-  operator = await start();
-  const { token } = await chooseFile(operator.app, operator.window, 'backup', backup);
-  await Promise.all([ask(operator.window, 'backup.restore', { file: token }), givePassphrase(operator.app, passphrase)]);
+  operator = await moved(operator);
   await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
   await handsAt(operator.window).open('Overview');
   await says(operator, 'Repeat your revocations in Valley Works');
@@ -154,18 +142,6 @@ test('in a new installation, a backup restores the network’s TLS certificates 
   await handsAt(operator.window).open('Settlement');
   await operator.window.getByRole('row', { name: /Carl Analytics GmbH.*Settled/ }).waitFor();
   await expect.poll(balance, patience).toBe(coins(35n));
-});
-
-test('the operator adds a profile to its own network, without a network file or an approval', async () => {
-  const { window } = operator;
-  await window.evaluate(() => {
-    location.hash = '/welcome';
-  });
-  await window.getByRole('button', { name: /^I got an invitation/ }).click();
-  await expectGoodLayout(operator, 'joining-own');
-  await handsAt(window).press('Join “Valley Works” on this computer');
-  await setUpProfile(operator, 'Bea', 'Bea Valves Ltd');
-  await expect.poll(async () => (await ask(window, 'identity.get', {})).pseudonyms.length, patience).toBe(4);
 });
 
 test('the operator replaces the certificates, and the buyer follows', async () => {
@@ -178,4 +154,31 @@ test('the operator replaces the certificates, and the buyer follows', async () =
   await ask(buyer.window, 'lock.lock', {});
   await ask(buyer.window, 'lock.unlock', {});
   await expect.poll(() => ask(buyer.window, 'network.status', {}), patience).toMatchObject({ online: true, pkg: 'reachable' });
+});
+
+test('the network moves to one port, and then to a public name', async () => {
+  const { become, open, press, agree, button } = handsAt(operator.window);
+  await become('Operator');
+  await open('Authorities');
+  await press('Move to one port');
+  expect(await button('Make the change').isDisabled()).toBe(true);
+  await operator.window.getByText(/^Hand over control of the network’s coins/).click();
+  await expectGoodLayout(operator, 'host-one-port');
+  await agree('Make the change');
+  await says(operator, 'The change has started.');
+  await listedAt(operator, '127.0.0.2');
+  await moveTo(operator, 'data.maker.example', { locksOut: true });
+});
+
+test('the operator adds a profile to its own network, without a file or an approval, although this computer cannot reach that name', async () => {
+  const { window } = operator;
+  await window.evaluate(() => {
+    location.hash = '/welcome';
+  });
+  await window.getByRole('button', { name: /^I got an invitation/ }).click();
+  await expectGoodLayout(operator, 'joining-own');
+  await handsAt(window).press('Join “Valley Works” on this computer');
+  await setUpProfile(operator, 'Bea', 'Bea Valves Ltd');
+  await expect.poll(async () => (await ask(window, 'identity.get', {})).pseudonyms.length, patience).toBe(4);
+  expect(await ask(window, 'identity.get', {})).toMatchObject({ state: 'enrolled' });
 });

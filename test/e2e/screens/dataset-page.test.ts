@@ -180,7 +180,7 @@ test('Delete says that it takes all versions, and names what ends with each', as
 });
 
 test('deletes several datasets with one question, and says how far it came if one of them fails', async () => {
-  const { items } = recorded('owner', 'dataset.list', { archived: false, withoutOfferParts: true });
+  const { items } = recorded('owner', 'dataset.list', { archived: false, withoutOfferParts: true, offset: 0 });
   const deletion = { name: 'Deleted', askedAtMs: nowMs, state: 'deleted' as const, nodes: [], obstacle: null, parts: [] };
   const screen = await show('/datasets', {
     responses: {

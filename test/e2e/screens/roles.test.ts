@@ -57,6 +57,18 @@ test('a link offers the missing role, and then opens its screen', async () => {
   expect(await screen.window.getByText('Add the buyer’s role').count()).toBe(0);
 });
 
+test("a link to a listing waits for the buyer's role, until the user discards it", async () => {
+  const link = { id: 'link0001', target: { listing: ids.listing } };
+  const screen = await show('/', {
+    responses: { 'app.links': { ...recorded('owner', 'app.links', {}), links: [link] }, 'app.discardLink': {} },
+  });
+  await checkAt(screen, 'link-waits', 'Your link leads to a listing');
+  await screen.press('Add the buyer’s role');
+  await screen.window.getByRole('dialog').press('Escape');
+  await screen.press('Discard');
+  await expect.poll(() => screen.calls('app.discardLink')).toEqual([{ id: link.id }]);
+});
+
 test('the settings offer the missing role', async () => {
   const screen = await show('/settings/identity', { as: 'buyer' });
   await screen.press('Add a role');

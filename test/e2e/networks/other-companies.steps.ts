@@ -1,27 +1,43 @@
-/** The operator of a network with one authority invites a second company, and later removes that company. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RunningApp } from '../kit/app.ts';
+/** Other companies help to run the sample's network, each from its own installation. */
+
+import { expect, onTestFinished, test } from 'vitest';
 import { restarted } from '../kit/app-processes.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
-import { approveProposal, backedUp, expectGoodLayout, moved, runAuthority, says, start } from '../kit/installations.ts';
-import { launchSample } from '../kit/sample-app.ts';
+import {
+  approveProposal,
+  backedUp,
+  beginValidator,
+  expectGoodLayout,
+  moved,
+  networkOf,
+  runAuthority,
+  says,
+  start,
+  startApp,
+} from '../kit/installations.ts';
+import { running } from '../kit/journey.ts';
+import { bilingualPicture } from '../kit/window-checks.ts';
 
-let alder: RunningApp;
-
-beforeAll(async () => {
-  alder = await launchSample({ separateGroups: true });
-  alder.window.setDefaultTimeout(120_000);
-  await handsAt(alder.window).become('Operator');
-  await handsAt(alder.window).open('Authorities');
-}, 900_000);
-afterAll(() => alder.close());
+test('a fresh installation runs a validator without a profile, and opens with it after a restart', async () => {
+  let newcomer = await beginValidator(running);
+  onTestFinished(() => newcomer.close());
+  await handsAt(newcomer.window).press('Make and start the validator');
+  await says(newcomer, /^This validator copies the network’s records, and has reached block [1-9]/);
+  await newcomer.close();
+  newcomer = await startApp({ userData: newcomer.userData });
+  await ask(newcomer.window, 'lock.unlock', {});
+  await says(newcomer, /^This validator copies the network’s records, and has reached block [1-9]/);
+  await bilingualPicture(newcomer, 'host-validator-only');
+});
 
 test('an invited company restores its backup, approves a payment, and is removed again', async ({ onTestFinished }) => {
+  const alder = running;
   let birch = await start();
   onTestFinished(() => birch.close());
   const address = await runAuthority(birch, 'Birch', 'localhost', { asNode: false });
-  const { open, press, pick, type, agree } = handsAt(alder.window);
+  const { become, open, press, pick, type, agree } = handsAt(alder.window);
+  await become('Operator');
   await backedUp(alder);
   await open('Authorities');
   await says(alder, 'This network has one authority');
@@ -43,8 +59,7 @@ test('an invited company restores its backup, approves a payment, and is removed
   await handsAt(birch.window).open('Members');
   await birch.window.getByRole('row', { name: /Ada/ }).waitFor();
   birch = await moved(birch);
-  const networkId = (await ask(alder.window, 'app.get', {})).networks[0]?.id ?? '';
-  const payment = { networkId, address: `0x${'12'.repeat(20)}`, amount: String(10n ** 19n) };
+  const payment = { ...(await networkOf(alder)), address: `0x${'12'.repeat(20)}`, amount: String(10n ** 19n) };
   await expect(ask(alder.window, 'ownNetwork.fund', payment)).rejects.toThrow('AUTHORITIES_WAITING');
   await approveProposal(birch, payment.address);
   await handsAt(birch.window).press('Run a validator here');

@@ -1,24 +1,23 @@
-/** A visitor adds the sample's fleet, and follows its alarm as the maker. The tests build on each other. */
-import { existsSync, readFileSync } from 'node:fs';
+/** A visitor adds the sample's fleet, and follows its alarm as the maker. */
+
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
-import { launch, newFolder, type RunningApp } from '../kit/app.ts';
+import { launch, newFolder } from '../kit/app.ts';
 import { ask } from '../kit/bridge.ts';
-import { handsAt } from '../kit/hands.ts';
 import { expectGoodLayout, patience, says } from '../kit/installations.ts';
-import { launchSample, unlockSample } from '../kit/sample-app.ts';
+import { continueWith, hands, running } from '../kit/journey.ts';
+import { unlockSample } from '../kit/sample-app.ts';
 import { answered, secretPage } from '../kit/secret-page.ts';
 import { willSaveTo } from '../kit/system-dialogs.ts';
 import { hearShell } from '../kit/system-words.ts';
 import { bilingualPicture } from '../kit/window-checks.ts';
+import { tab } from './feed-screens.ts';
 
-let running: RunningApp;
-let hands: ReturnType<typeof handsAt>;
 let shell: Awaited<ReturnType<typeof hearShell>>;
 
 const readFleet = () => ask(running.window, 'fleet.get', { name: 'Sample presses' });
-const openTab = (name: string) => running.window.getByRole('tab', { name }).click();
 const dialogGone = () => running.window.getByRole('dialog').waitFor({ state: 'detached' });
 const alarmNotices = async () => (await shell.notices()).filter((notice) => notice.includes('Oil'));
 const backToFleet = () => hands.press('Machine “Leeds plant/press2” of the fleet “Sample presses”');
@@ -32,17 +31,8 @@ async function exportView(name: string): Promise<string> {
   return readFileSync(path, 'utf8');
 }
 
-async function attach(app: RunningApp): Promise<void> {
-  running = app;
-  running.window.setDefaultTimeout(60_000);
-  hands = handsAt(running.window);
-  shell = await hearShell(running.app);
-}
-
-beforeAll(async () => attach(await launchSample()), 600_000);
-afterAll(() => running.close());
-
 test('the fleet shows values and trends, and then the alarm of the press that overheats', async () => {
+  shell = await hearShell(running.app);
   await hands.open('Fleets');
   await bilingualPicture(running, 'sample-fleet-offer');
   await hands.press('Try a sample fleet');
@@ -85,10 +75,10 @@ test('the maker acknowledges the alarm, changes a limit, and names the machine',
   await bilingualPicture(running, 'sample-fleet-name');
   await hands.agree('Save');
   await dialogGone();
-  await openTab('Alarms');
+  await tab('Alarms');
   await hands.row(/Oil above 90 °C.*Worst value.*Open.*Acknowledged/).waitFor();
   await expectGoodLayout(running, 'sample-fleet-alarms');
-  await openTab('Details');
+  await tab('Details');
   await says(running, 'SN-0042');
   await bilingualPicture(running, 'sample-fleet-details');
 });
@@ -110,10 +100,10 @@ test('the fleet is grouped by customer, and its limits leave a machine’s own a
 });
 
 test('a renamed machine is exported under its key, and can follow the fleet’s limits again', async () => {
-  await openTab('Readings');
+  await tab('Readings');
   await running.window.getByRole('img', { name: /^Big press lies between/ }).waitFor();
   expect(await exportView('fleet.csv')).toContain('Leeds plant/press2');
-  await openTab('Machines');
+  await tab('Machines');
   await hands.choose(/Big press/);
   await hands.press('Change the limits');
   await hands.press('Use the fleet’s limits for Pressure');
@@ -142,7 +132,8 @@ test('the maker sets a webhook, and lets it have the readings', async () => {
 test('the presses go on after a restart, and a second request adds nothing', async () => {
   await running.close();
   const closedAtMs = Date.now();
-  await attach(await launch({ userData: running.userData }));
+  continueWith(await launch({ userData: running.userData }), 120_000);
+  shell = await hearShell(running.app);
   await unlockSample(running);
   const lastReadingMs = async () => Math.max(...(await readFleet()).machines.map(({ latest }) => latest[0]?.atMs ?? 0));
   await hands.open('Fleets');
@@ -151,12 +142,4 @@ test('the presses go on after a restart, and a second request adds nothing', asy
   expect(await readFleet()).toMatchObject({ machineCount: 3, openAlarms: 1 });
   await expect.poll(lastReadingMs, patience).toBeGreaterThan(closedAtMs);
   expect(await alarmNotices()).toEqual([]);
-});
-
-test('removing the sample removes the fleet’s table', async () => {
-  const { into } = await readFleet();
-  const [network] = (await ask(running.window, 'app.get', {})).networks;
-  expect(existsSync(into)).toBe(true);
-  await ask(running.window, 'ownNetwork.remove', { networkId: network?.id ?? '' });
-  expect(existsSync(into)).toBe(false);
 });

@@ -1,22 +1,26 @@
 /**
- * A maker and a customer accept what the forms suggest, and readings keep arriving after both apps restart.
- * The customer, whose app has stayed locked, then moves its machine to a gateway. The tests build on each other.
+ * A machine maker goes from an empty app to its first invitation, and a customer joins from another installation.
+ * Both accept what the forms suggest, and readings keep arriving after both apps restart.
+ * The customer then moves its machine to a gateway. The tests build on each other.
  */
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { type Template, templateText } from '../../../core/features/feeds/rules/template.ts';
+import { readFleetInvitation } from '../../../core/features/fleets/rules/invitation.ts';
 import { freePorts } from '../../../core/platform/system/free-ports.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { serve } from '../../kit/commands/command-line.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
-import { launch, newFolder, picture, type RunningApp } from '../kit/app.ts';
+import { newFolder, picture, type RunningApp } from '../kit/app.ts';
 import { pidsOf } from '../kit/app-processes.ts';
 import { ask } from '../kit/bridge.ts';
 import { handsAt } from '../kit/hands.ts';
-import { expectGoodLayout, patience, says, setUpProfile } from '../kit/installations.ts';
+import { expectGoodLayout, listedAt, moveTo, patience, says, startApp } from '../kit/installations.ts';
 import { choosePassphrase, confirmNewPhrase } from '../kit/secret-page.ts';
 import { willChoose, willSaveTo } from '../kit/system-dialogs.ts';
+import { createFleetAsOwner, inviteFromEmptyApp } from './first-fleet.ts';
 
 const HOUR_MS = 3_600_000;
 const CONTINUES = 'Sending continues after a restart, once you log in to this computer';
@@ -32,6 +36,8 @@ const firstMs = (Math.floor(Date.now() / HOUR_MS) - 20) * HOUR_MS;
 const folder = newFolder();
 const environment = { XDG_CONFIG_HOME: folder };
 const autostartFile = join(folder, 'autostart', 'vouchsafe.desktop');
+const invitation = join(folder, 'Acme.vouchsafe-invitation');
+let code: string;
 let maker: RunningApp;
 let customer: RunningApp;
 let source: InfluxSource;
@@ -44,29 +50,20 @@ function sendHour(to: InfluxSource, hour: number): Promise<void> {
   return sendLines(to, steps.map((step) => `press1 oil=${60 + step} ${firstMs / 1000 + step * 600}`).join('\n'));
 }
 
-/** Makes the network and the fleet, invites Acme, and returns the maker's code. */
-async function invite(): Promise<string> {
+beforeAll(async () => {
+  maker = await startApp();
+});
+afterAll(() => Promise.all([maker.close(), customer?.close()]));
+
+test('a maker gets from an empty app to its first invitation in at most 15 clicks', () => inviteFromEmptyApp(maker));
+
+test("a fleet from a template's file goes on receiving after a restart, and its maker invites a customer", async () => {
   const { app, window } = maker;
-  const { press, type, select, agree } = handsAt(window);
-  const [port = 0] = await freePorts(1);
-  await window.getByRole('button', { name: /^Collect data from your customers/ }).click();
-  await window.getByRole('button', { name: /^This computer is the server/ }).click();
-  await press('Continue');
-  await type({ 'Name of the network': 'Maker', 'Name or address of this computer': '127.0.0.2', Port: String(port) });
-  await window.getByText('Make the network').scrollIntoViewIfNeeded();
-  await picture(app, 'restart-network');
-  await press('Make the network');
-  await says(maker, 'Maker is running');
-  await setUpProfile(maker, 'Max', 'Maker GmbH');
-  await press('Create the fleet');
-  await type({ Name: template.name });
-  await select('Columns and conditions from', 'A template’s file');
-  writeFileSync(join(folder, 'presses.json'), templateText(template));
-  await willChoose(app, join(folder, 'presses.json'));
-  await press('Choose the file');
-  await window.getByRole('main').getByText(template.name).waitFor();
+  const { open, choose, press, type, agree } = handsAt(window);
   await willChoose(app, newFolder());
-  await press('Choose the folder');
+  await ask(window, 'fleet.create', { name: template.name, template: templateText(template), into: 'table' });
+  await open('Fleets');
+  await choose(/Presses/);
   await window.getByRole('tab', { name: 'Table and template' }).click();
   await says(maker, /^Receiving continues after a restart/);
   await picture(app, 'restart-maker');
@@ -74,16 +71,43 @@ async function invite(): Promise<string> {
   await type({ Customers: 'Acme' });
   await willChoose(app, folder);
   await agree('Choose the folder');
-  return window
+  code = await window
     .getByRole('dialog')
     .getByText(/^[0-9A-F]{4}(-[0-9A-F]{4}){5}$/)
     .innerText();
-}
+  await agree('Done');
+});
 
-async function joinAndConnect(code: string): Promise<InfluxSource> {
+test('after the network has moved, saving the invitation again gives it and its letter the new address', async () => {
+  const { app, window } = maker;
+  const { become, open, type, agree, choose, pick } = handsAt(window);
+  await become('Operator');
+  await moveTo(maker, '127.0.0.3');
+  await become('Max');
+  await open('Fleets');
+  await choose(/Presses/);
+  await window.getByRole('tab', { name: 'Customers' }).click();
+  await pick('More for Acme', 'Save the same invitation');
+  await says(maker, /^127.0.0.3 is a loopback address/);
+  await window.getByText('Also write a letter for each customer').click();
+  await type({ 'Where customers download Vouchsafe': 'maker.example' });
+  await says(maker, /^Enter an address that begins with https/);
+  await type({ 'Where customers download Vouchsafe': 'https://maker.example/get' });
+  await expectGoodLayout(maker, 'first-fleet-letter');
+  await willChoose(app, folder);
+  await agree('Choose the folder');
+  await says(maker, /^Send each invitation with the letter/);
+  await expectGoodLayout(maker, 'first-fleet-letter-saved');
+  await agree('Done');
+  expect(readFleetInvitation(readFileSync(invitation, 'utf8')).network).toContain('127.0.0.3');
+  expect(readFileSync(join(folder, 'Acme.letter.txt'), 'utf8')).toMatch(/https:\/\/maker.example\/get.*connections to 127.0.0.3:/s);
+});
+
+test('a customer joins with the invitation, finds the fleet under Fleets, and adds a source', async () => {
+  customer = await startApp({ environment });
   const { app, window } = customer;
   const { press, type, agree } = handsAt(window);
-  await willChoose(app, join(folder, 'Acme.vouchsafe-invitation'));
+  await willChoose(app, invitation);
   await window.getByRole('button', { name: /^I got an invitation/ }).click();
   await press('Choose a file');
   await type({ 'Maker’s code': code });
@@ -92,28 +116,21 @@ async function joinAndConnect(code: string): Promise<InfluxSource> {
   await type({ 'Name on this computer': 'Ada', 'How to reach you': 'ada@example.org' });
   await press('Set up the profile');
   await confirmNewPhrase(app);
+  await says(customer, 'Connect your machines first');
   await says(customer, 'Set up a gateway');
+  expect(await window.title()).toBe('Fleets · Vouchsafe');
+  await expect.poll(() => ask(maker.window, 'customer.refresh', { name: template.name }), patience).toMatchObject([{ state: 'bound' }]);
   await picture(app, 'restart-joined');
   await press('Add a source');
   await window.getByText('Telegraf or InfluxDB client').click();
   const [port = 0] = await freePorts(1);
   await type({ Name: 'Hall', Address: `127.0.0.1:${port}` });
+  await expectGoodLayout(customer, 'add-source');
   await agree('Add the source');
   const configuration = await window.getByRole('article', { name: 'Telegraf configuration' }).innerText();
-  return { port, token: /token = "(.*?)"/.exec(configuration)?.[1] ?? '' };
-}
-
-async function startApp(options: Parameters<typeof launch>[0] = {}): Promise<RunningApp> {
-  const running = await launch(options);
-  running.window.setDefaultTimeout(120_000);
-  return running;
-}
-
-beforeAll(async () => {
-  [maker, customer] = await Promise.all([startApp(), startApp({ environment })]);
-  source = await joinAndConnect(await invite());
-}, 600_000);
-afterAll(() => Promise.all([maker.close(), customer.close()]));
+  await expectGoodLayout(customer, 'source-configuration');
+  source = { port, token: /token = "(.*?)"/.exec(configuration)?.[1] ?? '' };
+});
 
 test('"Agree and send" makes the app start at login', async () => {
   const { press, type, agree } = handsAt(customer.window);
@@ -142,6 +159,7 @@ test("after a restart, the locked app collects and sends, even if it starts befo
   maker = await startApp({ userData: maker.userData });
   await expect.poll(() => ask(maker.window, 'app.get', {}), patience).toMatchObject({ lock: 'locked', networks: [{ state: 'running' }] });
   await ask(maker.window, 'lock.unlock', {});
+  await listedAt(maker, '127.0.0.3');
   await expect.poll(deliveries, patience).toBe(2);
   await says(customer, /^The lock does not stop your 1 source/);
   expect(await pidsOf(customer.app, 'vault')).toEqual([]);
@@ -189,11 +207,16 @@ test('a customer without coins sets up a gateway, which continues the machine wi
   const [port = 0] = await freePorts(1);
   const { token } = await gateway.cli('source', 'add', 'hall', `influx://127.0.0.1:${port}`);
   await sendHour({ port, token }, 2);
-  const invitation = /fleet supply (\S+)/.exec(readFileSync(join(home, 'README.txt'), 'utf8'))?.[1] ?? '';
+  const signed = /fleet supply (\S+)/.exec(readFileSync(join(home, 'README.txt'), 'utf8'))?.[1] ?? '';
   const answers = ['--machine', 'press1', '--columns', 'press1.oil=Oil', '--unit', 'Oil=°C', '--past', '--yes'];
-  await gateway.cli('fleet', 'supply', join(home, invitation), '--source', 'hall', ...answers);
+  await gateway.cli('fleet', 'supply', join(home, signed), '--source', 'hall', ...answers);
   await expect.poll(deliveries, patience).toBe(3);
   await says(customer, /^One machine has joined from a gateway\./);
   await customer.window.getByText('On a gateway', { exact: true }).filter({ visible: true }).first().waitFor();
   await expectGoodLayout(customer, 'restart-on-gateway');
+});
+
+test('a profile with the default role is led to the role that it lacks, and starts from an example CSV', async () => {
+  await customer.close();
+  await createFleetAsOwner(maker);
 });
