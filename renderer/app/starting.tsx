@@ -3,7 +3,7 @@ import { Mark } from './mark.tsx';
 
 export function Starting() {
   return (
-    <div className="starting">
+    <div className="starting" aria-busy="true">
       <Mark />
       <p>Vouchsafe</p>
     </div>
