@@ -101,10 +101,12 @@ export async function show(route: string, { as = 'owner', app: changes, language
     async check(name: string): Promise<void> {
       expect.soft(await checkWindow(running, name)).toEqual([]);
     },
-    /** Opens the secret window. With a `problem`, it refuses every input. */
+    /** Opens the secret window in place of an open one. With a `problem`, it refuses every input. */
     async openSecret(purpose: SecretPurpose, problem: string | null = null): Promise<Page> {
       const open = (_: unknown, args: Parameters<OpenSecret>) => (Reflect.get(globalThis, 'openSecret') as OpenSecret)(...args);
-      await app.evaluate(open, [purpose, language, problem] as Parameters<OpenSecret>);
+      const replaced = app.windows().filter((each) => each !== window);
+      const closings = replaced.map((each) => each.waitForEvent('close'));
+      await Promise.all([app.evaluate(open, [purpose, language, problem] as Parameters<OpenSecret>), ...closings]);
       return secretPage(app);
     },
   };
@@ -126,6 +128,10 @@ async function start(): Promise<RunningApp> {
     program: join(import.meta.dirname, 'recorded-main.ts'),
     keyring: 'none',
     environment: { VOUCHSAFE_E2E_RESPONDER: String((server.address() as AddressInfo).port), TZ: 'UTC' },
+  });
+  // A crash should fail only its own test.
+  running.app.on('close', () => {
+    shared = undefined;
   });
   await running.app.context().addInitScript(stopClock, nowMs);
   return running;

@@ -21,11 +21,7 @@ test.each(['en', 'de'] as const)('the questions of the settings: %s', async (lan
     { kind: 'new-passphrase', reason: 'wanted' },
     { kind: 'backup-passphrase', fresh: true },
   ];
-  for (const purpose of purposes) {
-    const page = await screen.openSecret(purpose);
-    await check(screen, `${purpose.kind}-${language}`, page);
-    await page.close();
-  }
+  for (const purpose of purposes) await check(screen, `${purpose.kind}-${language}`, await screen.openSecret(purpose));
 });
 
 test('the passphrase to unlock, and a wrong one', async () => {
@@ -46,6 +42,5 @@ test('a new recovery phrase, its confirmation, and the form to enter one', async
   await check(screen, 'confirm-phrase', page);
   await page.getByRole('button', { name: 'Show the words again' }).click();
   await page.getByRole('listitem').nth(23).waitFor();
-  await page.close();
   await check(screen, 'enter-phrase', await screen.openSecret({ kind: 'enter-phrase' }));
 });
