@@ -22,7 +22,7 @@ export interface Announcement {
 
 type Group = [Announcement, ...Announcement[]];
 
-const stateOf = ({ event }: Announcement) => (event === 'raised' || event === 'worse' ? 'alarm' : event);
+const stateOf = ({ event }: Announcement) => (event === 'ended' || event === 'withdrawn' ? event : 'alarm');
 
 /** Sorts by how far a value lies beyond its limit, relative to that limit. */
 function worstFirst(all: readonly Announcement[]): Announcement[] {
@@ -32,7 +32,7 @@ function worstFirst(all: readonly Announcement[]): Announcement[] {
 
 /** Returns the notification for new and worse alarms. It describes the worst one, and names the machines of the others. */
 export function alarmNotice(all: readonly Announcement[]): Notice | undefined {
-  const [first, ...others] = worstFirst(all).filter((each) => stateOf(each) === 'alarm' && !each.alarm.isAcknowledged);
+  const [first, ...others] = worstFirst(all).filter(({ event, alarm }) => ['raised', 'worse'].includes(event) && !alarm.isAcknowledged);
   if (first === undefined) return undefined;
   const { displayName, text } = first.alarm;
   return {
@@ -55,7 +55,7 @@ function describeOthers(others: readonly Announcement[]): Sentence[] {
 export function alarmChanges(all: readonly Announcement[], withValues: boolean): HealthChange[] {
   const subjectOf = ({ alarm: { fleet, machine, kind, column }, customer }: Announcement) =>
     JSON.stringify([fleet, kind, column, kind === 'contact' ? (customer ?? machine) : machine]);
-  // Ends come first, so a chat's last line about a machine is its new alarm.
+  // Ends come first, so a chat's last line about a machine is its open alarm.
   return ['withdrawn', 'ended', 'alarm'].flatMap((state) => {
     const ofState = worstFirst(all.filter((each) => stateOf(each) === state));
     const groups = [...Map.groupBy(ofState, subjectOf).values()];
@@ -79,9 +79,11 @@ function describeGroup(group: Group, withValues: boolean): HealthChange {
 }
 
 function describeEvent({ event, alarm: { kind, column, startMs, text } }: Announcement, withValues: boolean): string {
-  if (kind === 'contact') return event === 'ended' ? 'The alarm for the loss of contact has ended.' : english(text);
-  if (event === 'ended') return `The alarm for "${column}" has ended.`;
-  if (event === 'withdrawn') return `Corrected readings have withdrawn the alarm for "${column}".`;
+  const subject = kind === 'contact' ? 'the loss of contact' : `"${column}"`;
+  if (event === 'ended') return `The alarm for ${subject} has ended.`;
+  if (event === 'continues') return `The alarm for ${subject} is still open.`;
+  if (kind === 'contact') return english(text);
+  if (event === 'withdrawn') return `Corrected readings have withdrawn the alarm for ${subject}.`;
   const start = `${new Date(startMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
   const what = withValues ? english(text) : `"${column}" went ${kind === 'high' ? 'above' : 'below'} its limit at ${start}.`;
   return event === 'worse' ? `The alarm has become worse. ${what}` : what;

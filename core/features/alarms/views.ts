@@ -3,9 +3,11 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { AlarmView, LatestView, LimitView } from './operations/alarms.ts';
 import { type Alarm, type ContactLoss, type Excursion, isCurrent } from './rules/alarm-log.ts';
+import { excess, type Side } from './rules/limits.ts';
 import type { AlarmStore, MachineRef, Scope } from './store.ts';
 
 const ALARMS_SHOWN = 10;
+const DIGITS = { usual: 5, max: 15 };
 
 export const displayNameOf = (store: AlarmStore, machine: MachineRef): string => store.settingsOf(machine).displayName || machine.machine;
 
@@ -68,9 +70,19 @@ export function describeExcursion({
 }: Pick<Excursion, 'kind' | 'column' | 'unit' | 'limit' | 'worst'>): Sentence {
   const suffix = unit === '' ? '' : ` ${unitForPeople(unit)}`;
   const exact = (value: number) => ({ decimal: String(value) });
+  const shown = roundBeyond(kind, limit, worst.value);
   return kind === 'high'
-    ? say`"${column}" was ${exact(worst.value)}${suffix} at ${new Date(worst.atMs)}, above the limit of ${exact(limit)}${suffix}.`
-    : say`"${column}" was ${exact(worst.value)}${suffix} at ${new Date(worst.atMs)}, below the limit of ${exact(limit)}${suffix}.`;
+    ? say`"${column}" was ${exact(shown)}${suffix} at ${new Date(worst.atMs)}, above the limit of ${exact(limit)}${suffix}.`
+    : say`"${column}" was ${exact(shown)}${suffix} at ${new Date(worst.atMs)}, below the limit of ${exact(limit)}${suffix}.`;
+}
+
+/** Rounds a reading for a sentence. The result keeps all digits before the decimal mark, and still lies beyond the limit. */
+function roundBeyond(side: Side, limit: number, value: number): number {
+  for (let digits = Math.max(DIGITS.usual, Math.ceil(Math.log10(Math.abs(value)))); digits <= DIGITS.max; digits++) {
+    const rounded = Number(value.toPrecision(digits));
+    if (excess(side, limit, rounded) > 0) return rounded;
+  }
+  return value;
 }
 
 function describeLoss({ cause, startMs }: ContactLoss): Sentence {

@@ -16,14 +16,14 @@ const template = {
 };
 const machines = Array.from({ length: 20 }, (_, index) => ({ name: `press${index}`, listingId: `0x${index}`, customer: 'Acme' }));
 
-function startMaker() {
+function startMaker(webhookView = {}) {
   const world = { nowMs: Date.UTC(2030, 0, 1), isConnected: true, cause: 'flowing' };
   const changes: HealthChange[] = [];
   const [add, save, notify, onStatus, ofListing] = [vi.fn(), vi.fn(), vi.fn(), vi.fn(), vi.fn()];
   add.mockReturnValue({ wake: vi.fn() });
   const connection = { view: () => ({ state: world.isConnected ? 'working' : 'offline' }) };
   const openHome = { clock: { nowMs: () => world.nowMs }, random: seededRandom('alarms'), documents: { save }, connection };
-  const webhook = { view: () => ({}), post: (posted: HealthChange[]) => changes.push(...posted) };
+  const webhook = { view: () => webhookView, post: (posted: HealthChange[]) => changes.push(...posted) };
   const health = { webhook, lastOf: () => ({ cause: world.cause, sinceMs: 0 }) };
   const member = { openHome, health, host: { notify }, scheduler: { add }, changed: vi.fn() } as unknown as MemberContext;
   const subscription = {
@@ -82,6 +82,19 @@ test('machines that overheat together make one notification, and a few changes w
   expect(maker.notices()).toEqual([expect.stringMatching(/^Alarm for "press0": "Oil" was 151.25 °C.*Further alarms: 19 .*14 more/)]);
   expect(maker.changes.map(({ alarms }) => alarms?.length)).toEqual([1, 1, 1, 1, 1, 15]);
   expect(JSON.stringify(maker.changes)).not.toMatch(/151\.25|110\.5/);
+});
+
+test.for([
+  [131.7870556, '131.79'],
+  [110.5000123, '110.50001'],
+  [1234567.8, '1234568'],
+  [-0.000123456, '-0.00012346'],
+] as const)('a message shows %d as %s, and its field has all digits', async ([value, shown]) => {
+  const maker = startMaker({ withValues: true });
+  await maker.report(value);
+  await maker.pass(1);
+  expect(maker.notices()).toEqual([expect.stringContaining(`"Oil" was ${shown} °C`)]);
+  expect(maker.changes[0]).toMatchObject({ why: expect.stringContaining(`"Oil" was ${shown} °C`), alarms: [{ value }] });
 });
 
 test("a customer's computer that goes offline makes one message, and another when it returns", async () => {

@@ -1,13 +1,16 @@
 /** Tests the rules for alarms, from tables and status messages to announcements. Each list of readings has one for every five minutes. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { alarmChanges, alarmNotice } from '../../../../../../core/features/alarms/messages.ts';
 import {
   ALARMS_KEPT,
   acknowledge,
   alarmLogSchema,
+  applyContact,
   applyEvidence,
   type Excursion,
   emptyLog,
+  endAll,
   markScanned,
   RUNS_MAX,
 } from '../../../../../../core/features/alarms/rules/alarm-log.ts';
@@ -16,6 +19,8 @@ import { effectiveLimits, limitsByPosition } from '../../../../../../core/featur
 import type { ColumnStatus } from '../../../../../../core/features/alarms/rules/machine-status.ts';
 import { findNews, markAnnounced } from '../../../../../../core/features/alarms/rules/news.ts';
 import { SPANS_MAX } from '../../../../../../core/features/alarms/rules/spans.ts';
+import type { AlarmStore } from '../../../../../../core/features/alarms/store.ts';
+import { describeAlarm } from '../../../../../../core/features/alarms/views.ts';
 import type { Template } from '../../../../../../core/features/feeds/rules/template.ts';
 import { extremeColumns } from '../../../../../../core/features/feeds/rules/template-extremes.ts';
 import { FIRST, numbers, times } from '../../../../../kit/tables/delivered-tables.ts';
@@ -39,6 +44,9 @@ class Machine {
   #ids = 0;
   readonly rules = { template, limits: effectiveLimits(template), newId: () => String(this.#ids++) };
   readonly events: string[] = [];
+  /** The state of each line in the chat, and the time of each notification. */
+  readonly chat: string[] = [];
+  readonly notifiedMs: number[] = [];
 
   get alarms() {
     return (this.log.alarms as Excursion[]).toSorted((left, right) => left.startMs - right.startMs);
@@ -66,6 +74,16 @@ class Machine {
     const news = findNews(this.log, at(row), 3 * ROW_MS);
     this.log = alarmLogSchema.parse(markAnnounced(this.log, news, at(row)));
     this.events.push(...news.map(({ event }) => event));
+    const store = { settingsOf: () => ({ limits: [] }) } as unknown as AlarmStore;
+    const machine = { name: 'presses', tableId: '0x01', template, machine: 'press' } as const;
+    const all = news.map(({ event, alarm }) => ({
+      event,
+      alarm: describeAlarm(store, machine, alarm),
+      customer: 'Acme',
+      subscriptionId: '',
+    }));
+    this.chat.push(...alarmChanges(all, false).map(({ state }) => state));
+    if (alarmNotice(all) !== undefined) this.notifiedMs.push(at(row));
     return news.length;
   }
 
@@ -137,9 +155,56 @@ test('each excursion is announced once, although statuses and hours both tell of
 test('a value that hovers at its limit is one alarm, and a slower one is announced hourly', () => {
   const hovering = (rows: number) => Array.from({ length: 120 }, (_, row) => (row % rows === 0 ? 111 : 109));
   expect(new Machine().live([...hovering(2), 70, 70, 70]).events).toEqual(['raised', 'ended']);
-  const { alarms } = new Machine().live(hovering(4));
+  const { alarms, notifiedMs, chat } = new Machine().live(hovering(4));
   expect(alarms).toHaveLength(30);
-  expect(new Set(alarms.flatMap(({ announcedMs }) => announcedMs ?? [])).size).toBe(10);
+  expect(notifiedMs).toHaveLength(11);
+  expect(chat).toEqual(['alarm', 'ended', ...Array(10).fill('alarm')]);
+});
+
+test('an excursion just after an announced end is announced at once, although nobody has acknowledged the first', () => {
+  const machine = new Machine().live([150, 70, 70, 70, 150]);
+  expect(machine.chat).toEqual(['alarm', 'ended', 'alarm']);
+  expect(machine.notifiedMs).toEqual([at(1), at(5)]);
+});
+
+test('the end of one alarm is followed by the alarms that are still open, without a notification', () => {
+  const machine = new Machine().live([150, -9, -9, -9]);
+  expect(machine.events).toEqual(['raised', 'raised', 'ended', 'continues']);
+  expect(machine.notifiedMs).toEqual([at(1), at(2)]);
+});
+
+test("while an alarm is open, the chat's last line is an alarm, and a notification has followed the last all-clear", () => {
+  const kinds = fc.constantFrom('live', 'live', 'live', 'live', 'unreported', 'hour', 'draft', 'lost', 'found', 'acknowledge', 'limit');
+  const steps = fc.array(fc.tuple(kinds, fc.nat(99)), { maxLength: 70, size: 'max' });
+  return fc.assert(
+    fc.asyncProperty(readingsOf(72), readingsOf(12), steps, async (readings, draft, messages) => {
+      const machine = new Machine();
+      let clearedMs = 0;
+      for (const [row, [kind, choice]] of messages.entries()) {
+        const hour = choice % Math.max(1, Math.floor(row / 12));
+        if (kind === 'hour' && row >= 12) await machine.deliver(hour, readings.slice(12 * hour, 12 * hour + 12));
+        if (kind === 'draft' && row >= 12) await machine.deliver(hour, draft);
+        if (kind === 'acknowledge') machine.acknowledge();
+        if (kind === 'limit') machine.rules.limits = effectiveLimits(template, [{ column: 'Oil', low: 0, high: 110 + (choice % 2) }]);
+        if (kind === 'lost' || kind === 'found') {
+          const loss = kind === 'lost' ? ({ cause: 'silent', startMs: at(row) } as const) : null;
+          machine.log = applyContact(machine.log, loss, at(row), machine.rules.newId);
+        }
+        if (kind === 'live') machine.report(row, readings[row] as number, readings[row - 1]);
+        machine.announce(row + 1);
+
+        const open = machine.log.alarms.filter(({ state }) => state === 'open');
+        if (open.length > 0) expect(machine.chat.at(-1)).toBe('alarm');
+        else if (machine.chat.at(-1) !== 'alarm') clearedMs = at(row + 1);
+        if (open.some(({ isAcknowledged }) => !isAcknowledged)) expect(machine.notifiedMs.at(-1)).toBeGreaterThan(clearedMs);
+      }
+      machine.log = endAll(machine.log, at(72));
+      machine.announce(99);
+      expect(machine.log.alarms.filter(({ announced }) => announced !== 'ended' && announced !== 'withdrawn')).toEqual(
+        machine.log.alarms.filter(({ state, announcedMs }) => state === 'withdrawn' && announcedMs === null),
+      );
+    }),
+  );
 });
 
 test('300 after 111 is announced at once, in the same excursion or in the next', () => {
