@@ -7,10 +7,13 @@ import { utf8 } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { connectionFault } from '../http/connection/connection-reason.ts';
 import { send } from '../http/connection/outgoing.ts';
+import { parseRetryAfter } from '../http/connection/retry-after.ts';
 import { isAllowedUrl } from '../rules/network/network-file.ts';
 import { responseTimeout } from '../system/timeout.ts';
 
 const TIMEOUT_MS = 15_000;
+/** A service that asks for a longer pause is tried again after this time, because an alarm may be waiting. */
+const PAUSE_MS_MAX = 15 * 60_000;
 /** These statuses mean that the service is busy or unavailable. They say nothing about our message. */
 const BUSY_STATUSES = [408, 429, 502, 503, 504];
 
@@ -34,8 +37,12 @@ export async function postToWebhook(url: string, value: object, stopped?: AbortS
   response.destroy();
   const status = response.statusCode ?? 0;
   if (status >= 200 && status < 300) return;
-  throw failed(say`The webhook at ${host} answered with the status ${status}.`, remedyFor(status), { status });
+  const pauseMs = Math.min(parseRetryAfter(response.headers['retry-after']), PAUSE_MS_MAX);
+  throw failed(say`The webhook at ${host} answered with the status ${status}.`, remedyFor(status), { status, pauseMs });
 }
+
+/** Returns the pause that the service has asked for with this error, or 0. */
+export const requestedPauseMs = (error: unknown): number => (isAppError(error, 'WEBHOOK_FAILED') ? Number(error.data.pauseMs ?? 0) : 0);
 
 /**
  * Whether the service may have refused the message because of its content.

@@ -9,9 +9,10 @@ import { AppError } from '../../base/app-error.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import { isRefusal, postToWebhook } from '../clients/webhook.ts';
+import { isRefusal, postToWebhook, requestedPauseMs } from '../clients/webhook.ts';
 import type { WebhookChange, WebhookView } from '../operations/webhook.ts';
 import { type Documents, singleDocument } from '../rules/documents/documents.ts';
+import { retryDelayMs } from '../scheduler/retry-policy.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../scheduler/task.ts';
 import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';
@@ -50,10 +51,13 @@ export class Webhook {
   readonly #mutex = createQueue();
   /** Undefined until the document is read. */
   #stored: Stored | null | undefined;
+  /** The last failure of a queued message. */
+  #failure: { readonly error: unknown; readonly atMs: number } | undefined;
 
   constructor(ports: WebhookPorts) {
     this.#ports = ports;
-    this.#task = ports.scheduler.add({ name: 'health-not-posted', run: (signal) => this.#postNext(signal) });
+    const retryMs = () => Math.max(this.#pauseLeftMs(), retryDelayMs(this.#task.failures));
+    this.#task = ports.scheduler.add({ name: 'health-not-posted', run: (signal) => this.#postNext(signal), retryMs });
   }
 
   begin(): void {
@@ -82,6 +86,7 @@ export class Webhook {
   async change({ action, url = '' }: WebhookChange): Promise<WebhookView> {
     if (action !== 'remove') await this.#test(action === 'set' ? url.trim() : (await this.#load())?.url);
     if (action !== 'test') await this.#task.mutex(() => this.#replace(action === 'set' ? url.trim() : null));
+    this.#failure = undefined;
     this.#task.reset();
     this.#task.wake();
     return this.view();
@@ -108,17 +113,29 @@ export class Webhook {
   async #postNext(signal: AbortSignal): Promise<NextRun> {
     const stored = await this.#load();
     if (stored === null || stored.waiting.length === 0) return null;
+    // A new change wakes this task, but must not shorten the pause that the service has asked for.
+    if (this.#pauseLeftMs() > 0) throw this.#failure?.error;
     const { url, waiting, dropped } = stored;
     const loss = dropped === 0 ? [] : [this.#note('dropped', `Too many changes were waiting, so the oldest were dropped: ${dropped}.`)];
     const isSingle = this.#task.failures >= FAILURES_BEFORE_SINGLE;
     const changes = [...loss, ...waiting].slice(0, isSingle ? 1 : CHANGES_PER_POST);
-    await (isSingle ? this.#sendOrSkip(url, changes[0] as PostedChange, signal) : this.#send(url, changes, signal));
+    try {
+      await (isSingle ? this.#sendOrSkip(url, changes[0] as PostedChange, signal) : this.#send(url, changes, signal));
+    } catch (error) {
+      this.#failure = { error, atMs: this.#ports.clock.nowMs() };
+      throw error;
+    }
     await this.#update((now) => ({
       ...now,
       waiting: now.waiting.filter((each) => !changes.includes(each)),
       dropped: now.dropped - dropped,
     }));
     return PAUSE_MS;
+  }
+
+  #pauseLeftMs(): number {
+    const { error, atMs = 0 } = this.#failure ?? {};
+    return requestedPauseMs(error) - Math.abs(this.#ports.clock.nowMs() - atMs);
   }
 
   /**

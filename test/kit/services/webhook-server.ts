@@ -17,7 +17,7 @@ export async function startWebhookServer() {
     if (status === 200) posts.push(body);
     // Some services repeat the path in their errors.
     if (status === 0) response.destroy();
-    else response.writeHead(status, { location: `${hook.url}/moved` }).end(request.url);
+    else response.writeHead(status, { location: `${hook.url}/moved`, ...hook.headers }).end(request.url);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
@@ -29,6 +29,8 @@ export async function startWebhookServer() {
     status: 200,
     /** Overrides the status for one message. */
     statusFor: (_text: string): number | undefined => undefined,
+    /** Further headers of the next responses. */
+    headers: {} as Record<string, string>,
     requests: 0,
     posts,
     changes: () => posts.flatMap(({ changes }) => changes),

@@ -3,6 +3,7 @@
  * The node has not run such a call, so the call can be repeated.
  */
 import { isError, type JsonRpcError, type JsonRpcResult } from 'ethers';
+import { parseRetryAfter } from '../../http/connection/retry-after.ts';
 
 /**
  * We match the message text, because nodes have no common error code for a rate limit.
@@ -36,6 +37,5 @@ export function askedPauseMs(error: unknown): number | undefined {
   const retryAfter = headers['retry-after'] ?? '';
   const text = new TextDecoder().decode(body?.subarray(0, 500));
   if (statusCode !== 429 && !(statusCode === 503 && retryAfter !== '') && !saysBusy(text)) return undefined;
-  // The header holds a number of seconds or a date.
-  return Math.max(0, (/^\d+$/.test(retryAfter) ? 1000 * Number(retryAfter) : Date.parse(retryAfter) - Date.now()) || 0);
+  return parseRetryAfter(retryAfter);
 }

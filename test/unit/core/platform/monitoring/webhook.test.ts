@@ -10,12 +10,17 @@ import { startWebhookServer, webhookToken } from '../../../../kit/services/webho
 const changeOf = (name: string): HealthChange => ({ kind: 'feed', name, state: 'late', cause: 'silent', why: 'No data.', remedy: 'Look.' });
 
 function open(documents = new MemoryDocuments()) {
-  const clock = { nowMs: () => Date.UTC(2030, 0, 1, 8) };
-  const { root, endPauses } = manualWorld(clock);
+  let nowMs = Date.UTC(2030, 0, 1, 8);
+  const clock = { nowMs: () => nowMs };
+  const { root, endPauses, pauses } = manualWorld(clock);
   const faults: unknown[] = [];
   const webhook = new Webhook({ documents, clock, scheduler: root, sender: () => 'Alder', onFault: (error) => faults.push(error) });
   webhook.begin();
-  return { webhook, documents, faults, retry: () => endPauses(60_000) };
+  const pass = (ms: number) => {
+    nowMs += ms;
+    return endPauses(ms);
+  };
+  return { webhook, documents, faults, pauses, pass, retry: () => endPauses(60_000) };
 }
 
 async function connected() {
@@ -37,6 +42,37 @@ test('keeps refused changes over a restart, and posts each once and in order', a
   await open(documents).retry();
   expect(hook.changes().map(({ name }) => name)).toEqual([...'abcd']);
   expect(hook.posts[1]?.text).toBe('Vouchsafe, Alder\n2030-01-01 08:00 UTC, LATE, feed "d": No data. Look.');
+});
+
+test.for([
+  ['120', 120_000],
+  ['999999', 900_000],
+  ['Fri, 01 Jan 2100 00:00:00 GMT', 900_000],
+  ['soon', 2000],
+] as const)('waits as "Retry-After: %s" asks, up to a quarter of an hour', async ([header, pauseMs]) => {
+  const { hook, webhook, pauses, pass } = await connected();
+  Object.assign(hook, { status: 429, headers: { 'retry-after': header } });
+  await webhook.post([changeOf('a')]);
+  await pass(0);
+  expect(pauses()).toEqual([pauseMs]);
+  hook.status = 200;
+  await pass(pauseMs);
+  expect(hook.changes()).toMatchObject([{ name: 'a' }]);
+});
+
+test('a new change does not shorten the pause that the service asks for, but a new URL does', async () => {
+  const { hook, webhook, pass } = await connected();
+  Object.assign(hook, { status: 503, headers: { 'retry-after': '300' }, requests: 0 });
+  for (const name of 'ab') {
+    await webhook.post([changeOf(name)]);
+    await pass(0);
+  }
+  expect(hook.requests).toBe(1);
+  expect(await webhook.view()).toMatchObject({ waiting: 2, failure: { code: 'WEBHOOK_FAILED' } });
+  const other = await startWebhookServer();
+  await webhook.change({ action: 'set', url: other.url });
+  await pass(0);
+  expect(other.changes()).toMatchObject([{ cause: 'test' }, { name: 'a' }, { name: 'b' }]);
 });
 
 test('drops the oldest of too many changes, and says so', async () => {
