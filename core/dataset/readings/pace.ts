@@ -33,6 +33,13 @@ export function joinPaces(earlier: Pace | undefined, later: Pace): Pace {
   return { firstMs: earlier.firstMs, lastMs: later.lastMs, pausesMs };
 }
 
+/** Whether the middle half of the known pauses is about equally long. That is rare for a series that is sent only when it changes. */
+export function isEven({ pausesMs }: Pace): boolean {
+  const sorted = pausesMs.toSorted((left, right) => left - right);
+  const quarter = Math.floor((sorted.length - 1) / 4);
+  return sorted.length >= 2 && Number(sorted.at(-1 - quarter)) <= 1.25 * Number(sorted[quarter]) + MINUTE_MS;
+}
+
 /**
  * Returns the 90th percentile of the recent pauses, which allows for an uneven pace but ignores an outage.
  * Returns null if no pause is known.

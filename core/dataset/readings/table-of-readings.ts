@@ -183,7 +183,8 @@ function fittingSamples(column: SeriesColumn, samples: Samples): Samples {
   return { timesNs: timesNs.filter(isKept), values: values.filter(isKept), ...(weights && { weights: weights.filter(isKept) }) };
 }
 
-function fitsInColumn(column: SeriesColumn, value: number): boolean {
+/** Whether a table can hold this number. It cannot hold a fault code such as 3.4e38. */
+export function fitsInColumn(column: SeriesColumn, value: number): boolean {
   const readings = { name: column.title, timesNs: BigInt64Array.of(0n), values: [value] };
   try {
     convertedTable(tableOfReadings([column], [readings], { fromMs: 0, every: null, zone: null }) as MadeTable, [column]);

@@ -9,7 +9,6 @@ import type { Feature } from '../../platform/member/work/feature.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { isOffAt } from '../../platform/rules/periods/calendar.ts';
-import { periodRange } from '../../platform/rules/periods/periods.ts';
 import type { NextRun, Task } from '../../platform/scheduler/task.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
 import { requireFleet, requireMachine } from '../subscriptions/fleet-lookup.ts';
@@ -17,6 +16,7 @@ import { subscriptionSubject } from '../subscriptions/health.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Subscriptions } from '../subscriptions/subscriptions.ts';
 import { type ContactFacts, ContactWatch } from './contact.ts';
+import { watchMachine } from './machine-watch.ts';
 import { alarmChanges, alarmNotice } from './messages.ts';
 import { ALARMS_LISTED_MAX, type LimitView } from './operations/alarms.ts';
 import {
@@ -33,7 +33,7 @@ import { statusEvidence } from './rules/evidence.ts';
 import { findNews, markAnnounced } from './rules/news.ts';
 import { calmMsOf } from './rules/spans.ts';
 import { changeLimits } from './settings.ts';
-import { describeStatus, type ReportedStatus, type StatusSource } from './status-view.ts';
+import type { ReportedStatus, StatusSource } from './status-view.ts';
 import { type AlarmStore, keyOf, type MachineRef } from './store.ts';
 import { describeAlarm, describeLimits, describeWatchedMachine, openAlarmsOf } from './views.ts';
 
@@ -180,18 +180,19 @@ export class Alarms implements Feature<'alarm.'> {
     if (verdict !== 'unknown') this.#store.update(machine, (log) => applyContact(log, verdict, nowMs, this.#store.newId));
   }
 
-  async #contactFacts({ listingId, template }: Watched, subscription: Subscription, nowMs: number): Promise<ContactFacts> {
-    const { subscriptionId, lastSnapshot, keys, task, versions } = subscription;
-    const lastPeriod = lastSnapshot?.books.lastDelivered ?? -1;
-    const lastDeliveryMs = lastPeriod < 0 ? null : periodRange(template.cadence, lastPeriod).toMs;
-    const status = keys.isActive ? describeStatus(this.#statuses, { listingId, template, lastDeliveryMs, limits: [] }, nowMs) : null;
+  async #contactFacts(machine: Watched, subscription: Subscription, nowMs: number): Promise<ContactFacts> {
+    const { subscriptionId, task, versions } = subscription;
+    // The health comes first, because after a start it loads the snapshot. Without that, the machine would seem to send no status.
+    const health =
+      this.#member.health.lastOf(subscriptionId, 0) ?? (await this.#member.health.of(subscriptionSubject(this.#member, subscription)));
+    const { status, missingColumn } = watchMachine(this.#statuses, this.#store, machine, subscription, nowMs);
     return {
       // A status has its own evidence that the maker's connection works.
       isMakerConnected: status !== null || (this.#member.openHome.connection.view().state === 'working' && task.blockingError === null),
       isOffHours: isOffAt(versions.calendar, nowMs),
       status,
-      health:
-        this.#member.health.lastOf(subscriptionId, 0) ?? (await this.#member.health.of(subscriptionSubject(this.#member, subscription))),
+      missingColumn,
+      health,
     };
   }
 

@@ -13,7 +13,7 @@ import { describeExcursion } from './views.ts';
 export interface ReportedStatus {
   readonly atMs: number;
   readonly version: string | null;
-  readonly machines: readonly (MachineStatus & { readonly listingId: Hex })[];
+  readonly machines: readonly (MachineStatus & { readonly listingId: Hex; readonly sinceMs?: number | undefined })[];
 }
 
 /** The status messages that the maker has accepted. fleets/status/receiving/statuses.ts receives them. */
@@ -21,6 +21,8 @@ export interface StatusSource {
   /** Whether an overdue status would have arrived, had its customer sent it. */
   readonly isListening: boolean;
   ofListing(listingId: Hex): ReportedStatus | undefined;
+  /** Whether the machine's customer has turned its status messages off after this time. */
+  isWithdrawn(listingId: Hex, afterMs: number): boolean;
   onStatus(listener: (status: ReportedStatus) => Promise<void>): void;
 }
 
@@ -30,6 +32,8 @@ interface WatchedMachine {
   readonly limits: readonly Limit[];
   /** The end of the latest period that has arrived. */
   readonly lastDeliveryMs: number | null;
+  /** The end of the latest period, if its header says that status messages are on. */
+  readonly promisedMs: number | null;
 }
 
 type State = MachineStatusView['state'];
@@ -38,7 +42,7 @@ const problemStates: readonly State[] = ['silent', 'source-broken', 'unreachable
 
 const explanations: Readonly<Record<Exclude<State, 'unreachable'>, Sentence>> = {
   running: say`Readings are arriving.`,
-  silent: say`The customer's computer is running, but gets no readings from the machine.`,
+  silent: say`The customer's computer is running, but gets no readings from the machine. The machine may be off, or its clock may be ahead.`,
   'off-hours': say`No data is due outside the working hours.`,
   'source-broken': say`The customer's computer cannot collect readings. Ask the customer to check its source in Vouchsafe.`,
   paused: say`The customer has paused this machine.`,
@@ -46,31 +50,47 @@ const explanations: Readonly<Record<Exclude<State, 'unreachable'>, Sentence>> = 
   unknown: say`The machine's present state is unknown. To learn it, your Vouchsafe must be running, connected and up to date.`,
 };
 
+const withheld = say`The customer sends status messages, but they do not arrive, although its periods do. Ask the network's operator why.`;
+
+export const describeMissingColumn = (title: string): Sentence =>
+  say`The required column "${title}" gets no usable readings. Ask the customer to check the sensor.`;
+
+const describeLag = (minutes: number): Sentence =>
+  say`The newest readings are dated ${minutes} minutes before their arrival. The machine's clock is slow, or it is sending a backlog. If this lasts, ask the customer to check the clock and its time zone.`;
+
 /** Returns null if the machine's customer sends no status messages. */
 export function describeStatus(
-  statuses: Pick<StatusSource, 'ofListing' | 'isListening'>,
-  { listingId, template, limits, lastDeliveryMs }: WatchedMachine,
+  statuses: Omit<StatusSource, 'onStatus'>,
+  { listingId, template, limits, lastDeliveryMs, promisedMs }: WatchedMachine,
   nowMs: number,
 ): MachineStatusView | null {
   const status = statuses.ofListing(listingId);
   const machine = status?.machines.find((each) => each.listingId === listingId);
-  if (status === undefined || machine === undefined) return null;
-  const { atMs, version } = status;
-  // A computer that has delivered a much later period is reachable, and has only stopped its status messages.
-  if (lastDeliveryMs !== null && lastDeliveryMs > atMs + STALE_MS) return null;
+  const atMs = status?.atMs ?? promisedMs;
+  // A computer that has delivered a much later period is reachable. Only its header shows whether it has stopped its status messages.
+  const isOvertaken = machine === undefined || (lastDeliveryMs ?? 0) > Number(atMs) + STALE_MS;
+  if (atMs === null || (isOvertaken && (promisedMs === null || statuses.isWithdrawn(listingId, promisedMs)))) return null;
 
-  const staleState = statuses.isListening ? 'unreachable' : 'unknown';
-  const state = isFresh(atMs, nowMs) ? machine.state : staleState;
-  const why =
-    state === 'unreachable'
-      ? say`The customer's computer has not reported since ${new Date(atMs)}. Ask the customer whether Vouchsafe is running and connected.`
-      : explanations[state];
+  const fresh = isFresh(atMs, nowMs) ? machine : undefined;
+  const state = fresh?.state ?? (statuses.isListening ? 'unreachable' : 'unknown');
+  const missingColumn = (state === 'silent' && template.columns[fresh?.missing ?? -1]?.title) || null;
+  const lagMinutes = (state === 'unknown' && fresh?.lag) || null;
+  const explain = () => {
+    if (missingColumn !== null) return describeMissingColumn(missingColumn);
+    if (lagMinutes !== null) return describeLag(lagMinutes);
+    if (state !== 'unreachable') return explanations[state];
+    return isOvertaken
+      ? withheld
+      : say`The customer's computer has not reported since ${new Date(atMs)}. Ask the customer whether Vouchsafe is running and connected.`;
+  };
   const values = template.columns.flatMap((column, position) => {
     const limit = limits.find(({ positions }) => positions.includes(position));
-    return describeColumn(limit, column, machine.columns[position] ?? null) ?? [];
+    return describeColumn(limit, column, machine?.columns[position] ?? null) ?? [];
   });
-  const hasProblem = problemStates.includes(state) || (state !== 'unknown' && values.some(({ outside }) => outside !== null));
-  return { state, why, hasProblem, atMs, version, values };
+  const isOutside = state !== 'unknown' && values.some(({ outside }) => outside !== null);
+  const hasProblem = problemStates.includes(state) || lagMinutes !== null || isOutside;
+  const sinceMs = fresh?.sinceMs ?? atMs;
+  return { state, why: explain(), hasProblem, missingColumn, lagMinutes, sinceMs, atMs, version: status?.version ?? null, values };
 }
 
 function describeColumn(limits: Limit | undefined, { title, unit, kind }: TemplateColumn, cells: ColumnStatus) {

@@ -92,5 +92,6 @@ function describeLoss({ cause, startMs }: ContactLoss): Sentence {
     silent: say`The customer's computer reported at ${start} that it gets no readings from the machine.`,
     'source-broken': say`The customer's computer reported at ${start} that it cannot collect readings.`,
     overdue: say`The deliveries stopped at ${start}.`,
+    column: say`A required column was found without usable readings at ${start}.`,
   }[cause];
 }

@@ -8,6 +8,7 @@ import type { HealthView } from '../../platform/operations/health.ts';
 import type { MachineStateView } from '../../platform/operations/machine-state.ts';
 import type { AlarmView } from '../alarms/operations/alarms.ts';
 import type { MachineStatusView } from '../alarms/operations/machine-status.ts';
+import { describeMissingColumn } from '../alarms/status-view.ts';
 import { recordsAsked } from '../channels/operations/messages.ts';
 import { unconfirmedRestore } from '../feeds/selling/health-rules.ts';
 import type { SuppliedMachineView } from './operations/invited-fleets.ts';
@@ -54,7 +55,11 @@ export interface ReceivedMachineFacts {
   /** The health of the machine's deliveries. */
   readonly health: Health;
   readonly hasSubscription: boolean;
-  readonly status: Pick<MachineStatusView, 'state' | 'why'> | null;
+  readonly status: Pick<MachineStatusView, 'state' | 'why' | 'lagMinutes'> | null;
+  /** A required column that gets no usable readings. */
+  readonly missingColumn: string | null;
+  /** The end of the latest delivered period, if that is too old to count as evidence. */
+  readonly behindSinceMs: number | null;
   /** The alarms that are open or not acknowledged. */
   readonly alarms: readonly Pick<AlarmView, 'kind' | 'endMs' | 'text'>[];
   /** Why a recent period was skipped, or why a delivered one cannot reach the table. */
@@ -62,21 +67,30 @@ export interface ReceivedMachineFacts {
 }
 
 /** Returns the state that the maker sees. */
-export function receivedMachineState({ health, hasSubscription, status, alarms, missingPeriod }: ReceivedMachineFacts): MachineStateView {
+export function receivedMachineState(facts: ReceivedMachineFacts): MachineStateView {
+  const { health, hasSubscription, status, missingColumn, behindSinceMs, alarms, missingPeriod } = facts;
   const ofDeliveries = stateFromHealth(health);
   if (!hasSubscription && health.cause === 'waiting') return describe('joining', health);
   // The customer's side can explain an overdue delivery, but no other reason to stop.
   if (health.state === 'stopped' && health.cause !== 'overdue' && health.cause !== 'not-running') return ofDeliveries;
   // A customer may switch its computer off outside the working hours.
   if (status?.state === 'unreachable' && health.cause !== 'off-hours') return describe('no-contact', status);
+  const excursions = alarms.filter(({ kind }) => kind !== 'contact');
+  const open = excursions.find(({ endMs }) => endMs === null);
+  // The other columns still arrive, so their alarm comes first.
+  if (missingColumn !== null && health.cause !== 'overdue')
+    return open === undefined
+      ? describe('silent', { why: describeMissingColumn(missingColumn) })
+      : describe('out-of-range', { why: open.text });
   if (status?.state === 'paused' || status?.state === 'source-broken' || status?.state === 'silent') return describe(status.state, status);
 
   const lostContact = alarms.find(({ kind, endMs }) => kind === 'contact' && endMs === null);
-  const excursions = alarms.filter(({ kind }) => kind !== 'contact');
-  const open = excursions.find(({ endMs }) => endMs === null);
   if (lostContact !== undefined) return describe('no-contact', { why: lostContact.text });
   if (open !== undefined) return describe('out-of-range', { why: open.text });
+  if (status?.lagMinutes) return describe('late', status);
   if (['late', 'stopped', 'not-running'].includes(ofDeliveries.state)) return ofDeliveries;
+  if (status === null && behindSinceMs !== null && health.state === 'working')
+    return describe('late', { why: say`Deliveries are arriving, but their readings end at ${new Date(behindSinceMs)}.` });
   if (missingPeriod !== null) return describe('incomplete', { why: missingPeriod });
   if (excursions[0] !== undefined)
     return describe('was-out-of-range', { why: excursions[0].text, remedy: say`Acknowledge the alarm when you have dealt with it.` });

@@ -1,7 +1,7 @@
 /**
  * Lists the problems in the data of one machine of a fleet.
  * A machine delivers its readings in periods, such as hours, and the fleet's template says which readings and value ranges are expected.
- * A *finding* marks a period that has values outside their range, lacks readings, or was skipped by the owner.
+ * A *finding* marks a period that has values outside their range, lacks readings, or has not arrived although later ones have.
  */
 import { say } from '../../base/sentence.ts';
 import { isExpected } from '../../platform/rules/periods/calendar.ts';
@@ -21,6 +21,8 @@ const skipped: Found = {
   why: say`The owner has delivered later periods, but not this one. A value may have been outside the promised range, or readings may be missing.`,
 };
 const paused: Found = { kind: 'skipped', why: say`The owner had paused the feed, and does not deliver this period.` };
+const awaitedPeriod = say`The customer has readings of this period, but they have not arrived. If this lasts, ask the network's operator why.`;
+const awaitedRevision = say`The customer has a newer version of this period, but it has not arrived. If this lasts, ask the network's operator why.`;
 /** General reasons for old periods, whose details are not stored any more. */
 const genericReasons = {
   outside: say`A value lies outside the template's range.`,
@@ -33,9 +35,8 @@ export function findingsOf(subscription: Subscription, snapshot: Snapshot, first
   if (fleet === undefined) return [];
   const { results } = subscription.checks;
   const missed = results === undefined ? [] : periodsFailingTemplate(results, first, last);
-  // A machine that has joined by a customer's invitation withholds no period. It only sends an incomplete period late, after newer periods,
-  // which would look like a skip. So report no skipped periods for such a machine.
-  const withheld = fleet.customer === undefined ? skippedPeriods(subscription, snapshot, first, last) : [];
+  // An invited machine sends its periods in any order, so only its headers show that one is missing.
+  const withheld = (fleet.customer === undefined ? skippedPeriods : awaitedPeriods)(subscription, snapshot, first, last);
   return [...missed, ...withheld]
     .sort(([left], [right]) => left - right)
     .map(([period, finding]) => {
@@ -73,6 +74,19 @@ function skippedPeriods({ record, versions }: Subscription, { subscribed, books 
   return found;
 }
 
+/** Finds the periods that an invited machine's headers have named, and that have not arrived in the named revision. */
+function awaitedPeriods({ record, receiver }: Subscription, { subscribed, books }: Snapshot, first: number, last: number) {
+  const found = new Map<number, Found>();
+  for (const [period, revision] of record.awaited ?? []) {
+    if (period < Math.max(first, subscribed.first) || period > last) continue;
+    const held = books.deliveryFor(period);
+    const refusal = receiver.refusals.reasonOf(period);
+    if (held === undefined) found.set(period, { kind: 'skipped', why: refusal ?? awaitedPeriod });
+    else if ((held.revision ?? 0) < revision && refusal === null) found.set(period, { kind: 'skipped', why: awaitedRevision });
+  }
+  return found;
+}
+
 /**
  * Merges the findings of a machine's subscriptions, which are ordered newest first.
  * A period does not count as skipped if another feed of the machine has delivered it.
@@ -81,7 +95,7 @@ export function machineFindings(subscriptions: readonly SubscriptionWithSnapshot
   const all = subscriptions.flatMap(({ subscription, snapshot }) => findingsOf(subscription, snapshot, first, last));
   const isDelivered = (atMs: number) =>
     subscriptions.some(({ snapshot: { books, subscribed } }) => books.deliveryFor(periodAt(subscribed.cadence, atMs)) !== undefined);
-  const valid = all.filter(({ kind, startMs }) => kind !== 'skipped' || !isDelivered(startMs));
+  const valid = all.filter(({ kind, why, startMs }) => kind !== 'skipped' || why === awaitedRevision || !isDelivered(startMs));
   return [...new Map(valid.map((finding) => [finding.startMs, finding])).values()].sort((left, right) => left.startMs - right.startMs);
 }
 

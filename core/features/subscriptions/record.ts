@@ -47,6 +47,10 @@ const recordSchema = z.strictObject({
   acknowledgement: z
     .strictObject({ serial: z.int(), from: periodNumber, refused: z.array(refusedRun), digest: z.string(), tag: z.string() })
     .optional(),
+  /** What the header of the highest period from the machine's channel has said about status messages. */
+  statusPromise: z.strictObject({ period: periodNumber, isOn: z.boolean() }).optional(),
+  /** The periods that headers have named before they arrived, each with its highest named revision, oldest first. */
+  awaited: z.array(z.tuple([periodNumber, z.int()])).optional(),
   /** Only for a fleet's machine whose periods are checked against the template. */
   checks: storedChecksSchema.optional(),
   /** The offers whose data failed its check, and after which the user has chosen to resume buying. */

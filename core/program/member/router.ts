@@ -127,6 +127,7 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
   const machines: MachineLookup = {
     receivedState: async (listingId) => (await fleets()).machineState(listingId),
     suppliedState: async (listingId, shareId) => (await supplies()).machineState(listingId, shareId),
+    sendsStatus: async (shareId) => (await supplies()).sendsStatus(shareId),
     offeredState: async (listingId) => (await customers()).offeredState(listingId),
   };
 

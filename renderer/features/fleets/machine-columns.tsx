@@ -92,7 +92,7 @@ function StateCell({ machine }: { readonly machine: MachineRow }) {
         </Text>
       )}
       {/* The other states name their reason. */}
-      {machineState.state === 'stopped' && <Hint>{localize(machineState.why)}</Hint>}
+      {['stopped', 'late', 'silent'].includes(machineState.state) && <Hint>{localize(machineState.why)}</Hint>}
       {heldUpBy !== null && <Hint>{ofMachines('heldUp', { machine: heldUpBy })}</Hint>}
       {code !== null && (
         <Text size="small">

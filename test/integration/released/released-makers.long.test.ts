@@ -117,6 +117,17 @@ describe.each([
     await expect.poll(() => maker.cli('fleet', 'show', 'presses'), patiently).toMatchObject({ machines });
   });
 
+  if (![makerProgram, customerProgram].includes(version4))
+    test('the maker reads a status message, also one that names a missing column', async () => {
+      const send = (oil: number) => sendLines(source, `press oil=${oil},speed=41 ${Math.floor(Date.now() / 1000)}`);
+      const status = async () => (await maker.cli('fleet', 'show', 'presses')).machines[0].status;
+      await send(302);
+      await expect.poll(async () => (await status())?.values[0], patiently).toMatchObject({ latest: { value: 150 } });
+      if (customerProgram === version5) return;
+      await send(3.4e38);
+      await expect.poll(status, patiently).toMatchObject({ state: 'silent' });
+    });
+
   test('the maker learns that the customer has ended the machine', async () => {
     await customer.cli('fleet', 'supplied', 'end', 'presses', 'press1');
     await expect.poll(listCustomers, patiently).toMatchObject([{ machines: [{ state: 'ended' }] }]);

@@ -16,9 +16,10 @@ export function dishonestHost() {
   const seen: SeenMessage[] = [];
   const fetched = new Set<Hex>();
   const failing = new Map<Hex, Error>();
+  const rules = { withholds: (_: ChannelSlot) => false };
   SlotStore.prototype.addPiece = function (slot, position, message, nowMs) {
     seen.push({ store: this, slot, message: Uint8Array.from(message) });
-    addPiece.call(this, slot, position, message, nowMs);
+    if (!rules.withholds(slot)) addPiece.call(this, slot, position, message, nowMs);
   };
   SlotStore.prototype.piece = function (slot, position) {
     fetched.add(slot.tag);
@@ -28,6 +29,8 @@ export function dishonestHost() {
   const all = (kind: SlotKind) => seen.filter(({ slot }) => slot.kind === kind);
   return {
     all,
+    /** `withholds` chooses the messages that the nodes confirm, but never store. */
+    rules,
     /** The tags of the messages that a member has asked for. */
     fetched,
     /** The errors with which downloads fail, by tag. */

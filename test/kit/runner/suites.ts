@@ -38,7 +38,7 @@ const expensive = [
   'test/unit/core/features/alarms/{alarms,rules/alarm-log}.test.ts',
   'test/unit/core/features/channels/buying/message-check.test.ts',
   'test/unit/core/features/feeds/{tables/fleet-table,tables/upkeep}.test.ts',
-  'test/unit/core/features/fleets/{mailboxes,rules/status,status/reporting/status}.test.ts',
+  'test/unit/core/features/fleets/{mailboxes,rules/status,status/reporting/status,status/reporting/machine-status}.test.ts',
   'test/unit/core/features/sources/{connections,connectors/date-wait,connectors/folder/followed-folder}.test.ts',
   'test/unit/core/features/sources/{connectors/folder/history,connectors/influx,connectors/kept-sources,connectors/mqtt}.test.ts',
   'test/unit/core/features/sources/{connectors/opcua-readings,connectors/opcua,repair,sources}.test.ts',

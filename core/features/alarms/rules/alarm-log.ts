@@ -48,7 +48,8 @@ const excursionSchema = common.extend({
 });
 export type Excursion = z.infer<typeof excursionSchema>;
 
-const contactSchema = common.extend({ kind: z.literal('contact'), cause: z.enum(['unreachable', 'silent', 'source-broken', 'overdue']) });
+const lossCause = z.enum(['unreachable', 'silent', 'source-broken', 'overdue', 'column']);
+const contactSchema = common.extend({ kind: z.literal('contact'), cause: lossCause });
 export type ContactLoss = Pick<z.infer<typeof contactSchema>, 'cause' | 'startMs'>;
 
 export const alarmLogSchema = z.object({

@@ -7,7 +7,6 @@ import { rowTimes } from '../../listings/rules/coverage.ts';
 import { excess, type Limit, type Side, sides } from './limits.ts';
 import type { ColumnStatus } from './machine-status.ts';
 import { calmMsOf, type Span } from './spans.ts';
-import { STALE_MS } from './status-rules.ts';
 
 const TEXT_LENGTH_MAX = 32;
 
@@ -28,15 +27,14 @@ export interface Evidence {
 
 export const emptyEvidence = (period: number | null): Evidence => ({ period, samples: [], outside: [] });
 
-/** Values of the wrong kind, or from outside the time that a status can cover, are ignored. */
+/** Values of the wrong kind, or dated after the status, are ignored. Old ones count, because a machine's clock can be slow. */
 export function statusEvidence(columns: readonly ColumnStatus[], statusMs: number, template: Template, limits: readonly Limit[]): Evidence {
   const { cadence } = template;
   const rowMs = Math.ceil(cadence.every?.ms ?? 1);
-  const isRecent = (atMs: number) => atMs <= statusMs && atMs >= statusMs - STALE_MS - 2 * rowMs;
   const evidence = emptyEvidence(null);
   for (const [position, { kind }] of template.columns.entries()) {
     const cells = columns[position];
-    if (!cells || (kind === 'number') !== (cells.length === 3) || !cells.every(([, atMs]) => isRecent(atMs))) continue;
+    if (!cells || (kind === 'number') !== (cells.length === 3) || cells.some(([, atMs]) => atMs > statusMs)) continue;
     const [[latest, latestMs]] = cells;
     evidence.samples.push({ position, value: latest, atMs: latestMs, summary: typeof latest === 'number' ? latest : null });
 

@@ -25,5 +25,9 @@ export const machineStatusSchema = z.object({
   state: z.enum(reportedStates).catch('unknown'),
   /** In the template's order. */
   columns: z.array(columnSchema).max(COLUMNS_MAX),
+  /** Explains `silent`: the position of a required column that gets no usable readings, although the machine sends. */
+  missing: z.int().min(0).optional(),
+  /** Explains `unknown`: by how many minutes the newest readings are dated before their arrival. */
+  lag: z.int().min(0).optional(),
 });
 export type MachineStatus = z.infer<typeof machineStatusSchema>;

@@ -11,7 +11,10 @@ export const HEARTBEAT_MS = 5 * 60_000;
 /** A status covers the rows of two heartbeats, so one lost message hides no extreme value. */
 export const WINDOW_MS = 2 * HEARTBEAT_MS;
 export const STALE_MS = WINDOW_MS + CHECK_MS;
-const CLOCK_AHEAD_MS_MAX = 5 * 60_000;
+/** Two clocks count as agreeing if they differ by at most this. */
+export const CLOCK_OFFSET_MS_MAX = 5 * 60_000;
+/** A column without a steady pace may be sent only when it changes, so its last value counts for this long. */
+export const UNCHANGED_MS_MAX = 26 * 3_600_000;
 
 type Limit = Acknowledgement['limits'][number];
 
@@ -34,7 +37,7 @@ function compare(column: ColumnStatus | undefined, limit: Limit) {
   return { side: Number(latest > high) - Number(latest < low), below: Math.max(0, low - lowest), above: Math.max(0, highest - high) };
 }
 
-const isInFuture = (atMs: number, nowMs: number) => atMs > nowMs + CLOCK_AHEAD_MS_MAX;
+const isInFuture = (atMs: number, nowMs: number) => atMs > nowMs + CLOCK_OFFSET_MS_MAX;
 
 /** Whether a status replaces the known one. A known status lies in the future only if the maker's clock was set back. */
 export function isNewer(atMs: number, knownMs: number | undefined, nowMs: number): boolean {

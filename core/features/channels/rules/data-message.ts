@@ -10,6 +10,10 @@ import { derived, periodNumber } from '../../listings/rules/listing.ts';
 import type { Channel } from './channel.ts';
 import type { EnvelopeKind } from './envelope.ts';
 
+export const PREVIOUS_MAX = 32;
+/** What else the maker must get, as period and revision: the previous period with rows, and the newest unconfirmed revisions. */
+const previousSchema = z.array(z.tuple([periodNumber, revisionNumber])).max(PREVIOUS_MAX);
+
 const headerSchema = z
   .object({
     /** The version of the listing that describes the table's columns. */
@@ -25,6 +29,9 @@ const headerSchema = z
     correction: revisionNumber,
     /** The oldest period that the customer still keeps. Acknowledgements need not reach further back. */
     keptFrom: periodNumber,
+    /** Whether the customer sends status messages. Version 0.5.0 writes neither this field nor the next. */
+    sendsStatus: z.boolean().optional(),
+    previous: previousSchema.optional(),
   })
   .refine(({ revision, correction }) => correction <= revision)
   .refine(({ datasetId, root, correction }) => (datasetId === null ? root === EMPTY_ROOT && correction > 0 : root !== EMPTY_ROOT));

@@ -1,10 +1,15 @@
 /** Decides which data messages a maker takes, and which replaced revisions it keeps (docs/spec/channel-receiving.md). */
 import type { HeldRevision } from '../../feeds/rules/revisions.ts';
+import type { FeedBooks, PaidPeriod } from '../../listings/rules/feed-books.ts';
 import type { MessageRefusal } from './acknowledgement.ts';
 import { compareRevision, type DataHeader } from './data-message.ts';
 
 /** How much is kept of one period besides its first and its newest revision. */
 const REPLACED_MAX = { count: 16, bytes: 1 << 20 };
+
+const AWAITED_MAX = 200;
+
+type Revisions = NonNullable<DataHeader['previous']>;
 
 export interface ReceivingTerms {
   /** The subscription's first and last period. */
@@ -29,6 +34,14 @@ export function judgeHeader(
   if (revision > held.revision && !terms.takesRevisions) return 'no-revisions';
   if (period < terms.firstRevisable) return 'too-old';
   return comparison === 'replaces' ? 'take' : 'conflict';
+}
+
+/** Adds the revisions that a header names to those that the maker awaits, and drops those that it holds. Keeps the newest periods. */
+export function updateAwaited(awaited: Revisions, { previous = [] }: DataHeader, books: Pick<FeedBooks, 'deliveryFor'>): Revisions {
+  const isHeld = (held: PaidPeriod | undefined, revision: number) => held !== undefined && (held.revision ?? 0) >= revision;
+  const missing = [...awaited, ...previous].filter(([period, revision]) => !isHeld(books.deliveryFor(period), revision));
+  missing.sort((left, right) => left[0] - right[0] || left[1] - right[1]);
+  return [...new Map(missing)].slice(-AWAITED_MAX);
 }
 
 /** Returns the revisions of one period to delete. The first always stays, so a customer cannot erase it by sending many others. */

@@ -70,7 +70,7 @@ export function planUploads(facts: SendingFacts): SendingPlan {
 export const repeatsMax = (periods: number): number => 2 * (periods + WAITING_MESSAGES_MAX);
 
 /** Lists the revisions that the maker lacks and would take. */
-function listMissing({ state, sendable, bought }: SendingFacts): PeriodRevision[] {
+export function listMissing({ state, sendable, bought }: Pick<SendingFacts, 'state' | 'sendable' | 'bought'>): PeriodRevision[] {
   const receipts = receiptsOf(state);
   return sendable.filter(({ period, revision }) => {
     if (receipts.hasAnswered({ period, revision })) return false;

@@ -17,9 +17,11 @@ import { signOrigin } from '../../listings/rules/seals/origin.ts';
 import { SEAL_SALT_BYTES, sealedLength } from '../../listings/rules/seals/payload.ts';
 import { deliveryBound, fileBytesMax } from '../../listings/rules/size-bound.ts';
 import type { Channel } from '../rules/channel.ts';
-import { dataHeader, payloadKeyOf } from '../rules/data-message.ts';
+import { dataHeader, PREVIOUS_MAX, payloadKeyOf } from '../rules/data-message.ts';
 import { sealEnvelope } from '../rules/envelope.ts';
+import { listMissing } from '../rules/sender-rules.ts';
 import { MESSAGE_BYTES_MAX } from '../rules/slots.ts';
+import { loadSenderState } from './acknowledged.ts';
 import type { SendingChannel } from './keys.ts';
 
 export interface BuiltMessage {
@@ -32,16 +34,30 @@ const noTable = { root: EMPTY_ROOT, rows: 0, payload: new Uint8Array(0) };
 /** @throws AppError `SUPPLY_TOO_LARGE`, or the error of a dataset that cannot be read */
 export async function buildMessage(
   member: MemberContext,
-  { stored, closed }: Feed,
-  { channel, listing }: SendingChannel,
+  feed: Feed,
+  sending: SendingChannel,
   revision: SentRevision,
 ): Promise<BuiltMessage> {
   const { random, keysOf } = member.openHome;
+  const { stored, closed } = feed;
+  const { channel, listing } = sending;
   const { period, datasetId } = revision;
   const { root, rows, payload } = datasetId === null ? noTable : await sealTable(member, stored, channel, period, datasetId);
-  const header = { ...revision, root, version: listing.version, keptFrom: closed.numbers[0] ?? period };
+  const sendsStatus = await member.machines.sendsStatus(channel.shareId);
+  const previous = await listPrevious(member, feed, sending, period);
+  const header = { ...revision, root, version: listing.version, keptFrom: closed.numbers[0] ?? period, sendsStatus, previous };
   const author = { aead: nodeAead, random, account: keysOf(stored.pseudonymIndex).account };
   return { rows, bytes: sealEnvelope(author, channel, dataHeader, header, payload) };
+}
+
+/** Lists what a header names besides its own period, so the maker can tell a withheld message from an idle hour. */
+async function listPrevious({ openHome }: MemberContext, feed: Feed, sending: SendingChannel, own: number) {
+  const sendable = (await feed.sendable(sending)).filter(({ period }) => period !== own);
+  const state = await loadSenderState(openHome, sending.channel);
+  const unconfirmed = listMissing({ ...sending, state, sendable }).slice(1 - PREVIOUS_MAX);
+  const before = sendable.filter(({ period }) => period < own).slice(-1);
+  const named = [...before.map(({ period }) => ({ period, revision: 0 })), ...unconfirmed];
+  return [...new Map(named.map(({ period, revision }) => [period, revision]))];
 }
 
 async function sealTable({ openHome, closing }: MemberContext, feed: StoredFeed, channel: Channel, period: number, datasetId: Hex) {

@@ -14,6 +14,7 @@ import { say } from '../../../base/sentence.ts';
 import { createQueue } from '../../../base/task-queue.ts';
 import { type CallContext, viewOfError } from '../../../platform/hosting/link.ts';
 import type { ErrorView } from '../../../platform/operations/shapes.ts';
+import { periodAt } from '../../../platform/rules/periods/periods.ts';
 import { acceptedListings } from '../../listings/partners/accepted-invitations.ts';
 import { isOver } from '../../shares/invitations/invitation.ts';
 import type { FleetRecord, Machine } from '../../subscriptions/fleet-records.ts';
@@ -93,6 +94,17 @@ export class Customer {
     const slot = this.placeOf(name);
     const isInFleet = this.#context.subscriptions.fleets.destinationOf(share.listingId) !== undefined;
     return slot?.state === 'joined' && slot.listings.at(-1) === share.listingId && isInFleet;
+  }
+
+  /** A host can withhold the letter that ends a pause, so a later status or period ends it too. A letter's serial is its time. */
+  stateOf({ state, author, share: { listingId } }: Offered): Offered['state'] {
+    if (state !== 'paused') return state;
+    const { statuses, subscriptions } = this.#context;
+    const pausedMs = this.record.letters.find((letter) => letter.author === author)?.serial ?? Infinity;
+    const { atMs = 0, machines = [] } = statuses.ofListing(listingId) ?? {};
+    if (atMs > pausedMs && machines.some((each) => each.listingId === listingId && each.state !== 'paused')) return 'running';
+    const snapshot = subscriptions.ofListing(listingId)[0]?.lastSnapshot;
+    return snapshot && snapshot.books.lastDelivered >= periodAt(snapshot.subscribed.cadence, pausedMs) ? 'running' : 'paused';
   }
 
   /** Adds a machine's slot, or replaces the slot with the same name. The caller must hold the mutex. */

@@ -113,7 +113,8 @@ export class Customers implements Feature<'customer.'> {
     const customer = this.#all.find(
       ({ isWithdrawn, record }) => !isWithdrawn && record.places.some(({ listings }) => listings.at(-1) === listingId),
     );
-    return (customer && offeredMachines(customer.record).find(({ share }) => share.listingId === listingId)?.state) ?? null;
+    const offered = customer && offeredMachines(customer.record).find(({ share }) => share.listingId === listingId);
+    return offered === undefined ? null : (customer?.stateOf(offered) ?? null);
   }
 
   #describeAll(fleet: string) {

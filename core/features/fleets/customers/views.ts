@@ -60,7 +60,7 @@ async function describeMachine(member: MemberContext, customer: Customer, offere
   const stateOfMachine = (): CustomerMachineView['state'] => {
     if (slot?.state === 'removed') return 'removed';
     if (customer.isWithdrawn || offered.state === 'ended') return 'ended';
-    if (customer.hasJoined(offered)) return offered.state;
+    if (customer.hasJoined(offered)) return customer.stateOf(offered);
     return cause === undefined ? 'joining' : 'refused';
   };
   const state = stateOfMachine();

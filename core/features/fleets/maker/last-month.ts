@@ -54,7 +54,7 @@ export async function summarizeLastMonth(member: MemberContext, subscriptions: r
   return { ...figures, findings: latest.map((finding) => ({ ...finding, needsAttention: needsAttention(finding) })) };
 }
 
-function cacheKeyOf({ subscription: { versions, checks }, snapshot: { subscribed, books } }: SubscriptionWithSnapshot): string {
+function cacheKeyOf({ subscription: { record, versions, checks }, snapshot: { subscribed, books } }: SubscriptionWithSnapshot): string {
   const { calendar } = versions;
   const checked = Object.values(checks.results?.periods ?? {}).map(({ size }) => size);
   return [
@@ -68,6 +68,8 @@ function cacheKeyOf({ subscription: { versions, checks }, snapshot: { subscribed
     books.unpaid.size,
     books.kept.size,
     checked,
+    record.awaited,
+    record.acknowledgement?.digest,
   ].join();
 }
 

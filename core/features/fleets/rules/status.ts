@@ -23,7 +23,7 @@ import { CUSTOMER_MACHINES_MAX } from './limits.ts';
 const PURPOSE = 'fleet-status';
 const SIGNATURE_BYTES = 65;
 const SPACE = 0x20;
-/** The longest JSON of each part. */
+/** The longest JSON of each part, without optional fields. Version 0.5.0 refuses a larger message. */
 const PART_BYTES = { header: 96, machine: 72, column: 128 };
 
 export const statusSchema = z.object({
@@ -62,8 +62,11 @@ export function sealStatus(
 ): Promise<Uint8Array> {
   const fitting = Math.min(columns, Math.floor(COLUMNS_MAX / status.machines.length));
   const machines = status.machines.map((machine) => ({ ...machine, columns: machine.columns.slice(0, fitting) }));
-  const text = utf8(JSON.stringify(statusSchema.parse({ ...status, machines })));
   const json = new Uint8Array(jsonBytes(machines.length, columns)).fill(SPACE);
+  const encode = (entries: Status['machines']) => utf8(JSON.stringify(statusSchema.parse({ ...status, machines: entries })));
+  let text = encode(machines);
+  // The optional fields only explain a state, so they give way if the values are so long that they leave no room.
+  if (text.length > json.length) text = encode(machines.map(({ shareId, state, columns }) => ({ shareId, state, columns })));
   assert(text.length <= json.length, 'the schema bounds the size of a status');
   json.set(text);
   const signature = fromHex(signDigest(author, digestOf(invitation, json)));

@@ -26,7 +26,7 @@ import { supplyProblems } from '../operations/invited-fleets.ts';
 import { fleetInvitationText, nameKey, readFleetInvitation, requireMakerCode, signFleetMandate } from '../rules/invitation.ts';
 import { suggestMatching } from '../rules/matching.ts';
 import { isShutOut } from '../rules/rules.ts';
-import { saveAnswer } from '../status/reporting/consent.ts';
+import { saveAnswer, sendsStatus } from '../status/reporting/consent.ts';
 import { StatusReporter } from '../status/reporting/reporter.ts';
 import { type EarlierMachine, earlierMachines } from './consents.ts';
 import { correctMachine, planCorrection } from './corrections.ts';
@@ -119,6 +119,11 @@ export class Supplies implements Feature<'supply.'> {
       if (machine !== undefined) return readMachineState(this.#context, supply, machine);
     }
     return null;
+  }
+
+  async sendsStatus(shareId: Hex): Promise<boolean> {
+    const supply = this.#all.find(({ record }) => record.machines.some((machine) => machine.shareId === shareId));
+    return supply !== undefined && (await sendsStatus(this.#context.member.openHome, supply)) === true;
   }
 
   #recheckStatus(): void {

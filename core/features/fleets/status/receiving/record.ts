@@ -8,8 +8,10 @@ import { statusSchema } from '../../rules/status.ts';
 const receivedSchema = statusSchema.extend({
   invitationId: hexOfLength(8),
   author: hexOfLength(20),
-  /** Only the machines that the author supplies to the fleet. */
-  machines: z.array(machineStatusSchema.extend({ listingId: hexOfLength(32) })),
+  /** Only the machines that the author supplies to the fleet. `sinceMs` is the time of the first status with their present state. */
+  machines: z.array(machineStatusSchema.extend({ listingId: hexOfLength(32), sinceMs: z.int().optional() })),
+  /** The machines for which the author has turned its status messages off with this one. */
+  withdrawn: z.array(hexOfLength(32)).optional(),
 });
 export type ReceivedStatus = z.infer<typeof receivedSchema>;
 

@@ -81,6 +81,10 @@ export class Statuses implements Feature<never> {
     return this.#byListing.get(listingId);
   }
 
+  isWithdrawn(listingId: Hex, afterMs: number): boolean {
+    return [...this.#newest.values()].some(({ withdrawn, atMs }) => atMs > afterMs && withdrawn?.includes(listingId));
+  }
+
   /** Returns the versions that a customer's computers have last reported. */
   versionsOf(invitationId: Hex): string[] {
     const own = [...this.#newest.values()].filter((status) => status.invitationId === invitationId);
@@ -152,6 +156,9 @@ export class Statuses implements Feature<never> {
 
   #isOverdue(sender: StatusSender): boolean {
     const status = this.#newest.get(statusIdOf(sender));
+    const isPromised = ({ listingId }: { readonly listingId: Hex }) =>
+      !this.#byListing.has(listingId) && this.#subscriptions.ofListing(listingId)[0]?.record.statusPromise?.isOn;
+    if (sender.shares.some(isPromised)) return true;
     return status !== undefined && status.machines.length > 0 && this.#nowMs - status.atMs > HEARTBEAT_MS + CHECK_MS;
   }
 
@@ -170,9 +177,13 @@ export class Statuses implements Feature<never> {
     if (status === null || !isNewer(status.atMs, this.#newest.get(statusIdOf(sender))?.atMs, this.#nowMs)) return;
     const machines = shares.flatMap(({ shareId, listingId }) => {
       const machine = status.machines.find((each) => each.shareId === shareId);
-      return machine === undefined ? [] : { ...machine, listingId, columns: machine.columns.slice(0, columns) };
+      if (machine === undefined) return [];
+      const earlier = this.#byListing.get(listingId)?.machines.find((each) => each.listingId === listingId);
+      const sinceMs = earlier?.state === machine.state ? earlier.sinceMs : undefined;
+      return { ...machine, listingId, sinceMs: sinceMs ?? status.atMs, columns: machine.columns.slice(0, columns) };
     });
-    const received = { ...status, invitationId, author, machines };
+    const withdrawn = status.version === null ? shares.map(({ listingId }) => listingId) : [];
+    const received = { ...status, invitationId, author, machines, withdrawn };
     for (const listener of this.#listeners) await listener(received);
     await openHome.documents.save(statusDocument(statusIdOf(sender)), received);
     this.#keep(received);

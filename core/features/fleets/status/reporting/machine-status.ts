@@ -1,16 +1,19 @@
 /** Finds out what a status message may say of a customer's machines, and reads their states and values. */
 
-import type { JournalReader } from '../../../../dataset/readings/readings.ts';
+import { once } from '../../../../base/once.ts';
+import { fitsInColumn } from '../../../../dataset/readings/table-of-readings.ts';
 import type { Demand } from '../../../../platform/member/work/health/findings.ts';
+import { isSilent, type SeriesFlow } from '../../../../platform/member/work/health/silence.ts';
 import { periodAt } from '../../../../platform/rules/periods/periods.ts';
 import type { MachineStatus } from '../../../alarms/rules/machine-status.ts';
+import { CLOCK_OFFSET_MS_MAX, UNCHANGED_MS_MAX, WINDOW_MS } from '../../../alarms/rules/status-rules.ts';
 import type { Channel } from '../../../channels/rules/channel.ts';
 import { sendingChannel } from '../../../channels/selling/keys.ts';
 import { columnsAt, formerSeries } from '../../../feeds/selling/corrected-columns.ts';
 import { demandOf } from '../../../feeds/selling/health.ts';
 import { lostColumnError } from '../../../feeds/selling/listing.ts';
 import { isUnreadable } from '../../../feeds/selling/period-table.ts';
-import { type StoredFeed, seriesOf } from '../../../feeds/selling/records.ts';
+import { type FeedColumn, type StoredFeed, seriesOf } from '../../../feeds/selling/records.ts';
 import { newestListing } from '../../../listings/listing-records.ts';
 import { isSkipped, type Listing } from '../../../listings/rules/listing.ts';
 import { requireListing } from '../../../listings/selling/own-listings.ts';
@@ -18,7 +21,7 @@ import { flowFinding, isSwitchedOff, type SourceFacts } from '../../../sources/h
 import type { SuppliedMachine } from '../../supplies/record.ts';
 import type { SupplyContext } from '../../supplies/supply.ts';
 import { JournalTail } from './journal-tail.ts';
-import { recentRange, recentValues } from './recent-values.ts';
+import { type Rows, recentRange, recentValues, rowStart } from './recent-values.ts';
 
 /** Everything that decides what a machine may send. It is plain data, so a comparison shows whether the consent has changed. */
 export interface Permission extends Pick<StoredFeed, 'state' | 'source' | 'cadence' | 'columns' | 'corrections'> {
@@ -52,7 +55,12 @@ export async function readPermission(context: SupplyContext, { listingId, shareI
   };
 }
 
-/** Returns the machines in the order of `permissions`. The caller keeps `tails`, which are keyed by source, for the next call. */
+/** Of rows that arrive late, a status covers those of this time before the machine's newest. Older ones come with their periods. */
+const LATE_MS = 2 * 3_600_000;
+
+type SourceCheck = Awaited<ReturnType<typeof checkSource>>;
+
+/** Returns the machines in the order of `permissions`. The caller keeps `tails` for the next call. */
 export async function readMachines(
   context: SupplyContext,
   permissions: readonly Permission[],
@@ -61,42 +69,112 @@ export async function readMachines(
 ): Promise<MachineStatus[]> {
   const machines: MachineStatus[] = [];
   for (const [source, ofSource] of Map.groupBy(permissions, (permission) => permission.source)) {
-    const series = ofSource.flatMap((permission) => [...seriesOf(permission.columns), ...formerSeries(permission)]);
-    const startMs = Math.min(...ofSource.map(({ cadence }) => recentRange(cadence, nowMs).startMs));
-    const tail = tails.get(source) ?? new JournalTail();
-    tails.set(source, tail);
-    const journal = tail.open(await context.sources.journalOf(source), series, startMs);
-    for (const permission of ofSource) machines[permissions.indexOf(permission)] = await readMachine(context, journal, permission, nowMs);
+    const check = once(() => checkSource(context, source, ofSource, tails, nowMs));
+    for (const permission of ofSource) machines[permissions.indexOf(permission)] = await readMachine(context, check, permission, nowMs);
   }
   return machines;
 }
 
+/** Reads what all machines of a source share. `rowsOf` returns a machine's recent rows, and before them those that have arrived late. */
+async function checkSource(
+  { sources }: SupplyContext,
+  source: string,
+  permissions: readonly Permission[],
+  tails: Map<string, JournalTail>,
+  nowMs: number,
+) {
+  const journal = await sources.journalOf(source);
+  const { facts } = await sources.reportOf(source, nowMs);
+  const tailOf = (key: string) => tails.get(key) ?? (tails.set(key, new JournalTail()).get(key) as JournalTail);
+  const seriesIn = (permission: Permission) => [...seriesOf(permission.columns), ...formerSeries(permission)];
+  const machineTimeOf = (permission: Permission) => nowMs - leastLag(facts, seriesOf(permission.columns));
+  const series = permissions.flatMap(seriesIn);
+  const startMs = Math.min(...permissions.map(({ cadence }) => recentRange(cadence, nowMs).fromMs));
+  const older = { fromMs: Math.min(...permissions.map(machineTimeOf)) - LATE_MS, toMs: startMs };
+  const lateMinutes = await tailOf(source).findLate(journal, series, older, nowMs - WINDOW_MS);
+  const shared = tailOf(source).open(journal, series, startMs);
+
+  const rowsOf = async (permission: Permission): Promise<Rows[]> => {
+    const { cadence, channel } = permission;
+    const recent = { ...recentRange(cadence, nowMs), journal: shared };
+    const [firstMs] = await lateMinutes(seriesIn(permission), machineTimeOf(permission) - LATE_MS);
+    if (firstMs === undefined) return [recent];
+    const fromMs = rowStart(cadence, firstMs);
+    // A late row is finished by the machine's clock.
+    const toMs = Math.min(recent.fromMs, recentRange(cadence, machineTimeOf(permission)).toMs);
+    return [{ fromMs, toMs, journal: tailOf(channel.shareId).open(journal, seriesIn(permission), fromMs) }, recent];
+  };
+  return { facts, summaries: await journal.series(), rowsOf };
+}
+
+/** Returns by how much a series' newest reading is dated before its arrival. */
+const lagOf = ({ arrivedMs, newestMs }: SeriesFlow) => arrivedMs - newestMs;
+
+function leastLag(facts: SourceFacts, series: readonly string[]): number {
+  const lags = series.flatMap((name) => facts.series.get(name) ?? []).map(lagOf);
+  return lags.length === 0 ? 0 : Math.min(...lags);
+}
+
 async function readMachine(
-  { sources, feeds }: SupplyContext,
-  journal: Pick<JournalReader, 'read'>,
+  { feeds }: SupplyContext,
+  check: () => Promise<SourceCheck>,
   permission: Permission,
   nowMs: number,
 ): Promise<MachineStatus> {
-  const { channel, source, first, last, pauses } = permission;
+  const { channel, cadence, first, last, pauses } = permission;
   const { shareId, listingId } = channel;
   const [, feed] = feeds.find(listingId);
   // Without the consent to revisions, the late readings of a closed period stay private.
   const isFinal = (period: number) => !feed.stored.revises && feed.closed.has(period);
   const isAllowed = (period: number) => period >= first && period <= last && !isSkipped(pauses, period) && !isFinal(period);
-  const period = periodAt(permission.cadence, nowMs);
+  const period = periodAt(cadence, nowMs);
   if (permission.state === 'paused') return { shareId, state: 'paused', columns: [] };
   // Even the state would show whether the machine runs at a time that the customer keeps private.
   if (!isAllowed(period) || permission.hasLostColumn) return { shareId, state: 'waiting', columns: [] };
 
-  const series = seriesOf(columnsAt(permission, period).filter(({ fromMs = 0 }) => fromMs <= nowMs));
+  const present = [...columnsAt(permission, period).entries()].filter(([, { fromMs = 0 }]) => fromMs <= nowMs);
+  const required = present.filter(([position]) => !feed.stored.template?.columns[position]?.optional);
+  const demand = { ...demandOf(feed), series: seriesOf(present.map(([, column]) => column)) };
   try {
-    const { facts } = await sources.reportOf(source, nowMs);
-    const state = stateOfSource(facts, { ...demandOf(feed), series }, nowMs);
-    return { shareId, state, columns: await recentValues(journal, permission, isAllowed, nowMs) };
+    const source = await check();
+    let columns: MachineStatus['columns'] = [];
+    for (const rows of await source.rowsOf(permission)) columns = await recentValues(rows, permission, isAllowed, columns);
+    const state = stateOfSource(source.facts, demand, nowMs);
+    if (state !== 'running') return { shareId, state, columns };
+    const isShared = (ms: number) => isAllowed(periodAt(cadence, ms));
+    return { shareId, columns, ...stateOfColumns(source, required, demand, isShared, nowMs) };
   } catch (error) {
     if (isUnreadable(error)) return { shareId, state: 'source-broken', columns: [] };
     throw error;
   }
+}
+
+/**
+ * A machine that sends is `running` only if each required column has a fresh reading that a table can hold.
+ * The lag would reveal the time of a reading, so a reading from a private time only counts as missing.
+ */
+function stateOfColumns(
+  { facts, summaries }: SourceCheck,
+  required: readonly [position: number, FeedColumn][],
+  { series, calendar }: Demand,
+  isShared: (ms: number) => boolean,
+  nowMs: number,
+): Pick<MachineStatus, 'state' | 'missing' | 'lag'> {
+  let lag: number | undefined;
+  for (const [missing, column] of required) {
+    const flow = facts.series.get(column.series ?? '');
+    if (flow === undefined) return { state: 'silent', missing };
+    const limitMs = flow.isEven ? flow.limitMs : Math.max(flow.limitMs, UNCHANGED_MS_MAX);
+    const last = Number(summaries.find(({ name }) => name === column.series)?.last);
+    const isUsable = column.kind === 'text' || (Number.isFinite(last) && fitsInColumn(column, last));
+    if (!isUsable || isSilent({ ...flow, limitMs }, nowMs, calendar)) return { state: 'silent', missing };
+    // A value that is sent only when it changes can be old when it arrives, so the machine's other series stand in for it.
+    const lagMs = flow.isEven ? lagOf(flow) : leastLag(facts, series);
+    if (lagMs <= Math.max(CLOCK_OFFSET_MS_MAX, flow.limitMs)) continue;
+    if (!isShared(flow.arrivedMs - lagMs)) return { state: 'silent', missing };
+    lag ??= Math.round(lagMs / 60_000);
+  }
+  return lag === undefined ? { state: 'running' } : { state: 'unknown', lag };
 }
 
 /** Only the machine's own series count, so the state says nothing about other machines at the same source. */

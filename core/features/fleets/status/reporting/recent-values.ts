@@ -6,7 +6,7 @@ import type { JournalReader } from '../../../../dataset/readings/readings.ts';
 import { convertedTable, type MadeTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
 import { powerOfTen } from '../../../../dataset/table/integers.ts';
 import { type Column, EMPTY } from '../../../../dataset/table/table.ts';
-import { type Cadence, periodAt, periodRange } from '../../../../platform/rules/periods/periods.ts';
+import { type Cadence, type PeriodRange, periodAt, periodRange } from '../../../../platform/rules/periods/periods.ts';
 import type { ColumnStatus } from '../../../alarms/rules/machine-status.ts';
 import { SETTLE_MS, WINDOW_MS } from '../../../alarms/rules/status-rules.ts';
 import { columnsAt } from '../../../feeds/selling/corrected-columns.ts';
@@ -15,17 +15,21 @@ import type { StoredFeed } from '../../../feeds/selling/records.ts';
 
 type Shape = Pick<StoredFeed, 'columns' | 'corrections' | 'cadence'>;
 
-/** @throws AppError `JOURNAL_*`, `READINGS_*` */
+/** A time with whole rows, and the reader for it. */
+export interface Rows extends PeriodRange {
+  readonly journal: Pick<JournalReader, 'read'>;
+}
+
+/** Adds the values of some rows to those of `earlier` rows. @throws AppError `JOURNAL_*`, `READINGS_*` */
 export async function recentValues(
-  journal: Pick<JournalReader, 'read'>,
+  { journal, fromMs: startMs, toMs: endMs }: Rows,
   feed: Shape,
   isAllowed: (period: number) => boolean,
-  nowMs: number,
+  earlier: readonly ColumnStatus[] = [],
 ): Promise<ColumnStatus[]> {
   const { cadence } = feed;
-  const { startMs, endMs } = recentRange(cadence, nowMs);
-  let found: ColumnStatus[] = feed.columns.map(() => null);
-  for (let period = periodAt(cadence, startMs); period <= periodAt(cadence, endMs - 1); period++) {
+  let found = feed.columns.map((_, position) => earlier[position] ?? null);
+  for (let period = periodAt(cadence, startMs); startMs < endMs && period <= periodAt(cadence, endMs - 1); period++) {
     if (!isAllowed(period)) continue;
     const { fromMs, toMs } = periodRange(cadence, period);
     const columns = columnsAt(feed, period);
@@ -39,13 +43,13 @@ export async function recentValues(
 }
 
 /** Returns the time that the recent finished rows cover. */
-export function recentRange(cadence: Cadence, nowMs: number) {
-  const endMs = rowStart(cadence, nowMs - SETTLE_MS);
-  return { startMs: rowStart(cadence, endMs - WINDOW_MS), endMs };
+export function recentRange(cadence: Cadence, nowMs: number): PeriodRange {
+  const toMs = rowStart(cadence, nowMs - SETTLE_MS);
+  return { fromMs: rowStart(cadence, toMs - WINDOW_MS), toMs };
 }
 
 /** Returns the start of the row that holds this time. */
-function rowStart(cadence: Cadence, ms: number): number {
+export function rowStart(cadence: Cadence, ms: number): number {
   const { fromMs } = periodRange(cadence, periodAt(cadence, ms));
   return ms - ((ms - fromMs) % (cadence.every?.ms ?? 1));
 }

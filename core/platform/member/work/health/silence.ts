@@ -5,7 +5,7 @@
  */
 
 import { DAY_MS } from '../../../../base/durations.ts';
-import { type Pace, usualPauseMs } from '../../../../dataset/readings/pace.ts';
+import { isEven, type Pace, usualPauseMs } from '../../../../dataset/readings/pace.ts';
 import { type Calendar, isExpected, isOff, LOOK_BACK_MS, lengthOf, type Timetable, workingTimes } from '../../../rules/periods/calendar.ts';
 import { periodAt, periodRange } from '../../../rules/periods/periods.ts';
 
@@ -20,6 +20,8 @@ export interface SeriesFlow {
   readonly arrivedMs: number;
   /** The silence after which the series is late. */
   readonly limitMs: number;
+  /** Whether the readings arrive at even intervals. */
+  readonly isEven?: boolean;
 }
 
 interface Silence {
@@ -39,7 +41,7 @@ export function seriesFlow(pace: Pace, newestMs: number, defaultMs: number, read
   // That pace says nothing about when the next file comes, so the limit is then at least the default.
   const isSteady = pace.pausesMs.length >= 3 && pace.pausesMs.slice(-3).every((ms) => ms < limitMs);
   const isBacklog = readsFiles && (!isSteady || arrivedMs - newestMs > limitMs);
-  return { newestMs, arrivedMs, limitMs: isBacklog ? Math.max(limitMs, defaultMs) : limitMs };
+  return { newestMs, arrivedMs, limitMs: isBacklog ? Math.max(limitMs, defaultMs) : limitMs, isEven: isEven(pace) };
 }
 
 /**

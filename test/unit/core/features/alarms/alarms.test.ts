@@ -34,7 +34,7 @@ function startMaker(webhookView = {}) {
   };
   const subscriptions = {
     fleets: { all: [{ name: 'presses', tableId: '0x01', template, machines }] },
-    ofListing: () => [subscription],
+    ofListing: (listingId: string) => [{ ...subscription, listingId }],
   };
   const statuses = {
     onStatus,
@@ -50,11 +50,11 @@ function startMaker(webhookView = {}) {
     changes,
     save,
     notices: () => notify.mock.calls.map(([, { title, body }]) => `${english(title)}: ${english(body)}`),
-    async report(value: number) {
+    async report(value: number, fields = {}) {
       const columns = [Array(3).fill([value, world.nowMs])];
       ofListing.mockReturnValue({
         atMs: world.nowMs,
-        machines: machines.map(({ listingId }) => ({ listingId, state: 'running', columns })),
+        machines: machines.map(({ listingId }) => ({ listingId, state: 'running', columns, ...fields })),
       });
       await onStatus.mock.lastCall?.[0](ofListing());
     },
@@ -113,12 +113,31 @@ test.for([true, false])("the maker's own outage or sleep raises no alarm (status
   Object.assign(maker.world, { isConnected: false, cause: 'overdue' });
   await maker.pass(40);
   maker.world.isConnected = true;
-  await maker.pass(8);
+  const watchedMinutes = hasStatus ? 2 : 10;
+  await maker.pass(watchedMinutes);
   maker.world.nowMs += 60 * MINUTE_MS;
-  await maker.pass(8);
+  await maker.pass(watchedMinutes);
   expect(maker.changes).toEqual([]);
   await maker.pass(3);
   expect(maker.changes).toMatchObject([{ cause: 'contact' }]);
+});
+
+test('a dead sensor raises an alarm after ten minutes, which count from its first status even after a restart', async () => {
+  const maker = startMaker();
+  const sinceMs = maker.world.nowMs - 5 * MINUTE_MS;
+  await maker.report(70, { state: 'silent', missing: 0, sinceMs });
+  await maker.pass(4);
+  expect(maker.changes).toEqual([]);
+  await maker.pass(1);
+  expect(maker.changes).toMatchObject([{ cause: 'contact', why: expect.stringContaining('A required column') }]);
+  expect(maker.changes[0]?.alarms?.[0]).toMatchObject({ start: new Date(sinceMs).toISOString() });
+});
+
+test('a value from a machine with a slow clock raises its alarm', async () => {
+  const maker = startMaker();
+  await maker.report(150, { state: 'unknown', lag: 15, columns: [Array(3).fill([150, maker.world.nowMs - 16 * MINUTE_MS])] });
+  await maker.pass(1);
+  expect(maker.changes[0]).toMatchObject({ state: 'alarm', cause: 'high' });
 });
 
 test('pauses and off hours raise no alarm', async () => {
@@ -128,7 +147,13 @@ test('pauses and off hours raise no alarm', async () => {
   await maker.pass(30);
   expect(maker.changes).toEqual([]);
   const watch = new ContactWatch();
-  const facts = { isMakerConnected: true, isOffHours: true, status: null, health: { cause: 'overdue', sinceMs: 0 } } as const;
+  const facts = {
+    isMakerConnected: true,
+    isOffHours: true,
+    status: null,
+    missingColumn: null,
+    health: { cause: 'overdue', sinceMs: 0 },
+  } as const;
   for (let minute = 0; minute < 30; minute++) expect(watch.check('press', facts, minute * MINUTE_MS)).toBe('unknown');
 });
 

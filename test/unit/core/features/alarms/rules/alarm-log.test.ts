@@ -261,15 +261,15 @@ test('an endless excursion and scattered periods take bounded space, and correct
   expect(markScanned(emptyLog, scattered).scanned).toHaveLength(RUNS_MAX);
 });
 
-test('a status counts only with recent values of the right kind, and may have fewer or more columns than the template', () => {
+test('a status counts only with past values of the right kind, and may have fewer or more columns than the template', () => {
   const cells = (row: number): ColumnStatus => [
     [300, at(row)],
     [300, at(row)],
     [300, at(row)],
   ];
   const read = (...columns: ColumnStatus[]) => statusEvidence(columns, at(10), template, effectiveLimits(template));
-  expect(read(cells(0), cells(11), [['hot', at(9)]], cells(9))).toMatchObject({ samples: [], outside: [] });
-  expect(read(cells(9)).samples).toMatchObject([{ position: 0, value: 300 }]);
+  expect(read(null, cells(11), [['hot', at(9)]], cells(9))).toMatchObject({ samples: [], outside: [] });
+  expect(read(cells(0)).samples).toMatchObject([{ position: 0, value: 300 }]);
 });
 
 test("a machine's limit overrides its fleet's, covers the extremes, and ends the alarm for the earlier limit", async () => {

@@ -49,6 +49,18 @@ test('a status has the same size for any values', async () => {
   await fc.assert(keepsSize, { numRuns: 30 });
 });
 
+test('the fields that explain a state change no size, and give way to the longest values', async () => {
+  for (const [value, missing] of [
+    [71.30000305175781, 0],
+    [-1.2345678901234567e-6, undefined],
+  ] as const) {
+    const machines = Array(100).fill({ ...machine(numbers(value)), state: 'silent', missing: 0 });
+    const message = await sealStatus(random, customer, invitation, statusOf(...machines), 1);
+    expect(message).toHaveLength(statusBytes(100, 1));
+    expect((await open(message))?.machines[99]).toEqual({ ...machines[99], missing });
+  }
+});
+
 test('the largest status fits into a slot', async () => {
   const widest = machine(...Array(1023).fill(numbers(-1.2345678901234567e-6)));
   const message = await sealStatus(random, customer, invitation, statusOf(...Array(100).fill(widest)), 1023);

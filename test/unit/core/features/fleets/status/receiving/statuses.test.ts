@@ -40,7 +40,8 @@ const record = {
   letters: [{ author: customer.address, machines: shares.map((share) => ({ state: 'running', share })) }],
 };
 
-async function startMaker() {
+/** With `isPromised`, a header has said that status messages are on. */
+async function startMaker(isPromised = false) {
   let nowMs = 0;
   const add = vi.fn((_: { run(): Promise<unknown> }) => ({ wake: vi.fn() }));
   const openHome = {
@@ -50,17 +51,27 @@ async function startMaker() {
     documents: { save: vi.fn() },
   };
   const member = { openHome, scheduler: { add }, changed: vi.fn(), closing: new AbortController().signal };
-  const subscriptions = { fleets: { all: [{ template, machines: shares }] }, ofListing: () => [{ keys: { isUsed: true } }] };
+  const subscriptions = {
+    fleets: { all: [{ template, machines: shares }] },
+    ofListing: () => [{ keys: { isUsed: true }, record: { statusPromise: { isOn: isPromised } } }],
+  };
   const statuses = new Statuses(member as unknown as MemberContext, subscriptions as unknown as Subscriptions, []);
   const run = () => add.mock.lastCall?.[0].run();
   await run();
   return {
     statuses,
     state: (lastDeliveryMs: number | null = null) =>
-      describeStatus(statuses, { ...own, template, limits: [], lastDeliveryMs }, nowMs)?.state,
-    async receive(minute: number, state: MachineStatus['state']) {
-      const machines = shares.map(({ shareId }) => ({ shareId, state, columns: [] }));
-      const message = await sealStatus(random, customer, invitation, { atMs: minute * MINUTE_MS, version: '1', machines }, 0);
+      describeStatus(statuses, { ...own, template, limits: [], lastDeliveryMs, promisedMs: isPromised ? lastDeliveryMs : null }, nowMs)
+        ?.state,
+    async receive(minute: number, state: MachineStatus['state'] | 'off') {
+      const machines = state === 'off' ? [] : shares.map(({ shareId }) => ({ shareId, state, columns: [] }));
+      const message = await sealStatus(
+        random,
+        customer,
+        invitation,
+        { atMs: minute * MINUTE_MS, version: state === 'off' ? null : '1', machines },
+        0,
+      );
       const slot = { kind: 'status', name: statusSlotName(key), sender: customer.address, recipient: maker.address, tag: slotTag(message) };
       vi.mocked(fetchSlot).mockResolvedValue(message);
       vi.mocked(listSlots).mockResolvedValue([slot as ListedSlot]);
@@ -104,4 +115,32 @@ test("calls a computer unreachable after eleven minutes, but only while the make
   expect(state(12 * MINUTE_MS)).toBeUndefined();
   await receive(15, 'running');
   expect(state()).toBe('running');
+});
+
+test('misses the statuses that a header has promised, until the customer turns them off', async () => {
+  const { receive, wait, state } = await startMaker(true);
+  vi.mocked(listSlots).mockResolvedValue([]);
+  expect(state(0)).toBe('unknown');
+  await wait(3);
+  expect(state(0)).toBe('unreachable');
+  await receive(3, 'running');
+  expect(state(0)).toBe('running');
+  await wait(58);
+  expect(state(60 * MINUTE_MS)).toBe('unreachable');
+
+  await receive(61, 'off');
+  expect(state(60 * MINUTE_MS)).toBeUndefined();
+  await wait(60);
+  expect(state(120 * MINUTE_MS)).toBe('unreachable');
+});
+
+test('remembers since when a machine has its state', async () => {
+  const { statuses, receive } = await startMaker();
+  for (const [minute, state] of [
+    [1, 'running'],
+    [2, 'silent'],
+    [3, 'silent'],
+  ] as const)
+    await receive(minute, state);
+  expect(statuses.ofListing(own.listingId)?.machines).toMatchObject([{ sinceMs: 2 * MINUTE_MS }]);
 });

@@ -7,7 +7,7 @@ import { withCorrection } from '../../../../../../../core/features/feeds/selling
 import type { FeedColumn } from '../../../../../../../core/features/feeds/selling/records.ts';
 import { JournalTail } from '../../../../../../../core/features/fleets/status/reporting/journal-tail.ts';
 import { stateOfSource } from '../../../../../../../core/features/fleets/status/reporting/machine-status.ts';
-import { recentValues } from '../../../../../../../core/features/fleets/status/reporting/recent-values.ts';
+import { recentRange, recentValues } from '../../../../../../../core/features/fleets/status/reporting/recent-values.ts';
 import { Journal } from '../../../../../../../core/features/sources/journal/journal-reader.ts';
 import { JournalWriter } from '../../../../../../../core/features/sources/journal/journal-writer.ts';
 import type { ErrorView } from '../../../../../../../core/platform/operations/shapes.ts';
@@ -39,12 +39,14 @@ async function journalWith(...readings: Reading[]) {
   return Object.assign(new Journal(location), { add });
 }
 
-const valuesOf = async (...args: Parameters<typeof recentValues>) => (await recentValues(...args))[0]?.map(([value]) => value);
+const recentAt = (journal: Journal, feed: Parameters<typeof recentValues>[1], isAllowed: (period: number) => boolean, nowMs: number) =>
+  recentValues({ journal, ...recentRange(feed.cadence, nowMs) }, feed, isAllowed);
+const valuesOf = async (...args: Parameters<typeof recentAt>) => (await recentAt(...args))[0]?.map(([value]) => value);
 
 test('reports converted means of whole rows, and neither old nor unfinished rows', async () => {
   const journal = await journalWith([-7.5, 900], [-1, 200], [-0.5, 224], [1, 32], [2, 50], [3, 900]);
   const feed = feedOf({ ...heat, converted: { from: '[degF]' } });
-  expect(await recentValues(journal, feed, always, at(4.1))).toEqual([
+  expect(await recentAt(journal, feed, always, at(4.1))).toEqual([
     [
       [10, at(2)],
       [0, at(1)],
@@ -62,7 +64,7 @@ test('reports nothing from before the consent to a period, a column or a correct
   expect(await valuesOf(journal, feedOf(), (period) => period >= HOUR, at(5))).toEqual([3, 2, 3]);
   expect(await valuesOf(journal, feedOf({ ...heat, fromMs: at(2) }), always, at(5))).toEqual([3, 3, 3]);
   expect(await valuesOf(journal, withCorrection(feedOf(), [{ ...heat, series: 'b' }], HOUR, 1), always, at(5))).toEqual([5, 1, 5]);
-  expect(await recentValues(journal, feedOf({ ...heat, series: null }), always, at(5))).toEqual([null]);
+  expect(await recentAt(journal, feedOf({ ...heat, series: null }), always, at(5))).toEqual([null]);
 });
 
 test('reports only the latest text', async () => {

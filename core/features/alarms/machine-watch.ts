@@ -1,0 +1,56 @@
+/** Gathers what a maker knows of a machine's present condition. The machine's state and its alarm for lost contact both build on this. */
+import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
+import type { Template } from '../feeds/rules/template.ts';
+import { PeriodSet } from '../listings/rules/period-set.ts';
+import type { Subscription } from '../subscriptions/subscription.ts';
+import type { Latest } from './rules/latest.ts';
+import { type Limit, limitsByPosition } from './rules/limits.ts';
+import { UNCHANGED_MS_MAX } from './rules/status-rules.ts';
+import { describeStatus, type StatusSource } from './status-view.ts';
+import type { AlarmStore, MachineRef } from './store.ts';
+
+export function watchMachine(statuses: StatusSource, store: AlarmStore, machine: MachineRef, subscription: Subscription, nowMs: number) {
+  const { listingId, record, keys, lastSnapshot } = subscription;
+  const { template } = machine;
+  const limits = store.limitsOf(machine);
+  const endOf = (period = -1) => (period < 0 ? null : periodRange(template.cadence, period).toMs);
+  const promisedMs = record.statusPromise?.isOn ? endOf(record.statusPromise.period) : null;
+  const watched = { listingId, template, limits, promisedMs, lastDeliveryMs: endOf(lastSnapshot?.books.lastDelivered) };
+  const status = keys.isActive ? describeStatus(statuses, watched, nowMs) : null;
+  // Version 0.5.0 reports a machine as running while any of its columns gets readings.
+  const isUnchecked = status === null || (status.state === 'running' && status.version?.startsWith('0.5.'));
+  if (!isUnchecked) return { status, missingColumn: status.missingColumn };
+
+  const { latest, scanned } = store.logOf(machine);
+  const period = new PeriodSet(scanned ?? []).last;
+  const delivery = lastSnapshot?.books.deliveryFor(period);
+  const hasRows = delivery !== undefined && !delivery.isAdopted && !delivery.isEmpty;
+  return { status, missingColumn: hasRows ? findMissingColumn(template, limits, latest, period, record.sinceMs) : null };
+}
+
+/**
+ * Returns the title of a required column that has stopped, as far as the deliveries up to `period` show it.
+ * A column with limits has stopped if it lacks this period, unless it has also skipped earlier ones, as a slow column does.
+ */
+export function findMissingColumn(
+  { columns, cadence }: Template,
+  limits: readonly Limit[],
+  latest: readonly Latest[],
+  period: number,
+  joinedMs: number,
+): string | null {
+  const { fromMs, toMs } = periodRange(cadence, period);
+  const [newest] = latest.filter(({ atMs }) => atMs >= fromMs).toSorted((left, right) => right.atMs - left.atMs);
+  const watched = new Set(limitsByPosition(limits).map(({ column }) => column));
+  const missing = columns.find(({ optional }, position) => {
+    const own = latest.find((each) => each.position === position);
+    if (optional || (own?.atMs ?? 0) >= fromMs) return false;
+    if (fromMs - (own?.atMs ?? joinedMs) > UNCHANGED_MS_MAX) return true;
+    // A machine that stops just after a period has begun leaves some columns of that period empty.
+    if (!watched.has(position) || (newest?.atMs ?? toMs) - (own?.atMs ?? 0) < (toMs - fromMs) / 2) return false;
+    if (own === undefined || newest === undefined) return true;
+    const shift = periodAt(cadence, newest.atMs) - periodAt(cadence, own.atMs);
+    return own.trend.every((value, index) => value !== null || (newest.trend[index - shift] ?? null) === null);
+  });
+  return missing?.title ?? null;
+}
