@@ -1,7 +1,7 @@
 /**
  * Compares the two ways in which an invited machine delivers an hour of 60 rows and 2 columns: as a sale, and through a channel.
  * The real programs run with real keys on one company's node. Each of two customers uses one way, and is a bystander of the other.
- * `--smoke` only shows that the benchmark works: it takes few samples, and uses proving keys without constraints. Needs Linux's /proc.
+ * `--smoke` only shows that the benchmark works: it takes few samples, and uses proving keys without constraints. Needs Linux and nftables.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,6 +18,7 @@ import { mosquittoBytes } from './channels/mosquitto.ts';
 import { hourFrom, MINUTE_MS, type Row, rowAt } from './channels/readings.ts';
 import { OWN_MACHINES, type Results, report } from './channels/report.ts';
 import { type Customer, type Scene, startScene } from './channels/scene.ts';
+import { Sites } from './channels/sites.ts';
 import { range, withHome } from './feeds/fleet-scene.ts';
 
 const { smoke } = parseArgs({ options: { smoke: { type: 'boolean' } } }).values;
@@ -30,7 +31,6 @@ const WAITING_MS = 25_000;
 const HEAD_DELAY_MS = 12_000;
 /** A padded hour is larger than this, so this much traffic shows that a delivery has begun. */
 const PADDED_BYTES = 8000;
-const HOT = 151.25;
 const firstMs = (Math.floor(Date.now() / HOUR_MS) - HOURS - 2) * HOUR_MS;
 
 const rowsOf = (hour: number) => hourFrom(firstMs + hour * HOUR_MS);
@@ -55,10 +55,10 @@ async function addMachine({ maker }: Scene, customer: Customer, machine: string)
 }
 
 /** Writes rows that close the machine's previous hour. It then asks no program for the result, because that would add to its costs. */
-async function deliver({ maker }: Scene, { run, relay, write }: Customer, machine: string, rows: readonly Row[]): Promise<void> {
-  const before = relay.bytes();
+async function deliver({ maker }: Scene, { run, site, write }: Customer, machine: string, rows: readonly Row[]): Promise<void> {
+  const before = site.bytes();
   await write(machine, rows);
-  await run.until(() => relay.bytes() > before + PADDED_BYTES);
+  await run.until(() => site.bytes() > before + PADDED_BYTES);
   await Promise.all([run.rests(), maker.rests()]);
 }
 
@@ -73,29 +73,15 @@ async function measureDeliveries(scene: Scene, meter: Meter, customer: Customer,
   });
 }
 
-/** Turns the status messages off first, because the projection counts them separately. */
+/** Turns the status messages off first, because they are no cost of resting. */
 async function measureRest({ maker, channel }: Scene, meter: Meter) {
   note('Resting.');
   await channel.run.call('supply.status', { supply: channel.name, isOn: false });
-  // Turning them off sends a last message, which is no cost of resting.
+  // Turning them off sends a last message.
   const hasNoStatus = async () => (await maker.call('fleet.get', { name: channel.name })).machines.every(({ status }) => status === null);
   await maker.until(hasNoStatus, 1000);
   await Promise.all([channel.run.rests(), maker.rests()]);
   return meter(() => delay((smoke ? 1 : 3) * WAITING_MS));
-}
-
-/** Makes this minute's row too hot. */
-async function measureAlarm({ maker, channel }: Scene, meter: Meter) {
-  note('Waiting until the maker knows of a value outside its range.');
-  const rowEndMs = (Math.floor(Date.now() / MINUTE_MS) + 1) * MINUTE_MS;
-  await channel.write('m0', [{ ...rowAt(rowEndMs - MINUTE_MS), temperature: HOT }]);
-  await delay(Math.max(0, rowEndMs - Date.now()));
-  let alarmSeconds = 0;
-  const status = await meter(async () => {
-    await maker.until(async () => JSON.stringify(await maker.call('fleet.get', { name: channel.name })).includes(String(HOT)), 500);
-    alarmSeconds = (Date.now() - rowEndMs) / 1000;
-  });
-  return { status, alarmSeconds };
 }
 
 async function measureRevision({ maker, channel }: Scene): Promise<number> {
@@ -111,7 +97,7 @@ async function measure(scene: Scene, meter: Meter): Promise<Results> {
   const mosquitto = await mosquittoBytes(programs.folder);
   note('Adding the first machines.');
   await addMachine(scene, channel, 'm0');
-  const firstBytes = channel.relay.bytes();
+  const firstBytes = channel.site.bytes();
   assert.match(channel.run.transcript(), / download \{/);
   await addMachine(scene, sales, 'm0');
   note('Trading the keys of further machines.');
@@ -121,24 +107,21 @@ async function measure(scene: Scene, meter: Meter): Promise<Results> {
   const sold = await measureDeliveries(scene, meter, sales, ['m0']);
   await delay(HEAD_DELAY_MS);
   const sent = await measureDeliveries(scene, meter, channel, machines);
-  const { status, alarmSeconds } = await measureAlarm(scene, meter);
   const rest = await measureRest(scene, meter);
   return {
     sale: netCosts(sold, rest, HOURS),
     message: netCosts(sent, rest, machines.length * HOURS),
     keyTrade: netCosts(keyTrades, rest, machines.length - 1),
-    status: netCosts(status, rest, 1),
     revisionSeconds: await measureRevision(scene),
     rest,
     firstBytes,
-    alarmSeconds,
     mosquitto,
   };
 }
 
 async function run(programs: Programs): Promise<void> {
   note(`Starting the node and its members in ${programs.folder}.`);
-  const scene = await startScene(programs);
+  const scene = await startScene(programs, new Sites());
   report(await withHome(programs, 'observer', async ({ member }) => measure(scene, await createMeter(scene, member.openHome))));
   await Promise.all([scene.maker, scene.sales.run, scene.channel.run].map(({ stop }) => stop()));
   note('Done.');

@@ -8,6 +8,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isolated } from '../kit/nodes/network-namespaces.ts';
+import { mosquittoProgram } from '../kit/sources/mosquitto.ts';
 import { type BenchRun, FIGURES_VARIABLE, type Figure, withFigure } from './figures.ts';
 import { watchOtherLoad } from './other-load.ts';
 
@@ -17,6 +19,10 @@ interface Bench {
   /** The name of the benchmark's file, if it differs from the benchmark's name. `npm run bench FILE` runs all benchmarks in that file. */
   readonly file?: string;
   readonly window?: true;
+  /** Whether the benchmark makes network namespaces, which need Linux and nftables. */
+  readonly namespaces?: true;
+  /** Installs a compared program beforehand, because those namespaces reach no registry. */
+  readonly install?: () => Promise<unknown>;
 }
 
 const benches: Readonly<Record<string, Bench>> = {
@@ -43,7 +49,13 @@ const benches: Readonly<Record<string, Bench>> = {
   'wide-import': { title: 'Imports of very many files and columns', arguments: [] },
   sealing: { title: 'Sealed shares, compared with unsealed ones', arguments: [] },
   feeds: { title: 'Sources, feeds and subscriptions, compared with InfluxDB', arguments: [] },
-  channels: { title: 'Hours sent through a channel, compared with sales and with Mosquitto', arguments: [] },
+  channels: {
+    title: 'Hours sent through a channel, compared with sales and with Mosquitto',
+    arguments: [],
+    namespaces: true,
+    install: () => mosquittoProgram('mosquitto'),
+  },
+  traffic: { title: "An hour of customers' traffic, and alarms behind a NAT", arguments: [], namespaces: true },
   sources: { title: 'MQTT and OPC UA sources, compared with mosquitto_sub', arguments: [] },
   names: { title: 'A catalogue of 1,000 listings, with and without names', arguments: [] },
   age: { title: 'Starting, joining, restoring and backing up after many sales', arguments: [] },
@@ -75,6 +87,7 @@ for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(bench
   const reported = join(folder, 'figures');
   try {
     writeFileSync(reported, '');
+    await benches[name]?.install?.();
     const endWatch = process.platform === 'linux' ? watchOtherLoad() : () => null;
     await run(name, reported);
     const conditions = { otherCores: endWatch(), command: ['npm run bench --', name, ...options].join(' '), measured: dateAndMachine() };
@@ -100,7 +113,8 @@ function writeRow(figure: Figure, conditions: BenchRun): void {
 /** Runs a benchmark, which reports its figures to the file `reported`. */
 function run(name: string, reported: string): Promise<void> {
   const file = fileURLToPath(new URL(`./${benches[name]?.file ?? name}.ts`, import.meta.url));
-  const command = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
+  const program = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
+  const command = benches[name]?.namespaces ? isolated(program) : program;
   // A window needs a display. Use a virtual display if there is none.
   if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) command.unshift('xvfb-run', '-a');
   process.stdout.write(`\n${benches[name]?.title}\n`);

@@ -26,7 +26,7 @@ export class Programs {
   readonly checkout: string;
   readonly folder: string;
   readonly #environment: NodeJS.ProcessEnv;
-  readonly #environmentOfHome = new Map<string, NodeJS.ProcessEnv>();
+  readonly #settingsOfHome = new Map<string, { readonly variables: NodeJS.ProcessEnv; readonly launcher: readonly string[] }>();
   readonly #started: { stop(): Promise<void> }[] = [];
   readonly #shiftMs: number;
   readonly #timeout = new AbortController();
@@ -71,10 +71,9 @@ export class Programs {
     return work().finally(() => rmSync(this.at('hold')));
   }
 
-  /** Gives the programs that start in this home from now on further variables, and a script to run first. */
-  customize(home: string, variables: NodeJS.ProcessEnv, preload: string): void {
-    const NODE_OPTIONS = `${this.#environment.NODE_OPTIONS} --import=data:text/javascript,${encodeURIComponent(preload)}`;
-    this.#environmentOfHome.set(home, { ...variables, NODE_OPTIONS });
+  /** Gives the programs that start in this home from now on further variables, and a command such as `nsenter` that starts them. */
+  customize(home: string, variables: NodeJS.ProcessEnv, launcher: readonly string[]): void {
+    this.#settingsOfHome.set(home, { variables, launcher });
   }
 
   /** Starts a command in a home. All its output also goes to HOME.log. */
@@ -82,9 +81,9 @@ export class Programs {
     const { signal } = this.#timeout;
     signal.throwIfAborted();
     const main = join(this.checkout, 'build/cli/main.js');
-    const child = spawn(process.execPath, [main, ...args], {
-      env: { ...this.#environment, ...this.#environmentOfHome.get(home), VOUCHSAFE_HOME: this.at(home) },
-    });
+    const { variables, launcher = [] } = this.#settingsOfHome.get(home) ?? {};
+    const [command = '', ...commandArgs] = [...launcher, process.execPath, main, ...args];
+    const child = spawn(command, commandArgs, { env: { ...this.#environment, ...variables, VOUCHSAFE_HOME: this.at(home) } });
     child.stdin.end(input || undefined);
     const text = { stdout: '', stderr: '' };
     for (const stream of ['stdout', 'stderr'] as const)

@@ -41,8 +41,8 @@ export async function createMeter({ programs, node, maker, sales, channel }: Sce
     makerSeconds: maker.usage().seconds,
     salesSeconds: sales.run.usage().seconds,
     channelSeconds: channel.run.usage().seconds,
-    salesBytes: sales.relay.bytes(),
-    channelBytes: channel.relay.bytes(),
+    salesBytes: sales.site.bytes(),
+    channelBytes: channel.site.bytes(),
   });
   return async (step) => {
     // In this order, reading the chain does not count as the node's work.

@@ -4,19 +4,19 @@ import { connectAsync } from 'mqtt';
 import { writeCertificate } from '../../kit/services/certificate.ts';
 import { startMosquitto } from '../../kit/sources/mosquitto.ts';
 import { hourFrom } from './readings.ts';
-import { startRelay } from './relay.ts';
+import { meterPort } from './sites.ts';
 
 /** Returns the bytes of one machine's hour on an open connection: with a message for each row, and as a single message. */
 export async function mosquittoBytes(folder: string): Promise<{ byRow: number; byHour: number }> {
   const { certificate, privateKey } = writeCertificate(folder);
   const broker = await startMosquitto(['allow_anonymous true', `certfile ${certificate}`, `keyfile ${privateKey}`]);
   try {
-    const relay = await startRelay(broker.port);
-    const client = await connectAsync(`mqtts://127.0.0.1:${relay.port}`, { ca: readFileSync(certificate), reconnectPeriod: 0 });
+    const countBytes = meterPort(broker.port);
+    const client = await connectAsync(`mqtts://127.0.0.1:${broker.port}`, { ca: readFileSync(certificate), reconnectPeriod: 0 });
     const publish = async (messages: readonly unknown[]) => {
-      const before = relay.bytes();
+      const before = countBytes();
       for (const message of messages) await client.publishAsync('presses/acme/m0', JSON.stringify(message), { qos: 1 });
-      return relay.bytes() - before;
+      return countBytes() - before;
     };
     const rows = hourFrom(Date.now());
     const bytes = { byRow: await publish(rows), byHour: await publish([rows]) };

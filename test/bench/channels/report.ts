@@ -6,20 +6,18 @@ export const OWN_MACHINES = 4;
 const FLEET_MACHINES = 200;
 const OTHER_MACHINES = FLEET_MACHINES - OWN_MACHINES;
 const KEY_HOURS = 25 * 24;
-const MONTH_HOURS = 30 * 24;
+export const MONTH_HOURS = 30 * 24;
 const YEAR_HOURS = 365 * 24;
-const STATUSES_AN_HOUR = 12;
 
 /** The costs are those of one step, without the costs at rest. */
-export interface Results extends Readonly<Record<'sale' | 'message' | 'keyTrade' | 'status', Costs>> {
+export interface Results extends Readonly<Record<'sale' | 'message' | 'keyTrade', Costs>> {
   readonly rest: Costs;
   readonly firstBytes: number;
-  readonly alarmSeconds: number;
   readonly revisionSeconds: number;
   readonly mosquitto: { readonly byRow: number; readonly byHour: number };
 }
 
-function size(bytes: number): string {
+export function size(bytes: number): string {
   const [unit, factor] = bytes >= 1e9 ? ['GB', 1e9] : bytes >= 1e6 ? ['MB', 1e6] : ['kB', 1e3];
   return `${(bytes / factor).toFixed(1)} ${unit}`;
 }
@@ -29,7 +27,7 @@ const onChain = ({ transactions, blocks }: Costs) => `${Number(transactions.toFi
 /** Subtracting the costs at rest can leave a small negative number, which must not lower a projection. */
 const repeated = (count: number, bytes: number) => count * Math.max(0, bytes);
 
-function figure(name: string, result: string, peer: string, goal: string): void {
+export function figure(name: string, result: string, peer: string, goal: string): void {
   console.log(`${name}: ${result}${peer && `; ${peer}`}. Goal: ${goal}`);
   recordFigure(name, result, peer);
 }
@@ -45,29 +43,17 @@ export function report(results: Results): void {
   figure('Traffic of a delivery for its customer', size(message.channelBytes), `as a sale: ${size(sale.salesBytes)}; ${peer}`, '25 kB');
   figure('Traffic of a delivery for another customer', size(message.salesBytes), `as a sale: ${size(sale.channelBytes)}`, '0');
   figure('Traffic until the first delivery', size(results.firstBytes), '', '90 MB');
-  figure('From the end of a row outside its range until the maker knows', `${results.alarmSeconds.toFixed(1)} s`, '', '120 s');
   figure('From a late reading until its hour is replaced', `${results.revisionSeconds.toFixed(1)} s`, '', 'it is replaced');
   reportMonth(results);
   reportYear(results);
 }
 
-function reportMonth({ sale, message, keyTrade, status, rest, mosquitto }: Results): void {
-  const atRest = (bytes: number) => (bytes / rest.clockSeconds) * 3600;
-  // Another customer's delivery can only cause traffic through a block. Without one, its figure is noise, which must not be multiplied.
-  const hourly = {
-    rest: atRest(rest.channelBytes),
-    'own deliveries': repeated(OWN_MACHINES, message.channelBytes),
-    'other deliveries': message.blocks === 0 ? 0 : repeated(OTHER_MACHINES, message.salesBytes),
-    'status messages': repeated(STATUSES_AN_HOUR, status.channelBytes),
-    'own key trades': repeated(OWN_MACHINES / KEY_HOURS, keyTrade.channelBytes),
-    'other key trades': repeated(OTHER_MACHINES / KEY_HOURS, keyTrade.salesBytes),
-  };
-  const month = (bytes: number) => size(MONTH_HOURS * bytes);
-  const sent = Object.values(hourly).reduce((sum, bytes) => sum + bytes);
-  const sold = atRest(rest.salesBytes) + repeated(OWN_MACHINES, sale.salesBytes) + repeated(OTHER_MACHINES, sale.channelBytes);
-  const peer = `as sales: ${month(sold)}; Mosquitto: ${month(OWN_MACHINES * mosquitto.byRow)}`;
-  figure('A month of traffic with 4 of 200 machines, projected', month(sent), peer, '250 MB');
-  for (const [part, bytes] of Object.entries(hourly)) console.log(`  ${part}: ${month(bytes)}`);
+/** The benchmark `traffic` measures the month of a customer with channels. */
+function reportMonth({ sale, rest, mosquitto }: Results): void {
+  const atRest = (rest.salesBytes / rest.clockSeconds) * 3600;
+  const sold = atRest + repeated(OWN_MACHINES, sale.salesBytes) + repeated(OTHER_MACHINES, sale.channelBytes);
+  const peer = `Mosquitto: ${size(MONTH_HOURS * OWN_MACHINES * mosquitto.byRow)}`;
+  figure('A month of traffic as sales, with 4 of 200 machines, projected', size(MONTH_HOURS * sold), peer, 'none');
 }
 
 function reportYear({ sale, message, keyTrade }: Results): void {

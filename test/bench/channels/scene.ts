@@ -1,15 +1,15 @@
 /** Starts one company's node, a maker, and two customers. One customer's fleet records each hour as a sale, and the other's uses channels. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { createQueue } from '../../../core/base/task-queue.ts';
 import { templateText } from '../../../core/features/feeds/rules/template.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
+import { switchAddress } from '../../kit/nodes/network-namespaces.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
 import { lock, type Programs } from '../age/programs.ts';
 import { closingRules, type Run, startRun } from '../feeds/fleet-scene.ts';
 import { type Row, template } from './readings.ts';
-import { connectThroughRelay, startRelay } from './relay.ts';
+import type { Site, Sites } from './sites.ts';
 
 /** Each way has one fleet and one customer of this name. */
 export type Way = 'sales' | 'channel';
@@ -20,8 +20,8 @@ export type Customer = Scene[Way];
 const operatorMutex = createQueue();
 
 /** Starts a node, and admits these members. */
-export async function startNode(programs: Programs, members: readonly string[]) {
-  const address = ['--host', '127.0.0.1', '--port', '0', '--validator-port', '0'];
+export async function startNode(programs: Programs, members: readonly string[], host = '127.0.0.1') {
+  const address = ['--host', host, '--port', '0', '--validator-port', '0'];
   const node = programs.start('node', ['node', 'up', '--found', '--name', 'Maker', ...address]);
   await node.says('The node is running');
   for (const name of members) {
@@ -33,20 +33,22 @@ export async function startNode(programs: Programs, members: readonly string[]) 
   return node;
 }
 
-export async function startScene(programs: Programs) {
-  const node = await startNode(programs, ['maker', 'observer']);
+export async function startScene(programs: Programs, sites: Sites) {
+  const node = await startNode(programs, ['maker', 'observer'], switchAddress);
   const maker = await startRun(programs, 'maker');
-  const [sales, channel] = await Promise.all([startCustomer(programs, maker, 'sales'), startCustomer(programs, maker, 'channel')]);
+  const start = (way: Way) => startMeteredCustomer(programs, maker, way, sites.add(way));
+  const [sales, channel] = await Promise.all([start('sales'), start('channel')]);
   return { programs, node, maker, sales, channel };
 }
 
-/** The customer has an empty cache of proving keys, and all its traffic passes a relay. */
-export async function startCustomer(programs: Programs, maker: Run, name: Way) {
-  const { network } = JSON.parse(readFileSync(programs.at('node', 'network.json'), 'utf8'));
-  const nodePort = Number(new URL(network.nodes[0].url).port);
-  const relay = await startRelay(nodePort);
-  programs.customize(name, { XDG_CACHE_HOME: programs.at(`${name}-cache`) }, `(${connectThroughRelay})(${nodePort}, ${relay.port});`);
+/** The customer runs at its own site, and has an empty cache of proving keys. */
+export async function startMeteredCustomer(programs: Programs, maker: Run, name: string, site: Site) {
+  programs.customize(name, { XDG_CACHE_HOME: programs.at(`${name}-cache`) }, site.launcher);
+  return { ...(await startCustomer(programs, maker, name, site.sendLines)), site };
+}
 
+/** The customer gets a fleet of its own name. The fleet `sales` records each period. */
+export async function startCustomer(programs: Programs, maker: Run, name: string, send = sendLines) {
   const fleet = { name, template: templateText({ ...template, name }), path: programs.at(`${name}-table`) };
   await maker.call('fleet.create', { ...fleet, recordsPeriods: name === 'sales' });
   const inviting = ['--network-home', programs.at('node'), '--out', programs.at('invitations')];
@@ -61,10 +63,9 @@ export async function startCustomer(programs: Programs, maker: Run, name: Way) {
   return {
     name,
     run,
-    relay,
     write(machine: string, rows: readonly Row[]): Promise<void> {
       const lines = rows.map(({ time, temperature, pressure }) => `${machine} temperature=${temperature},pressure=${pressure} ${time}\n`);
-      return sendLines({ port, token }, lines.join(''));
+      return send({ port, token }, lines.join(''));
     },
     /** Adds a machine with its past readings. */
     async supply(machine: string): Promise<void> {

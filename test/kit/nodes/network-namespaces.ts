@@ -14,14 +14,15 @@ const subnet = '192.0.2';
 export const switchAddress = `${subnet}.1`;
 const HOSTS_FILE = '/run/hosts';
 
+/** Returns the command that runs `command` in a private network. The shell is process 1, and reaps the orphans of killed nodes. */
+export const isolated = (command: readonly string[]) => [...isolation, 'sh', '-c', '"$@"; exit $?', 'sh', ...command];
+
 /** Runs a program of this folder with a new folder as its first argument, and returns its output. A failure keeps that folder. */
 export async function playIsolated(program: string, args: readonly string[], signal: AbortSignal): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), `${basename(program, '.ts')}-`));
   const logFile = join(folder, 'story.log');
   const log = openSync(logFile, 'w');
-  // The shell is process 1, and reaps the orphans of killed nodes.
-  const story = ['sh', '-c', '"$@"; exit $?', 'sh', process.execPath, join(import.meta.dirname, program), folder, ...args];
-  const [launcher = '', ...commandArgs] = [...isolation, ...story];
+  const [launcher = '', ...commandArgs] = isolated([process.execPath, join(import.meta.dirname, program), folder, ...args]);
   const [code] = await once(spawn(launcher, commandArgs, { stdio: ['ignore', log, log], signal, killSignal: 'SIGKILL' }), 'exit');
   closeSync(log);
   const output = readFileSync(logFile, 'utf8');
@@ -30,7 +31,7 @@ export async function playIsolated(program: string, args: readonly string[], sig
   return output;
 }
 
-function run(command: string): string {
+export function run(command: string): string {
   const [program = '', ...args] = command.split(' ');
   return execFileSync(program, args, { encoding: 'utf8', env: { PATH: `${process.env.PATH}:/usr/sbin:/sbin` } });
 }

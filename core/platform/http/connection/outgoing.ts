@@ -31,8 +31,12 @@ interface OutgoingRequest {
   readonly agent?: HttpAgent | undefined;
 }
 
-/** The same settings that the default agent of Node.js uses. */
-const pooling = { keepAlive: true, timeout: 5_000 };
+/**
+ * A request that waits sends a TCP keep-alive probe after this silence, which keeps its entry in a NAT.
+ * The default of one second would cost 270 MB a month (docs/spec/resting.md).
+ */
+const KEEP_ALIVE_MS = 15_000;
+const pooling = { keepAlive: true, keepAliveMsecs: KEEP_ALIVE_MS, timeout: 5_000 };
 const sharedAgents = new Map<string, HttpAgent>();
 /** Caches one TLS context per CA certificate. Creating a context is slow, because it parses every trusted certificate. */
 const contexts = new Map<string, SecureContext>();
@@ -84,6 +88,8 @@ export function send(destination: Destination, outgoing: OutgoingRequest): Promi
       resolve(response);
     });
     sent
+      // Through a web proxy, and on an older Node.js, a pool turns the probes on only after a connection's first response.
+      .on('socket', (socket) => socket.setKeepAlive(true, KEEP_ALIVE_MS))
       .on('error', reject)
       .on('close', () => reject(new Error('the connection ended without an answer')))
       .end(body);

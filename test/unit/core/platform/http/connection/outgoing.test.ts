@@ -1,7 +1,7 @@
 /** Tests which connections trust a network's own certificate authority, and when a connection is checked again. */
 import { once } from 'node:events';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { TLSSocket } from 'node:tls';
 import { expect, it, onTestFinished, vi } from 'vitest';
@@ -71,6 +71,18 @@ async function listenToNews() {
   await newsAfter(0);
   return { server, node, resumed, newsAfter };
 }
+
+it('probes a connection from its first request on, once in a wait of 25 seconds, and before a NAT forgets it after 20', async () => {
+  const setKeepAlive = vi.spyOn(Socket.prototype, 'setKeepAlive');
+  onTestFinished(() => setKeepAlive.mockRestore());
+  const silencesMs = () => setKeepAlive.mock.calls.flatMap(([isOn, silenceMs = 0]) => (isOn ? silenceMs : []));
+  const url = await serve(issueCertificate(ours, '127.0.0.1'));
+  const response = await send({ url, authority }, { method: 'GET', signal: AbortSignal.timeout(30_000) });
+  expect(silencesMs()).not.toEqual([]);
+  await text(response);
+  await ask({ url, authority });
+  expect(silencesMs().filter((ms) => ms <= 25_000 / 2 || ms >= 20_000)).toEqual([]);
+});
 
 it('ends the news within six minutes if only new connections fail', async () => {
   const { server, newsAfter } = await listenToNews();
