@@ -10,7 +10,7 @@ import { isAppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { CustomerView } from '../../features/fleets/operations/invited-fleets.ts';
-import { coverLetterText } from '../../features/fleets/rules/cover-letter.ts';
+import { type CoverLetter, coverLetterText } from '../../features/fleets/rules/cover-letter.ts';
 import { type FleetInvitation, fleetInvitationIn, invitationIdOf, makerCode, nameKey } from '../../features/fleets/rules/invitation.ts';
 import { invitationFileName } from '../../features/fleets/rules/joining-file.ts';
 import type { AdmissionOrder } from '../../network/operations/admissions.ts';
@@ -64,31 +64,33 @@ interface InviteContext {
 
 /** A customer with the path of its invitation file. The path is null if the invitation was withdrawn. */
 type CustomerWithFile = CustomerView & { readonly path: string | null; readonly isNew: boolean };
+type FleetFacts = Pick<CoverLetter, 'template' | 'recordsPeriods'>;
 export type InvitedCustomer = CustomerWithFile & { readonly letterFile: string | null };
 
 /** Yields each customer once its file is written. `isReissued` says that an earlier file has become void. */
 export async function* inviteCustomers(context: InviteContext, invitees: readonly Invitee[]) {
   const { call, node, request, folder } = context;
   const earlier = await call('customer.list', { name: request.name });
-  const { recordsPeriods } = await call('fleet.get', { name: request.name });
+  const { template, recordsPeriods } = await call('fleet.get', { name: request.name });
   await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
   for (const invitee of invitees) {
     const replaced = request.again ? earlier.find(({ customer }) => nameKey(customer) === nameKey(invitee.invitee)) : undefined;
     const view = await call('customer.invite', { ...request, customer: invitee.invitee });
     await node?.withdrawIfOpen(replaced?.admissionId ?? null);
     const written = await writeInvitationFile(context, view, invitee);
-    const letterFile = await writeCoverLetter(context, written, recordsPeriods);
+    const letterFile = await writeCoverLetter(context, written, { template, recordsPeriods });
     yield { written: { ...written, letterFile }, isReissued: replaced !== undefined };
   }
 }
 
 /** Writes the letter, if one is wanted, and returns its path. An earlier letter is replaced, because its addresses may be outdated. */
-async function writeCoverLetter(context: InviteContext, { customer, path }: CustomerWithFile, recordsPeriods: boolean) {
+async function writeCoverLetter(context: InviteContext, { customer, path, machinesMax }: CustomerWithFile, fleet: FleetFacts) {
   const { letter, from, request, folder, networkText } = context;
   if (letter === undefined || path === null) return null;
   const { downloadUrl, translate } = letter;
-  const serviceUrls = urlsOf(readNetworkFile(networkText).network);
-  const facts = { customer, from, fleet: request.name, invitationFile: basename(path), downloadUrl, serviceUrls, recordsPeriods };
+  const { network } = readNetworkFile(networkText);
+  const forIt = { ...fleet, serviceUrls: urlsOf(network), companies: network.nodes?.length || 1, machinesMax };
+  const facts = { customer, from, fleet: request.name, invitationFile: basename(path), downloadUrl, ...forIt };
   const file = join(folder, `${basename(path, extname(path))}.letter.txt`);
   await writeFileAtomically(file, utf8(coverLetterText(facts, translate)));
   return file;

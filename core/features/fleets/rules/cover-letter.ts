@@ -2,8 +2,12 @@
  * Words the letter that a machine maker sends with an invitation: where to get the program, the steps, and the facts for an IT department.
  * Invariant: the letter never contains the maker's code. It travels with the invitation, so anybody who forges one could forge both.
  */
+import { DAY_MS } from '../../../base/durations.ts';
 import { hostsAndPorts } from '../../../base/hosts.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { HEARTBEAT_MS } from '../../alarms/rules/status-rules.ts';
+import type { Template } from '../../feeds/rules/template.ts';
+import { statusBytes } from './status.ts';
 
 export interface CoverLetter {
   readonly customer: string;
@@ -13,11 +17,15 @@ export interface CoverLetter {
   readonly downloadUrl: string;
   /** The URLs of the network's services. The letter names only their hosts and ports, because a path can contain a key. */
   readonly serviceUrls: readonly string[];
+  /** How many companies run a node. The customer's program stays in contact with each. */
+  readonly companies: number;
+  readonly template: Pick<Template, 'columns' | 'cadence'>;
   readonly recordsPeriods: boolean;
+  readonly machinesMax: number;
 }
 
-/** Rounded up from `npm run bench -- channels`, in docs/benchmarks.md. */
-const trafficMegabytes = { once: 80, monthly: 200, monthlyIfRecorded: 1200 };
+/** IP bytes, rounded up from the benchmarks `traffic` and `channels` in docs/benchmarks.md. `statusBytes` is added to the base. */
+const traffic = { once: 85e6, dailyBase: 5.3e6, delivery: 20e3, sale: 170e3, value: 4, dailyBlocksIfRecorded: 24e6 };
 
 const gatewayCommands = ['fleet supply FILE', 'source add hall ADDRESS', 'service install', 'fleet supply FILE --source hall'];
 
@@ -53,12 +61,25 @@ export function coverLetterText(letter: CoverLetter, translate: (sentence: Sente
   return `${paragraphs.join('\n\n')}\n`;
 }
 
-function factsForIt({ serviceUrls, recordsPeriods }: CoverLetter): Sentence[] {
-  const monthly = recordsPeriods ? trafficMegabytes.monthlyIfRecorded : trafficMegabytes.monthly;
+/** Estimates a month's traffic, rounded up to 10 MB. Raw readings count as one row a minute. */
+function monthlyMegabytes({ companies, template: { columns, cadence }, recordsPeriods }: CoverLetter, machines: number): number {
+  const deliveries = (DAY_MS / (1000 * cadence.periodSeconds)) * (recordsPeriods ? traffic.sale : traffic.delivery);
+  const values = (DAY_MS / (cadence.every?.ms ?? 60_000)) * columns.length * traffic.value;
+  const statuses = (DAY_MS / HEARTBEAT_MS) * statusBytes(machines, columns.length);
+  const blocks = recordsPeriods ? traffic.dailyBlocksIfRecorded : 0;
+  return 10 * Math.ceil((30 * (companies * (traffic.dailyBase + statuses) + machines * (deliveries + values) + blocks)) / 10e6);
+}
+
+function factsForIt(letter: CoverLetter): Sentence[] {
+  const { serviceUrls, template, recordsPeriods, machinesMax } = letter;
+  const withAll = monthlyMegabytes(letter, machinesMax);
   return [
     say`Please allow outgoing TCP connections to ${hostsAndPorts(serviceUrls).join(', ')}. No connection comes in from the internet.`,
     say`A web proxy must allow CONNECT for these connections, without a login by NTLM or Kerberos. If TLS inspection blocks them, please exempt them.`,
-    say`Expect a download of about ${trafficMegabytes.once} MB at the start. After that, four machines that each send two values a minute, in hourly deliveries, cause about ${monthly} MB of traffic a month.`,
+    say`Expect a download of about ${traffic.once / 1e6} MB at the start. After that, one machine causes about ${monthlyMegabytes(letter, 1)} MB of traffic a month.`,
+    ...(machinesMax > 1 ? [say`With the ${machinesMax} machines that your invitation allows, expect about ${withAll} MB a month.`] : []),
+    ...(template.cadence.every ? [] : [say`That holds for one reading a minute from each sensor. Faster sensors cause more traffic.`]),
+    ...(recordsPeriods ? [say`That holds for a fleet of 200 machines with hourly deliveries. A larger fleet causes more traffic.`] : []),
     say`The computer's clock must be right to within five minutes.`,
   ];
 }
