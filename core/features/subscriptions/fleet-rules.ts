@@ -9,7 +9,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { misfitOf, shapeMisfitOf, sharedColumnCount, type Template, type TemplateColumn } from '../feeds/rules/template.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
 import { absentColumns, conversionsOf, type Listing } from '../listings/rules/listing.ts';
-import { isSuccessor } from './versions.ts';
+import { isSuccessor, withoutEmptyAdditions } from './versions.ts';
 
 /** What a machine's feed must fit. A machine with a `customer` has joined by an invitation, and needs only the template's shape. */
 export interface FleetRequirements {
@@ -69,5 +69,5 @@ export function canAcceptAutomatically(requirements: FleetRequirements, current:
 /** Whether two versions differ in which columns they fill, or in the units from which those are converted. */
 export function fillsColumnsDifferently(current: Listing, next: Listing): boolean {
   const fillingOf = (listing: Listing) => [absentColumns(listing), conversionsOf(listing)];
-  return !isDeepStrictEqual(fillingOf(current), fillingOf(next));
+  return !isDeepStrictEqual(fillingOf(current), fillingOf(withoutEmptyAdditions(current, next)));
 }

@@ -55,7 +55,7 @@ import { hasTooManyVersions, keyRules, keyTradesOf, openKeyOffers } from './rule
 import { limitsField } from './rules/limits.ts';
 import { isActiveSubscription, lastEndedPeriod, type Snapshot, stateOf, warningsOf } from './snapshot.ts';
 import { TemplateChecks } from './template-checks.ts';
-import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions } from './versions.ts';
+import { changesBetween, isOvertaken, isSuccessor, readRequested, Versions, withoutEmptyAdditions } from './versions.ts';
 
 /**
  * The pause between two rounds. `rest` is the default. `machine` is for a fleet's machine, and is longer because version-watch.ts wakes it
@@ -253,7 +253,7 @@ export class Subscription {
     if (!isSuccessor(listing, newest) || !isActiveSubscription(snapshot) || acceptedElsewhere(snapshot)?.version === newest.version)
       return null;
     if (keepsVersion(listing, newest)) return null;
-    return changesBetween(listing, newest).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
+    return changesBetween(listing, withoutEmptyAdditions(listing, newest)).length > 0 || isOvertaken(snapshot, newest) ? newest : null;
   }
 
   /** Returns {@link warningsOf}, and the warnings about a new version, refused messages and rounded values. */

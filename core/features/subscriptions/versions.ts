@@ -16,7 +16,7 @@ import type { SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
 import { recordsWithin } from '../listings/rules/deadline.ts';
 import type { FeedRequest } from '../listings/rules/feed-books.ts';
 import { linkOf } from '../listings/rules/link.ts';
-import type { Listing } from '../listings/rules/listing.ts';
+import { absentColumns, type Listing } from '../listings/rules/listing.ts';
 import { chainPrice } from '../listings/rules/order.ts';
 import { readBoughtVersion } from './bought-versions.ts';
 import { versionChanges } from './operations/subscriptions.ts';
@@ -101,6 +101,13 @@ export function isSuccessor(current: Listing, next: Listing): boolean {
   const keepsPeriods = isDeepStrictEqual(next.feed?.cadence, current.feed?.cadence);
   const keepsDeadline = recordsWithin(next.feed, current.feed?.recordWithinSeconds);
   return keepsColumns && keepsPeriods && keepsDeadline;
+}
+
+/** Leaves out the columns that `next` adds, if they all stay empty. Accepting them would cost a request, and bring no readings. */
+export function withoutEmptyAdditions(current: Listing, next: Listing): Listing {
+  const count = current.columns.length;
+  const addsReadings = next.columns.slice(count).some(({ title }) => !absentColumns(next).includes(title));
+  return addsReadings ? next : { ...next, columns: next.columns.slice(0, count) };
 }
 
 export function changesBetween(current: Listing, next: Listing): (typeof versionChanges)[number][] {

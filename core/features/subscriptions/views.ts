@@ -149,7 +149,10 @@ export function periodStates(subscription: Subscription, snapshot: Snapshot): (p
 
 /** Like {@link subscriptionView}, but first asks the storage nodes for the newest version. */
 export async function refreshedView(member: MemberContext, subscription: Subscription): Promise<SubscriptionView> {
+  const known = subscription.versions.newest.version;
   const failure = await subscription.versions.refresh();
+  // The task may accept the new version, and nothing else would wake it for a version that is already known.
+  if (subscription.versions.newest.version !== known) subscription.task.wake();
   const view = await subscriptionView(member, subscription);
   if (failure === null) return view;
   return { ...view, warnings: [...view.warnings, say`The feed may have a new version. ${sentenceOf(failure.sentences.what)}`] };

@@ -13,7 +13,12 @@ import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core
 import type { Listing } from '../../../../../core/features/listings/rules/listing.ts';
 import { findingsOf } from '../../../../../core/features/subscriptions/findings.ts';
 import { type FleetRecord, isNewFormat, tableIdOf } from '../../../../../core/features/subscriptions/fleet-records.ts';
-import { absentIn, canAcceptAutomatically, misfitIn } from '../../../../../core/features/subscriptions/fleet-rules.ts';
+import {
+  absentIn,
+  canAcceptAutomatically,
+  fillsColumnsDifferently,
+  misfitIn,
+} from '../../../../../core/features/subscriptions/fleet-rules.ts';
 import { type SubscriptionRecord, subscribedIn } from '../../../../../core/features/subscriptions/record.ts';
 import type { Snapshot } from '../../../../../core/features/subscriptions/snapshot.ts';
 import { CheckResults, storedChecksSchema } from '../../../../../core/features/subscriptions/stored-checks.ts';
@@ -100,6 +105,13 @@ test('a new listing version is accepted automatically only for an invited machin
   const others = [{ price: '1' }, { terms: id('09') }, { sealedData: undefined }, { ended: true }].map((more) => next([heat, oil], more));
   for (const listing of [...others, next([heat, { ...oil, title: 'flow' }])])
     expect(canAcceptAutomatically(invited, unpromised, listing)).toBe(false);
+});
+
+test('a declined new column changes nothing in a feed, until it is filled', () => {
+  const declined = listingWith([heat, oil], { version: 2, absent: ['oil'] });
+  const filled = listingWith([heat, oil], { version: 3 });
+  expect(fillsColumnsDifferently(unpromised, declined)).toBe(false);
+  expect(fillsColumnsDifferently(declined, filled)).toBe(true);
 });
 
 test("an added column keeps the table's id, and makes the home too new for 0.3.0", () => {
