@@ -20,6 +20,9 @@ export interface MatchedMachine {
   readonly name: string;
   readonly source: string;
   readonly columns: readonly Match[];
+  /** The invitation under which the machine was added. */
+  readonly supplyId?: string;
+  readonly hasEnded?: boolean;
 }
 
 export interface Suggestion extends Match {
@@ -46,7 +49,8 @@ export function suggestMatching(
   const suggested = suggestDistinctSeries(others, all, machine, earlier);
 
   // An extreme gets the series of its measurement, unless this machine or its model has declined it.
-  const deciders = [...earlier.filter(({ name }) => nameKey(name) === nameKey(machine.name)), modelMachine(columns, earlier)];
+  const model = modelMachine(columns, machine.source, earlier);
+  const deciders = [...earlier.filter(({ name }) => nameKey(name) === nameKey(machine.name)), model];
   const following = extremes.flatMap((column): Suggestion[] => {
     const { title } = column;
     const decision = deciders.map((each) => seriesIn(each, column)).find((series) => series !== undefined);
@@ -85,7 +89,7 @@ function suggestDistinctSeries(
 
   // The machine's own decisions come first, so another machine's choice never fills a column that this one has declined.
   const kept = keptMatches(columns, earlier.filter(isSame), machine.source, unusedBy(taken));
-  const model = modelMachine(columns, earlier);
+  const model = modelMachine(columns, machine.source, earlier);
   const copied = model === undefined ? [] : carriedOver(columns, model, machine.name, unusedBy(taken));
   const isFree = ({ title, series }: Match) => !kept.some((match) => match.title === title || (series !== null && match.series === series));
   const carried = [...kept, ...copied.filter(isFree)];
@@ -103,13 +107,18 @@ function suggestDistinctSeries(
 }
 
 /**
- * Returns the machine whose choice others follow: the newest of those that have decided on most of these columns.
- * When the maker adds a column, the choice for one machine then carries over to the others.
+ * Returns the machine whose choice others follow: the first of those that have decided on most of these columns.
+ * When the maker adds a column, the choice for one machine then carries over to the others. `earlier` is ordered newest first.
+ * It prefers the newest invitation, then a machine that has not ended, and then one of the same source.
  */
-export function modelMachine<Machine extends MatchedMachine>(columns: readonly TemplateColumn[], earlier: readonly Machine[]) {
+export function modelMachine<Model extends MatchedMachine>(columns: readonly TemplateColumn[], source: string, earlier: readonly Model[]) {
   const titles = new Set(columns.map(({ title }) => title));
-  const decided = (machine: Machine) => machine.columns.filter(({ title }) => titles.has(title)).length;
-  return earlier.toSorted((left, right) => decided(right) - decided(left)).at(0);
+  const decided = (machine: Model) => machine.columns.filter(({ title }) => titles.has(title)).length;
+  const most = Math.max(...earlier.map(decided));
+  const complete = earlier.filter((machine) => decided(machine) === most);
+  const current = complete.filter(({ supplyId }) => supplyId === complete[0]?.supplyId);
+  const running = current.filter(({ hasEnded }) => !hasEnded);
+  return running.findLast((machine) => machine.source === source) ?? running.at(-1) ?? current.at(-1);
 }
 
 /** Returns a machine's newest decision on each column, as far as its series is still available and fits. */

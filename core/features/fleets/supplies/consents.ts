@@ -22,20 +22,17 @@ import type { Supply, SupplyContext } from './supply.ts';
 export interface EarlierMachine extends SuppliedMachine, Omit<MatchedMachine, 'name'> {
   readonly feed: StoredFeed;
   readonly isSameFleet: boolean;
-  readonly isSameInvitation: boolean;
 }
 
 /** Returns the machines under all invitations of this supply's maker, newest first. */
 export function earlierMachines({ feeds }: SupplyContext, all: readonly Supply[], supply: Supply): EarlierMachine[] {
   const ofMaker = all.filter(({ file }) => file.fleet.maker === supply.file.fleet.maker);
   const machines = ofMaker.flatMap(({ record, template, supplyId }) =>
-    record.machines.toReversed().map((machine) => ({
-      ...machine,
-      ...matchingOf(feeds, machine),
-      feed: feeds.find(machine.listingId)[1].stored,
-      isSameFleet: template.name === supply.template.name,
-      isSameInvitation: supplyId === supply.supplyId,
-    })),
+    record.machines.toReversed().map((machine) => {
+      const feed = feeds.find(machine.listingId)[1].stored;
+      const isSameFleet = template.name === supply.template.name;
+      return { ...machine, ...matchingOf(feeds, machine), feed, supplyId, isSameFleet, hasEnded: feed.state === 'ended' };
+    }),
   );
   return machines.sort((left, right) => right.feed.createdAtMs - left.feed.createdAtMs);
 }
@@ -54,16 +51,16 @@ export async function listChanges(
   const same = earlier.find(({ name }) => nameKey(name) === nameKey(choice.machine));
   if (same === undefined) {
     const ofFleet = earlier.filter(({ isSameFleet }) => isSameFleet);
-    const model = modelMachine(supply.template.columns, ofFleet);
+    const model = modelMachine(supply.template.columns, choice.source, ofFleet);
     if (model === undefined) return [];
     const agreed = await storedConsent(context, model);
-    return model.isSameInvitation ? addedRules(agreed, asked) : changesFromModel(agreed, asked);
+    return model.supplyId === supply.supplyId ? addedRules(agreed, asked) : changesFromModel(agreed, asked);
   }
 
   const changes = changesOfMachine(await storedConsent(context, same), asked);
   // By replacing the invitation, the maker can end a machine before the customer has decided on a pause or a restore.
   const { pausedAtMs } = same.feed;
-  if (pausedAtMs !== undefined && !same.isSameInvitation)
+  if (pausedAtMs !== undefined && same.supplyId !== supply.supplyId)
     changes.push(say`You paused this machine at ${new Date(pausedAtMs)}. It would send readings again.`);
   const { backupAtMs } = await requireListing(openHome, same.listingId);
   if (backupAtMs !== undefined && fromMs < openHome.clock.nowMs())

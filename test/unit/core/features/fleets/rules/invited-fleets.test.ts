@@ -25,7 +25,7 @@ import {
   sealMakerLetter,
 } from '../../../../../../core/features/fleets/rules/letters.ts';
 import { MACHINE_FEEDS_MAX } from '../../../../../../core/features/fleets/rules/limits.ts';
-import { suggestMatching } from '../../../../../../core/features/fleets/rules/matching.ts';
+import { modelMachine, suggestMatching } from '../../../../../../core/features/fleets/rules/matching.ts';
 import { adoptLetter, bind, isShutOut, listingRefusal, machineSlotRefusal } from '../../../../../../core/features/fleets/rules/rules.ts';
 import { readInvitation } from '../../../../../../core/features/listings/rules/invitation.ts';
 import type { Listing } from '../../../../../../core/features/listings/rules/listing.ts';
@@ -238,5 +238,18 @@ describe('suggestions', () => {
       { title: 'heat', series: 'press3.heat', origin: 'name' },
       { title: 'oil', series: 'press3.oil', origin: 'name' },
     ]);
+  });
+
+  const first = { name: 'press1', source: 'hall', columns, supplyId: 'first' };
+  test.each([
+    ['the first machine', {}, {}, 'press1'],
+    ['the machine that has answered a new column', { columns: columns.slice(0, 1) }, {}, 'press2'],
+    ['the newest invitation', {}, { supplyId: 'second' }, 'press2'],
+    ['a machine that has not ended', { hasEnded: true }, {}, 'press2'],
+    ['a machine of the same source', { source: 'yard' }, {}, 'press2'],
+    ['the first machine if all have ended', { hasEnded: true }, { hasEnded: true }, 'press1'],
+  ])('a further machine follows %s', (_, ofFirst, ofLater, name) => {
+    const later = ['press3', 'press2'].map((each) => ({ ...first, name: each, ...ofLater }));
+    expect(modelMachine([heat, oil], 'hall', [...later, { ...first, ...ofFirst }])?.name).toBe(name);
   });
 });
