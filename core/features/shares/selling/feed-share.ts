@@ -95,6 +95,8 @@ export async function planFeedShare(
         ? say`Your partner gets the feed "${name}", which fits the same template. If nobody needs the link of "${listed.title}", you can end that feed.`
         : say`Others can subscribe to "${listed.title}", so you could not end it for just one partner. Your partner therefore gets the feed "${name}", which has the same series, but not its conditions or deadline.`,
     );
+  if (choice.fromMs !== undefined && bounds.fromMs !== null && bounds.fromMs - choice.fromMs >= 1000 * requestedFeed.periodSeconds)
+    warnings.push(say`The feed "${name}" begins at ${new Date(bounds.fromMs)}. Earlier readings are not sent, even if they arrive later.`);
   if (await isSentToMaker(feeds, requestedFeed)) warnings.push(revealsSuppliedMachine);
   for (const series of reusedFeed ? formerSeries(reusedFeed) : [])
     warnings.push(say`Earlier periods of the feed "${name}" may hold the series "${series}", which you have replaced since.`);
@@ -201,8 +203,10 @@ async function feedOfSource(sources: Sources, choice: ShareChoice): Promise<Want
   const columns = choice.series ?? known.map(({ name }) => ({ series: name }));
   const firstMs = known.reduce((least, series) => Math.min(least, series.firstMs), Infinity);
   const { feedName, template, hours, gapWaitSeconds = gapWaitSetting.default } = choice;
+  // The chosen start can lie before the oldest reading, because a backlog may still arrive.
+  const chosenMs = choice.fromMs ?? firstMs;
   // If the owner names the feed, other shares will not reuse it, so it needs no periods from before this share.
-  const fromMs = Math.max(0, firstMs, feedName === undefined ? 0 : (choice.fromMs ?? 0));
+  const fromMs = Math.max(0, feedName === undefined ? Math.min(firstMs, chosenMs) : chosenMs);
   const requestedFeed = { name: feedName ?? source, source, columns, periodSeconds, every, hours, fromMs, pseudonymIndex: 0 };
   if (template === undefined) return requestedFeed;
   const { zone, every: rows, periodSeconds: length } = templateChoice(template);
