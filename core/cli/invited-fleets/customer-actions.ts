@@ -16,6 +16,7 @@ import { addEntries, addResult, print, setExitCode, warn } from '../output/outpu
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
 import { explainMembership, offerRevocation, revokeCustomer } from './customer-membership.ts';
 import { withNode } from './node-admissions.ts';
+import { stateWord } from './supply-output.ts';
 
 export async function list(typed: string, options: HomeOptions): Promise<void> {
   const name = nameArgument(typed);
@@ -71,7 +72,7 @@ function customerArgument(text: string): string {
 function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions): void {
   const { customer, state, machines, machinesMax, secondUses, admissionId } = view;
   const versions = view.versions.length === 0 ? '' : `  version: ${view.versions.join(', ')}`;
-  print(`${customer}  ${state}  limit of machines: ${machinesMax}${versions}`, ...machines.map(machineLine));
+  print(`${customer}  ${stateWord(state)}  limit of machines: ${machinesMax}${versions}`, ...machines.map(machineLine));
   if (secondUses.length === 0 || state === 'withdrawn') return;
   // If the invitation also admits its user to the network, suggest `--network-home`.
   // Without it, the old admission would stay valid, and the new file would have none.
@@ -79,7 +80,7 @@ function printCustomer(fleet: string, view: CustomerView, { home }: HomeOptions)
   const again = command(`fleet invite ${shellWord(fleet)} ${shellWord(customer)} --again${admitting} --out FOLDER`, home);
   print(`  SECOND USE by ${secondUses.join(', ')}. No machines were added for this second user.`);
   print(
-    `  Call the customer. If \`fleet supplied list\` does not show the state "bound" there, somebody else accepted the invitation first. Replace it with: ${again}`,
+    `  Call the customer. If \`fleet supplied list\` says there that the invitation was used twice, somebody else accepted the invitation first. Replace it with: ${again}`,
   );
 }
 

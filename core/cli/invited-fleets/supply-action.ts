@@ -220,8 +220,8 @@ function commonLines({ terms }: SupplyView, plan: SharePlanView): string[] {
   return [english(plan.readers.text), ...termsLines(terms), 'What becomes public:', ...becomesPublic, ...limitLines(plan)];
 }
 
-function nextSteps({ supplyId, fleet, machines, state, obstacle }: SupplyView, { home }: HomeOptions): string[] {
-  const adding = command(`fleet supply ${supplyId} --source SOURCE`, home);
+function nextSteps({ reference, fleet, machines, state, obstacle }: SupplyView, { home }: HomeOptions): string[] {
+  const adding = command(`fleet supply ${shellWord(reference)} --source SOURCE`, home);
   const names = machines.flatMap((machine) => (machine.state === 'ended' || machine.refusal !== null ? [] : machine.name));
   const hasJoined = supplyProblems[state] === undefined && obstacle === null;
   const success = hasJoined ? ['', `You have joined the fleet "${fleet}"${names.length > 0 ? ` with ${names.join(', ')}` : ''}.`] : [];

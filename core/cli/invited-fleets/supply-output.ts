@@ -9,6 +9,7 @@ import { intervalText } from '../../dataset/table/intervals.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
 import type { Template } from '../../features/feeds/rules/template.ts';
 import {
+  type CustomerView,
   type SuppliedMachineView,
   type SupplyView,
   secondUseNote,
@@ -20,6 +21,16 @@ import { machineStateLines, machineStateWord } from '../output/health-text.ts';
 import { formatMs, formatSize, print, setExitCode, warn } from '../output/output.ts';
 
 type Asked = Pick<SupplyView, 'from' | 'invitee' | 'template' | 'terms' | 'machinesMax'>;
+
+const stateWords: Readonly<Record<string, string>> = {
+  waiting: 'waiting for the maker',
+  bound: 'accepted',
+  taken: 'used twice',
+  contested: 'used twice',
+};
+
+/** Words the state of an invitation, for its customer or its maker. */
+export const stateWord = (state: (SupplyView | CustomerView)['state']) => stateWords[state] ?? state;
 
 /** Says what an invitation asks for. */
 export function invitationLines({ from, invitee, template, terms, machinesMax }: Asked): string[] {
@@ -47,14 +58,15 @@ export function downloadLines({ download }: Pick<SupplyView, 'download'>): strin
 }
 
 /** Says how to stop, before the user agrees to send a machine's data. */
-export function stopLine({ supplyId }: SupplyView, machine: string, home: string): string {
-  return `To stop sending at any time, run: ${command(`fleet supplied end ${supplyId} ${shellWord(machine)}`, home)}`;
+export function stopLine({ reference }: SupplyView, machine: string, home: string): string {
+  return `To stop sending at any time, run: ${command(`fleet supplied end ${shellWord(reference)} ${shellWord(machine)}`, home)}`;
 }
 
 /** Prints a supplied fleet and its machines. Sets the exit status to 1 if the last exchange with the storage nodes has failed. */
 export function printSupply(view: SupplyView, home: string): void {
   const { supplyId, fleet, from, state, machines, obstacle } = view;
-  print(`${fleet}  ${state}  ${from === null ? '' : `for ${JSON.stringify(from)}  `}${supplyId}`, ...machines.map(machineLine));
+  const hint = (action: string, more = '') => command(`fleet supplied ${action} ${shellWord(view.reference)}${more}`, home);
+  print(`${fleet}  ${stateWord(state)}  ${from === null ? '' : `for ${JSON.stringify(from)}  `}${supplyId}`, ...machines.map(machineLine));
   if (view.machinesElsewhere > 0) print(`  Machines that have joined from your other computers: ${view.machinesElsewhere}`);
   const problem = supplyProblems[state];
   if (problem !== undefined) print(`  ${english(problem.what)} ${english(problem.remedy)}`);
@@ -64,23 +76,16 @@ export function printSupply(view: SupplyView, home: string): void {
   for (const { name, uncorrected } of machines) for (const note of uncorrected) print(`  ${name}: ${english(note)}`);
   const unrevised = machines.flatMap((machine) => (machine.revises || machine.state === 'ended' ? [] : machine.name));
   if (unrevised.length > 0)
-    print(
-      `  Late readings of ${unrevised.join(', ')} are not sent. To send them, run: ${command(`fleet supplied revise ${supplyId} --all`, home)}`,
-    );
+    print(`  Late readings of ${unrevised.join(', ')} are not sent. To send them, run: ${hint('revise', ' --all')}`);
   const unanswered = new Set(machines.flatMap((machine) => machine.unanswered));
   if (unanswered.size > 0)
-    print(
-      `  The maker asks for new columns: ${[...unanswered].join(', ')}. Decide whether to send them with: ${command(`fleet supplied answer ${supplyId}`, home)}`,
-    );
+    print(`  The maker asks for new columns: ${[...unanswered].join(', ')}. Decide whether to send them with: ${hint('answer')}`);
   if (view.sendsStatus !== null) print(`  Status messages: ${view.sendsStatus ? 'on' : 'off'}`);
-  if (view.asksForStatus)
-    print(`  Decide whether the maker may see how your machines are doing now with: ${command(`fleet supplied status ${supplyId}`, home)}`);
+  if (view.asksForStatus) print(`  Decide whether the maker may see how your machines are doing now with: ${hint('status')}`);
   if (machines.some(({ asksForRecords }) => asksForRecords))
-    print(`  Decide whether each period may be recorded on the chain with: ${command(`fleet supplied allow-records ${supplyId}`, home)}`);
+    print(`  Decide whether each period may be recorded on the chain with: ${hint('allow-records')}`);
   if (machines.some((machine) => machine.state === 'restored'))
-    print(
-      `  This home was restored from a backup, so no data is sent. To resume sending, run: ${command(`fleet supplied confirm ${supplyId}`, home)}`,
-    );
+    print(`  This home was restored from a backup, so no data is sent. To resume sending, run: ${hint('confirm')}`);
   if (obstacle === null) return;
   warn(`${english(obstacle.what)} ${english(obstacle.remedy)}`, 'Your changes are saved. `vouchsafe run` sends them as soon as it can.');
   setExitCode(1);

@@ -953,7 +953,7 @@ const declarations = {
     },
     '`file` is null for a customer whose invitation is withdrawn. `letterFile` is also null without `--letter`.',
   ),
-  'fleet customers': list(customerView.shape),
+  'fleet customers': list(customerView.shape, 'The state `bound` means accepted, and the field `bound` is the account that has accepted.'),
   'fleet withdraw': object(
     { ...customerView.shape, revoked: text.optional() },
     'With `--revoke`, `revoked` is the id of the revoked membership application.',
@@ -972,7 +972,7 @@ const declarations = {
     },
     '`phrase` comes with a new home, `plan` with `--dry-run`, and `file` with `--delegate`. A dry run without a home has no `state`.',
   ),
-  'fleet supplied list': list(supplyView.shape),
+  'fleet supplied list': list(supplyView.shape, 'The state `bound` means accepted. `reference` names the fleet in a command.'),
   'fleet supplied sent': list(sentPeriodView.shape),
   'fleet supplied export': exportedPeriods,
   'fleet supplied pause': supplyView,

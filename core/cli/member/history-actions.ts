@@ -13,7 +13,7 @@ import { describePrivateName } from '../../platform/operations/confirmed-names.t
 import { type ActivityView, activityKind } from '../../program/operations/history.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../input/arguments.ts';
-import { command } from '../output/command-hints.ts';
+import { command, shellWord } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print } from '../output/output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../output/party-names.ts';
 import { warnIfStale } from '../output/stale-index.ts';
@@ -73,9 +73,9 @@ export async function listHistory(options: ListOptions & { readonly kind?: strin
     }));
     addEntries('history list', entries);
     for (const item of entries) print(historyLine(item, names));
-    for (const { supplyId, fleet } of supplies)
+    for (const { reference, fleet } of supplies)
       print(
-        `Periods that are sent without a trade are not listed here. For all periods of "${fleet}", run: ${command(`fleet supplied sent ${supplyId}`, options.home)}`,
+        `Periods that are sent without a trade are not listed here. For all periods of "${fleet}", run: ${command(`fleet supplied sent ${shellWord(reference)}`, options.home)}`,
       );
     if (items.length === 0) print('No events.');
     await warnIfStale(call);

@@ -161,7 +161,8 @@ test('a fleet that is named after the id of an invitation does not keep the cust
   const { supplyId } = await supply('raw', 'press1');
   await createFleet({ ...means, name: supplyId });
   await invite(supplyId);
-  await acme.cli('fleet', 'supply', fileOf(supplyId));
+  const named = await acme.cli('fleet', 'supply', fileOf(supplyId));
+  expect(named.reference).toBe(named.supplyId);
   expect(await acme.cli('fleet', 'supplied', 'end', supplyId, '--all')).toMatchObject({ fleet: 'raw', machines: [{ state: 'ended' }] });
 });
 

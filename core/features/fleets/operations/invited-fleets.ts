@@ -178,6 +178,8 @@ export const supplyView = z.strictObject({
    * `taken`: another pseudonym has used the invitation too.
    */
   state: z.enum(['joining', 'needs-role', 'delegated', 'waiting', 'bound', 'taken', 'withdrawn']),
+  /** How a command names this invitation: by the fleet's name, or by `supplyId` if that name could mean something else. */
+  reference: z.string(),
   /** Whether somebody else has tried the file after it was bound to this customer. */
   hasSecondUse: z.boolean(),
   template: templateSchema,

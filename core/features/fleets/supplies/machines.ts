@@ -4,7 +4,9 @@
  * Each machine becomes one feed, which sends its readings period by period without promising any conditions.
  * The feed is shared with the maker with end-to-end encryption. A `Supply` is the customer's accepted invitation to the fleet.
  */
+import { gapWaitSetting } from '../../../base/feed-settings.ts';
 import { listed, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
+import { intervalText } from '../../../dataset/table/intervals.ts';
 import type { CallContext } from '../../../platform/hosting/link.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
 import { termsHash } from '../../../platform/rules/market/terms-of-use.ts';
@@ -31,7 +33,7 @@ import type { Supply, SupplyContext } from './supply.ts';
 
 const CHANGES_IN_ERROR = 3;
 const publicIfRecorded = say`They can see when the machine ran only if each period is recorded on the chain. That happens if the maker asks for it, or if the maker or the network needs an update. The operator always sees when data is sent.`;
-const lateReadingsNote = say`If the maker's table accepts replaced periods, Vouchsafe does not wait for missing readings. It sends the period again when they arrive.`;
+const lateReadingsNote = say`If readings are missing, Vouchsafe sends the period without them, and sends it again when they arrive. If the maker's table cannot replace periods, it instead waits up to ${intervalText(1000 * gapWaitSetting.default)} for them, and sends the period once.`;
 
 export const invalid = (what: Sentence, remedy?: Sentence) => shareError('SUPPLY_INVALID', what, remedy);
 
@@ -53,13 +55,15 @@ export async function planMachine(
   request: MachineChoice,
   caller: CallContext,
 ): Promise<MachinePlanView> {
-  const plan = await context.shares.handlers['share.plan'](await shareChoiceOf(context, supply, request), caller);
+  const revises = sendsLateReadings(earlier, request);
+  const choice = { ...(await shareChoiceOf(context, supply, request)), ...(revises && { gapWaitSeconds: 0 }) };
+  const plan = await context.shares.handlers['share.plan'](choice, caller);
   // Drop the note on what the share's invitation reveals, because no invitation file is written for this share.
   const becomesPublic = plan.becomesPublic
     .filter((sentence) => sentence !== seenWithInvitation)
     .map((sentence) => (sentence === publicSealedPeriods ? publicIfRecorded : sentence));
   const warnings = [...plan.warnings.filter((warning) => warning !== revealsSuppliedMachine), ...(await pauseWarnings(context, request))];
-  if (sendsLateReadings(earlier, request)) warnings.push(lateReadingsNote);
+  if (revises) warnings.push(lateReadingsNote);
   if (startsStatus(supply, earlier) || (await sendsStatus(context.member.openHome, supply))) warnings.push(statusNote);
   const changes = await listChanges(context, supply, earlier, request, plan.fromMs ?? 0);
   return { ...plan, becomesPublic, warnings, changes, readers: sealedReaders('two', 'owner', verbatim(supply.makerName)) };

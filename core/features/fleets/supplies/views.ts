@@ -25,10 +25,11 @@ import { describeShare } from '../../shares/selling/views.ts';
 import { refusalTexts } from '../fleet-letters.ts';
 import { suppliedMachineState } from '../machine-state.ts';
 import type { SuppliedMachineView, SupplyView } from '../operations/invited-fleets.ts';
+import { nameKey } from '../rules/invitation.ts';
 import { asksForStatus, sendsStatus } from '../status/reporting/consent.ts';
 import { stateOfSource } from '../status/reporting/machine-status.ts';
 import { matchingOf } from './matching.ts';
-import type { SuppliedMachine } from './record.ts';
+import { type SuppliedMachine, type SupplyRecord, supplyDocument } from './record.ts';
 import type { Supply, SupplyContext } from './supply.ts';
 
 /** The states in which a machine is expected to send its next period. */
@@ -59,6 +60,7 @@ async function readSupply(context: SupplyContext, supply: Supply): Promise<Suppl
   return {
     supplyId,
     fleet: template.name,
+    reference: (await isNameClear(context, supply)) ? template.name : supplyId,
     maker: file.fleet.maker,
     from: file.from ?? null,
     invitee: file.invitee ?? null,
@@ -74,6 +76,13 @@ async function readSupply(context: SupplyContext, supply: Supply): Promise<Suppl
     download: context.member.openHome.pendingDownload(),
     obstacle: supply.task?.blockingError ?? null,
   };
+}
+
+/** Whether the fleet's name finds this supply. The maker chooses it, so it can equal another's, or look like an id or an option. */
+async function isNameClear({ member }: SupplyContext, { record, template }: Supply): Promise<boolean> {
+  const isRival = ({ invitation, letter }: SupplyRecord) =>
+    invitation !== record.invitation && !letter.isWithdrawn && nameKey(letter.template.name) === nameKey(template.name);
+  return !record.letter.isWithdrawn && !/^(0x|-)/i.test(template.name) && !(await member.openHome.records(supplyDocument)).some(isRival);
 }
 
 async function countMachinesElsewhere({ member }: SupplyContext, { record, customer }: Supply): Promise<number> {
