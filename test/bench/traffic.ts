@@ -1,7 +1,8 @@
 /**
  * Counts the IP bytes of invited customers for a real hour, and times alarms. The hour includes all that a program repeats.
  * The maker and each customer are behind a NAT that forgets a connection after 20 seconds. They use one company's node.
- * `--minutes 20` measures only a part of the hour, which includes its deliveries. Needs Linux, nftables and curl.
+ * `--minutes 20` measures only a part of the hour, and waits until that part includes the deliveries.
+ * Needs Linux, nftables and curl.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -15,7 +16,6 @@ import { parseArgs, promisify } from 'node:util';
 import { HOUR_MS } from '../kit/feeds/feed-scene.ts';
 import { switchAddress } from '../kit/nodes/network-namespaces.ts';
 import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
-import { shiftDate } from '../kit/runner/shifted-clock.ts';
 import { projectRoot } from '../tidy/project.ts';
 import { Programs } from './age/programs.ts';
 import { MINUTE_MS, rowAt } from './channels/readings.ts';
@@ -30,8 +30,6 @@ assert(Number.isInteger(minutes) && minutes >= 20 && minutes <= 60, '--minutes i
 const machineCounts = { resting: 1, four: 4, twelve: 12, alarming: 1 };
 /** An excursion lasts one minute. High and low ones alternate, because two on one side within 15 minutes would be one alarm. */
 const EXCURSION_PAUSE_MINUTES = 9;
-/** The programs' clock starts at this minute of an hour, so a short measurement includes the next hour's start. */
-const START_MINUTE = 45;
 /** A key trade, and the deliveries of an hour, each end within this time. */
 const BUSY_MINUTES = 5;
 
@@ -39,6 +37,7 @@ const note = (text: string) => console.error(`${process.uptime().toFixed(0).padS
 const machinesOf = ({ name }: Customer) => range(0, machineCounts[name as keyof typeof machineCounts]).map((index) => `m${index}`);
 const sum = (numbers: readonly number[]) => numbers.reduce((total, each) => total + each, 0);
 const thisMinuteMs = () => Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS;
+const minutesLeftInHour = () => 60 - (thisMinuteMs() % HOUR_MS) / MINUTE_MS;
 const untilNextMinute = () => delay(thisMinuteMs() + MINUTE_MS + 1000 - Date.now());
 
 /** Shows that the NAT works as described: a byte that follows a longer silence is dropped. */
@@ -126,10 +125,10 @@ async function run(programs: Programs): Promise<void> {
   await Promise.all(customers.map((customer) => addMachines(maker, customer)));
   await resting.run.call('supply.status', { supply: resting.name, isOn: false });
   await delay(30_000);
-  await untilNextMinute();
+  note("Waiting for a minute from which the measurement includes an hour's deliveries.");
+  do await untilNextMinute();
+  while (minutes < 60 && minutesLeftInHour() + BUSY_MINUTES > minutes);
 
-  const minutesLeftInHour = 60 - (thisMinuteMs() % HOUR_MS) / MINUTE_MS;
-  assert(minutes === 60 || minutesLeftInHour + BUSY_MINUTES <= minutes, "the set-up was so slow that the hour's deliveries have passed");
   note(`Measuring for ${minutes} minutes.`);
   for (let minute = 1; minute < minutes - 2; minute += EXCURSION_PAUSE_MINUTES) excursionsMs.push(thisMinuteMs() + minute * MINUTE_MS);
   // Each member downloads the blocks of all key trades. A fleet of 200 machines has one every three hours.
@@ -150,8 +149,6 @@ async function run(programs: Programs): Promise<void> {
 }
 
 await enableQuickProofs();
-const shiftMs = -((Date.now() - START_MINUTE * MINUTE_MS) % HOUR_MS);
-const programs = new Programs(projectRoot, mkdtempSync(join(tmpdir(), 'vouchsafe-traffic-')), Date.now() + shiftMs);
-shiftDate(shiftMs);
-await programs.within(minutes + 20, () => run(programs)).finally(() => programs.stop());
+const programs = new Programs(projectRoot, mkdtempSync(join(tmpdir(), 'vouchsafe-traffic-')));
+await programs.within(90, () => run(programs)).finally(() => programs.stop());
 rmSync(programs.folder, { recursive: true });
