@@ -1,6 +1,8 @@
 /** Gathers what a maker knows of a machine's present condition. The machine's state and its alarm for lost contact both build on this. */
+import { expectedPeriods } from '../../platform/member/work/health/silence.ts';
 import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
 import type { Template } from '../feeds/rules/template.ts';
+import { promiseOf } from '../listings/rules/coverage.ts';
 import { PeriodSet } from '../listings/rules/period-set.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Latest } from './rules/latest.ts';
@@ -9,23 +11,28 @@ import { UNCHANGED_MS_MAX } from './rules/status-rules.ts';
 import { describeStatus, type StatusSource } from './status-view.ts';
 import type { AlarmStore, MachineRef } from './store.ts';
 
+const BEHIND_PERIODS = 3;
+
 export function watchMachine(statuses: StatusSource, store: AlarmStore, machine: MachineRef, subscription: Subscription, nowMs: number) {
-  const { listingId, record, keys, lastSnapshot } = subscription;
+  const { listingId, record, keys, versions, lastSnapshot } = subscription;
   const { template } = machine;
   const limits = store.limitsOf(machine);
   const endOf = (period = -1) => (period < 0 ? null : periodRange(template.cadence, period).toMs);
   const promisedMs = record.statusPromise?.isOn ? endOf(record.statusPromise.period) : null;
-  const watched = { listingId, template, limits, promisedMs, lastDeliveryMs: endOf(lastSnapshot?.books.lastDelivered) };
-  const status = keys.isActive ? describeStatus(statuses, watched, nowMs) : null;
+  const lastDeliveryMs = endOf(lastSnapshot?.books.lastDelivered);
+  const status = keys.isActive ? describeStatus(statuses, { listingId, template, limits, promisedMs, lastDeliveryMs }, nowMs) : null;
   // Version 0.5.0 reports a machine as running while any of its columns gets readings.
   const isUnchecked = status === null || (status.state === 'running' && status.version?.startsWith('0.5.'));
-  if (!isUnchecked) return { status, missingColumn: status.missingColumn };
+  if (!isUnchecked) return { status, missingColumn: status.missingColumn, behindSinceMs: null };
 
   const { latest, scanned } = store.logOf(machine);
   const period = new PeriodSet(scanned ?? []).last;
   const delivery = lastSnapshot?.books.deliveryFor(period);
   const hasRows = delivery !== undefined && !delivery.isAdopted && !delivery.isEmpty;
-  return { status, missingColumn: hasRows ? findMissingColumn(template, limits, latest, period, record.sinceMs) : null };
+  const missingColumn = hasRows ? findMissingColumn(template, limits, latest, period, record.sinceMs) : null;
+  const timetable = { cadence: template.cadence, calendar: versions.calendar, promise: promiseOf(record.listing) };
+  const isBehind = expectedPeriods(timetable, lastDeliveryMs ?? nowMs, nowMs, BEHIND_PERIODS) >= BEHIND_PERIODS;
+  return { status, missingColumn, behindSinceMs: isBehind && machine.customer !== undefined ? lastDeliveryMs : null };
 }
 
 /**

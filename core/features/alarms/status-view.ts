@@ -21,8 +21,6 @@ export interface StatusSource {
   /** Whether an overdue status would have arrived, had its customer sent it. */
   readonly isListening: boolean;
   ofListing(listingId: Hex): ReportedStatus | undefined;
-  /** Whether the machine's customer has turned its status messages off after this time. */
-  isWithdrawn(listingId: Hex, afterMs: number): boolean;
   onStatus(listener: (status: ReportedStatus) => Promise<void>): void;
 }
 
@@ -55,9 +53,6 @@ const withheld = say`The customer sends status messages, but they do not arrive,
 export const describeMissingColumn = (title: string): Sentence =>
   say`The required column "${title}" gets no usable readings. Ask the customer to check the sensor.`;
 
-const describeLag = (minutes: number): Sentence =>
-  say`The newest readings are dated ${minutes} minutes before their arrival. The machine's clock is slow, or it is sending a backlog. If this lasts, ask the customer to check the clock and its time zone.`;
-
 /** Returns null if the machine's customer sends no status messages. */
 export function describeStatus(
   statuses: Omit<StatusSource, 'onStatus'>,
@@ -66,10 +61,11 @@ export function describeStatus(
 ): MachineStatusView | null {
   const status = statuses.ofListing(listingId);
   const machine = status?.machines.find((each) => each.listingId === listingId);
-  const atMs = status?.atMs ?? promisedMs;
+  const atMs = machine && status ? status.atMs : promisedMs;
+  const isWithdrawn = status?.version === null && status.atMs > Number(promisedMs);
   // A computer that has delivered a much later period is reachable. Only its header shows whether it has stopped its status messages.
   const isOvertaken = machine === undefined || (lastDeliveryMs ?? 0) > Number(atMs) + STALE_MS;
-  if (atMs === null || (isOvertaken && (promisedMs === null || statuses.isWithdrawn(listingId, promisedMs)))) return null;
+  if (atMs === null || (isOvertaken && (promisedMs === null || isWithdrawn))) return null;
 
   const fresh = isFresh(atMs, nowMs) ? machine : undefined;
   const state = fresh?.state ?? (statuses.isListening ? 'unreachable' : 'unknown');
@@ -77,7 +73,8 @@ export function describeStatus(
   const lagMinutes = (state === 'unknown' && fresh?.lag) || null;
   const explain = () => {
     if (missingColumn !== null) return describeMissingColumn(missingColumn);
-    if (lagMinutes !== null) return describeLag(lagMinutes);
+    if (lagMinutes !== null)
+      return say`The newest readings are dated ${lagMinutes} minutes before their arrival. The machine's clock is slow, or it is sending a backlog. If this lasts, ask the customer to check the clock and its time zone.`;
     if (state !== 'unreachable') return explanations[state];
     return isOvertaken
       ? withheld

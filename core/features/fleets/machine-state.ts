@@ -79,9 +79,7 @@ export function receivedMachineState(facts: ReceivedMachineFacts): MachineStateV
   const open = excursions.find(({ endMs }) => endMs === null);
   // The other columns still arrive, so their alarm comes first.
   if (missingColumn !== null && health.cause !== 'overdue')
-    return open === undefined
-      ? describe('silent', { why: describeMissingColumn(missingColumn) })
-      : describe('out-of-range', { why: open.text });
+    return describe(open === undefined ? 'silent' : 'out-of-range', { why: open?.text ?? describeMissingColumn(missingColumn) });
   if (status?.state === 'paused' || status?.state === 'source-broken' || status?.state === 'silent') return describe(status.state, status);
 
   const lostContact = alarms.find(({ kind, endMs }) => kind === 'contact' && endMs === null);

@@ -106,6 +106,17 @@ test('a subscription is taken over without buying anything, and its machine show
   expect(await screen.window.getByText(/^(Change the destination|Saved to|Save to a folder)$/).count()).toBe(0);
 });
 
+test('the row of a silent or late machine gives the reason', async () => {
+  const deadSensor = machineState('silent', 'The required column "Oil" gets no usable readings. Ask the customer to check the sensor.');
+  const slowClock = machineState('late', 'The newest readings are dated 15 minutes before their arrival.');
+  const screen = await showFleet(
+    fleetWith([machineWith('SN-3', { machineState: deadSensor }), machineWith('SN-4', { machineState: slowClock }), first]),
+  );
+  await screen.sees(/^The required column .Oil. gets no usable readings/);
+  await screen.sees(/^The newest readings are dated 15 minutes/);
+  await screen.check('fleet-reasons');
+});
+
 test('an invitation waits for consent to its price, and its row then shows the code', async () => {
   const price = String(COIN / 10n);
   const share = { sealed: false, readers: claimedReaders({ price }) };

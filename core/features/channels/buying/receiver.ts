@@ -19,9 +19,9 @@ import type { Collector } from '../../subscriptions/collector.ts';
 import type { Snapshot } from '../../subscriptions/snapshot.ts';
 import type { TemplateChecks } from '../../subscriptions/template-checks.ts';
 import type { Channel } from '../rules/channel.ts';
-import { type DataHeader, dataHeader } from '../rules/data-message.ts';
+import { dataHeader } from '../rules/data-message.ts';
 import { openEnvelope } from '../rules/envelope.ts';
-import { judgeHeader, type ReceivingTerms, updateAwaited } from '../rules/receiver-rules.ts';
+import { judgeHeader, type ReceivingTerms, updateExpected } from '../rules/receiver-rules.ts';
 import type { ListedSlot } from '../rules/slots.ts';
 import { deleteSlot, fetchSlot, watchSlots } from '../slots.ts';
 import { type AcknowledgedSubscription, Acknowledger, type AlarmLimits } from './acknowledger.ts';
@@ -224,21 +224,12 @@ export class Receiver {
     if (earlyMs > 0 && header.period <= round.terms.last) return Math.min(earlyMs, DAY_MS);
     // The table can have a newer revision than a restored home.
     if (header.revision > 0 && record.into !== this.#adoptedTable) return AGAIN_MS.withoutTable;
-    await this.#noteHeader(header, round);
+    // This is stored before the period, so a crash hides no absence.
+    if (header.previous && header.period <= round.terms.last)
+      await this.#subscription.save(updateExpected(this.#subscription.record, header, round.snapshot.books));
     const outcome = await this.#storeOrRefuse({ channel, header, payload }, round);
     this.#acknowledger.note(header);
     return outcome;
-  }
-
-  /** Stores what a header says about other messages. This comes before its period is stored, so a crash hides no absence. */
-  async #noteHeader(header: DataHeader, { snapshot: { books }, terms }: Round): Promise<void> {
-    const { awaited = [], statusPromise } = this.#subscription.record;
-    const { period, sendsStatus: isOn } = header;
-    if (isOn === undefined || period > terms.last) return;
-    await this.#subscription.save({
-      awaited: updateAwaited(awaited, header, books),
-      statusPromise: statusPromise !== undefined && statusPromise.period > period ? statusPromise : { period, isOn },
-    });
   }
 
   async #storeOrRefuse(message: OpenedMessage, { holdings, terms, caller }: Round): Promise<Outcome> {

@@ -11,8 +11,6 @@ import type { Channel } from './channel.ts';
 import type { EnvelopeKind } from './envelope.ts';
 
 export const PREVIOUS_MAX = 32;
-/** What else the maker must get, as period and revision: the previous period with rows, and the newest unconfirmed revisions. */
-const previousSchema = z.array(z.tuple([periodNumber, revisionNumber])).max(PREVIOUS_MAX);
 
 const headerSchema = z
   .object({
@@ -31,7 +29,11 @@ const headerSchema = z
     keptFrom: periodNumber,
     /** Whether the customer sends status messages. Version 0.5.0 writes neither this field nor the next. */
     sendsStatus: z.boolean().optional(),
-    previous: previousSchema.optional(),
+    /** What else the maker must get, as period and revision: the previous period with rows, and the newest unconfirmed revisions. */
+    previous: z
+      .array(z.tuple([periodNumber, revisionNumber]))
+      .max(PREVIOUS_MAX)
+      .optional(),
   })
   .refine(({ revision, correction }) => correction <= revision)
   .refine(({ datasetId, root, correction }) => (datasetId === null ? root === EMPTY_ROOT && correction > 0 : root !== EMPTY_ROOT));

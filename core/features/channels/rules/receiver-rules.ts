@@ -6,10 +6,7 @@ import { compareRevision, type DataHeader } from './data-message.ts';
 
 /** How much is kept of one period besides its first and its newest revision. */
 const REPLACED_MAX = { count: 16, bytes: 1 << 20 };
-
 const AWAITED_MAX = 200;
-
-type Revisions = NonNullable<DataHeader['previous']>;
 
 export interface ReceivingTerms {
   /** The subscription's first and last period. */
@@ -36,12 +33,16 @@ export function judgeHeader(
   return comparison === 'replaces' ? 'take' : 'conflict';
 }
 
-/** Adds the revisions that a header names to those that the maker awaits, and drops those that it holds. Keeps the newest periods. */
-export function updateAwaited(awaited: Revisions, { previous = [] }: DataHeader, books: Pick<FeedBooks, 'deliveryFor'>): Revisions {
-  const isHeld = (held: PaidPeriod | undefined, revision: number) => held !== undefined && (held.revision ?? 0) >= revision;
-  const missing = [...awaited, ...previous].filter(([period, revision]) => !isHeld(books.deliveryFor(period), revision));
+type Expected = { awaited?: DataHeader['previous']; statusPromise?: { period: number; isOn: boolean } | undefined };
+
+/** Returns what the maker expects after a header: the named revisions that it lacks, and statuses if the highest period promises them. */
+export function updateExpected({ awaited = [], statusPromise }: Expected, header: DataHeader, books: FeedBooks): Expected {
+  const { period, previous = [], sendsStatus: isOn = false } = header;
+  const lacks = (held: PaidPeriod | undefined, revision: number) => held === undefined || (held.revision ?? 0) < revision;
+  const missing = [...awaited, ...previous].filter(([named, revision]) => lacks(books.deliveryFor(named), revision));
   missing.sort((left, right) => left[0] - right[0] || left[1] - right[1]);
-  return [...new Map(missing)].slice(-AWAITED_MAX);
+  const isOlder = statusPromise !== undefined && period < statusPromise.period;
+  return { awaited: [...new Map(missing)].slice(-AWAITED_MAX), statusPromise: isOlder ? statusPromise : { period, isOn } };
 }
 
 /** Returns the revisions of one period to delete. The first always stays, so a customer cannot erase it by sending many others. */

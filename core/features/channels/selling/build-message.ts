@@ -32,20 +32,15 @@ export interface BuiltMessage {
 const noTable = { root: EMPTY_ROOT, rows: 0, payload: new Uint8Array(0) };
 
 /** @throws AppError `SUPPLY_TOO_LARGE`, or the error of a dataset that cannot be read */
-export async function buildMessage(
-  member: MemberContext,
-  feed: Feed,
-  sending: SendingChannel,
-  revision: SentRevision,
-): Promise<BuiltMessage> {
+export async function buildMessage(member: MemberContext, feed: Feed, sending: SendingChannel, sent: SentRevision): Promise<BuiltMessage> {
   const { random, keysOf } = member.openHome;
   const { stored, closed } = feed;
   const { channel, listing } = sending;
-  const { period, datasetId } = revision;
+  const { period, datasetId } = sent;
   const { root, rows, payload } = datasetId === null ? noTable : await sealTable(member, stored, channel, period, datasetId);
   const sendsStatus = await member.machines.sendsStatus(channel.shareId);
   const previous = await listPrevious(member, feed, sending, period);
-  const header = { ...revision, root, version: listing.version, keptFrom: closed.numbers[0] ?? period, sendsStatus, previous };
+  const header = { ...sent, root, version: listing.version, keptFrom: closed.numbers[0] ?? period, sendsStatus, previous };
   const author = { aead: nodeAead, random, account: keysOf(stored.pseudonymIndex).account };
   return { rows, bytes: sealEnvelope(author, channel, dataHeader, header, payload) };
 }

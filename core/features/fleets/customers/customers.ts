@@ -114,7 +114,7 @@ export class Customers implements Feature<'customer.'> {
       ({ isWithdrawn, record }) => !isWithdrawn && record.places.some(({ listings }) => listings.at(-1) === listingId),
     );
     const offered = customer && offeredMachines(customer.record).find(({ share }) => share.listingId === listingId);
-    return offered === undefined ? null : (customer?.stateOf(offered) ?? null);
+    return customer && offered ? customer.stateOf(offered) : null;
   }
 
   #describeAll(fleet: string) {

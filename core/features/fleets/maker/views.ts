@@ -6,7 +6,6 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { expectedPeriods } from '../../../platform/member/work/health/silence.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { HealthView } from '../../../platform/operations/health.ts';
 import { countStates, type MachineStateView } from '../../../platform/operations/machine-state.ts';
@@ -16,7 +15,6 @@ import type { AlarmStore } from '../../alarms/store.ts';
 import { currentAlarms, describeLimits, describeWatchedMachine, openAlarmsOf } from '../../alarms/views.ts';
 import { readersFor } from '../../listings/partners/accepted-invitations.ts';
 import { limitsOf, uncountedWei } from '../../listings/rules/buyer-rules.ts';
-import { promiseOf } from '../../listings/rules/coverage.ts';
 import type { FeedBooks } from '../../listings/rules/feed-books.ts';
 import { conversionsOf } from '../../listings/rules/listing.ts';
 import type { Invitations } from '../../shares/invitations/invitations.ts';
@@ -42,7 +40,7 @@ export interface FleetContext {
   readonly alarmStore: AlarmStore;
 }
 
-const BEHIND_PERIODS = 3;
+const unwatched = { status: null, missingColumn: null, behindSinceMs: null };
 const nameOrder = new Intl.Collator('en', { numeric: true });
 
 const unsubscribed: HealthView = {
@@ -177,16 +175,12 @@ async function readMachine(context: FleetContext, machine: Machine) {
   const membership = current?.subscription.record.fleet;
   const nowMs = member.openHome.clock.nowMs();
   const isWatched = current !== undefined && membership !== undefined && isActiveSubscription(current.snapshot) && health.cause !== 'ended';
-  const { status = null, missingColumn = null } = isWatched
-    ? watchMachine(statuses, context.alarmStore, membership, current.subscription, nowMs)
-    : {};
+  const watch = isWatched ? watchMachine(statuses, context.alarmStore, membership, current.subscription, nowMs) : unwatched;
   const skipped = month.findings.find((finding) => finding.kind === 'skipped' && finding.needsAttention);
   const machineState = receivedMachineState({
     health,
     hasSubscription: current !== undefined,
-    status,
-    missingColumn,
-    behindSinceMs: current && machine.customer !== undefined ? behindSince(current, nowMs) : null,
+    ...watch,
     alarms: membership === undefined ? [] : currentAlarms(context.alarmStore, membership),
     missingPeriod: lostPeriod ?? skipped?.why ?? null,
   });
@@ -197,7 +191,7 @@ async function readMachine(context: FleetContext, machine: Machine) {
     snapshots,
     error,
     health,
-    status,
+    status: watch.status,
     needsAttention,
     month,
     notInTable: gaps.size,
@@ -284,13 +278,6 @@ function lastDeliveryMs(snapshots: readonly Snapshot[]): number | null {
     books.lastDelivered < 0 ? [] : periodRange(subscribed.cadence, books.lastDelivered).toMs,
   );
   return ends.length === 0 ? null : Math.max(...ends);
-}
-
-/** Returns the end of the latest delivered period if that is too long ago. Old periods that arrive now say nothing about the present. */
-function behindSince({ subscription: { record, versions }, snapshot }: SubscriptionWithSnapshot, nowMs: number): number | null {
-  const timetable = { cadence: snapshot.subscribed.cadence, calendar: versions.calendar, promise: promiseOf(record.listing) };
-  const endMs = lastDeliveryMs([snapshot]);
-  return endMs !== null && expectedPeriods(timetable, endMs, nowMs, BEHIND_PERIODS) >= BEHIND_PERIODS ? endMs : null;
 }
 
 /** Returns a machine's rank in the list, from 0 (the worst state) to 4 (ended). */

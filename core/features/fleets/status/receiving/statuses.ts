@@ -67,22 +67,14 @@ export class Statuses implements Feature<never> {
     this.#task.wake(READ_DELAY_MS);
   }
 
-  /**
-   * Calls `listener` with each accepted status, before that is stored. After a crash or a listener's error, it gets the status again.
-   * Returns a function that stops this.
-   */
-  onStatus(listener: Listener): () => void {
+  /** Calls `listener` with each accepted status, before that is stored. After a crash or a listener's error, it gets the status again. */
+  onStatus(listener: Listener): void {
     this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
   }
 
-  /** Returns the newest status of the machine's computer, if that names the machine. */
+  /** Returns the newest status of the machine's computer, if that names the machine or turns its statuses off. */
   ofListing(listingId: Hex): ReceivedStatus | undefined {
     return this.#byListing.get(listingId);
-  }
-
-  isWithdrawn(listingId: Hex, afterMs: number): boolean {
-    return [...this.#newest.values()].some(({ withdrawn, atMs }) => atMs > afterMs && withdrawn?.includes(listingId));
   }
 
   /** Returns the versions that a customer's computers have last reported. */
@@ -156,10 +148,8 @@ export class Statuses implements Feature<never> {
 
   #isOverdue(sender: StatusSender): boolean {
     const status = this.#newest.get(statusIdOf(sender));
-    const isPromised = ({ listingId }: { readonly listingId: Hex }) =>
-      !this.#byListing.has(listingId) && this.#subscriptions.ofListing(listingId)[0]?.record.statusPromise?.isOn;
-    if (sender.shares.some(isPromised)) return true;
-    return status !== undefined && status.machines.length > 0 && this.#nowMs - status.atMs > HEARTBEAT_MS + CHECK_MS;
+    if (status !== undefined && status.machines.length > 0) return this.#nowMs - status.atMs > HEARTBEAT_MS + CHECK_MS;
+    return sender.shares.some(({ listingId }) => this.#subscriptions.ofListing(listingId)[0]?.record.statusPromise?.isOn);
   }
 
   async #checkConnection(): Promise<void> {
@@ -193,6 +183,7 @@ export class Statuses implements Feature<never> {
   #keep(status: ReceivedStatus): void {
     for (const { listingId } of this.#newest.get(statusIdOf(status))?.machines ?? []) this.#byListing.delete(listingId);
     for (const { listingId } of status.machines) this.#byListing.set(listingId, status);
+    for (const listingId of status.withdrawn ?? []) this.#byListing.set(listingId, status);
     this.#newest.set(statusIdOf(status), status);
   }
 

@@ -35,7 +35,7 @@ export class JournalTail {
 
   /**
    * Finds the readings that have arrived since `sinceMs`, but are dated in the older `range`.
-   * Returns a function that lists the minutes of those readings for some of the series, oldest first.
+   * Returns a function that finds the oldest minute of those readings for some of the series.
    */
   async findLate(journal: JournalReader, series: readonly string[], range: PeriodRange, sinceMs: number) {
     const since = this.#arrivals;
@@ -44,10 +44,8 @@ export class JournalTail {
     const { minutes, cursor: end } = await journal.arrivals(series, since, range.fromMs);
     this.#arrivals = end < since ? 0 : firstCursorOf(minutes.filter(isRecent), end);
     const lateCursor = firstCursorOf(minutes.filter(isLate), Infinity);
-    return async (own: readonly string[], fromMs: number): Promise<number[]> => {
-      if (lateCursor === Infinity) return [];
-      return (await journal.arrivals(own, lateCursor, fromMs)).minutes.filter(isLate).map(({ minuteMs }) => minuteMs);
-    };
+    return async (own: readonly string[], fromMs: number): Promise<number | undefined> =>
+      lateCursor === Infinity ? undefined : (await journal.arrivals(own, lateCursor, fromMs)).minutes.find(isLate)?.minuteMs;
   }
 
   async #advance(journal: JournalReader, series: readonly string[], fromMs: number): Promise<Cursor> {

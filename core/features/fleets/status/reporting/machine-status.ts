@@ -3,7 +3,7 @@
 import { once } from '../../../../base/once.ts';
 import { fitsInColumn } from '../../../../dataset/readings/table-of-readings.ts';
 import type { Demand } from '../../../../platform/member/work/health/findings.ts';
-import { isSilent, type SeriesFlow } from '../../../../platform/member/work/health/silence.ts';
+import { isSilent } from '../../../../platform/member/work/health/silence.ts';
 import { periodAt } from '../../../../platform/rules/periods/periods.ts';
 import type { MachineStatus } from '../../../alarms/rules/machine-status.ts';
 import { CLOCK_OFFSET_MS_MAX, UNCHANGED_MS_MAX, WINDOW_MS } from '../../../alarms/rules/status-rules.ts';
@@ -91,27 +91,25 @@ async function checkSource(
   const series = permissions.flatMap(seriesIn);
   const startMs = Math.min(...permissions.map(({ cadence }) => recentRange(cadence, nowMs).fromMs));
   const older = { fromMs: Math.min(...permissions.map(machineTimeOf)) - LATE_MS, toMs: startMs };
-  const lateMinutes = await tailOf(source).findLate(journal, series, older, nowMs - WINDOW_MS);
+  const firstLate = await tailOf(source).findLate(journal, series, older, nowMs - WINDOW_MS);
   const shared = tailOf(source).open(journal, series, startMs);
 
   const rowsOf = async (permission: Permission): Promise<Rows[]> => {
     const { cadence, channel } = permission;
     const recent = { ...recentRange(cadence, nowMs), journal: shared };
-    const [firstMs] = await lateMinutes(seriesIn(permission), machineTimeOf(permission) - LATE_MS);
+    const firstMs = await firstLate(seriesIn(permission), machineTimeOf(permission) - LATE_MS);
     if (firstMs === undefined) return [recent];
     const fromMs = rowStart(cadence, firstMs);
     // A late row is finished by the machine's clock.
     const toMs = Math.min(recent.fromMs, recentRange(cadence, machineTimeOf(permission)).toMs);
     return [{ fromMs, toMs, journal: tailOf(channel.shareId).open(journal, seriesIn(permission), fromMs) }, recent];
   };
-  return { facts, summaries: await journal.series(), rowsOf };
+  return { facts, lastValues: new Map((await journal.series()).map(({ name, last }) => [name, last])), rowsOf };
 }
 
-/** Returns by how much a series' newest reading is dated before its arrival. */
-const lagOf = ({ arrivedMs, newestMs }: SeriesFlow) => arrivedMs - newestMs;
-
+/** Returns by how much the newest reading of each series is at least dated before its arrival. */
 function leastLag(facts: SourceFacts, series: readonly string[]): number {
-  const lags = series.flatMap((name) => facts.series.get(name) ?? []).map(lagOf);
+  const lags = series.flatMap((name) => facts.series.get(name) ?? []).map(({ arrivedMs, newestMs }) => arrivedMs - newestMs);
   return lags.length === 0 ? 0 : Math.min(...lags);
 }
 
@@ -137,12 +135,10 @@ async function readMachine(
   const demand = { ...demandOf(feed), series: seriesOf(present.map(([, column]) => column)) };
   try {
     const source = await check();
-    let columns: MachineStatus['columns'] = [];
-    for (const rows of await source.rowsOf(permission)) columns = await recentValues(rows, permission, isAllowed, columns);
+    const columns = await recentValues(await source.rowsOf(permission), permission, isAllowed);
     const state = stateOfSource(source.facts, demand, nowMs);
     if (state !== 'running') return { shareId, state, columns };
-    const isShared = (ms: number) => isAllowed(periodAt(cadence, ms));
-    return { shareId, columns, ...stateOfColumns(source, required, demand, isShared, nowMs) };
+    return { shareId, columns, ...stateOfColumns(source, required, demand, (ms) => isAllowed(periodAt(cadence, ms)), nowMs) };
   } catch (error) {
     if (isUnreadable(error)) return { shareId, state: 'source-broken', columns: [] };
     throw error;
@@ -150,11 +146,11 @@ async function readMachine(
 }
 
 /**
- * A machine that sends is `running` only if each required column has a fresh reading that a table can hold.
+ * A machine is `running` only if each required column has a fresh reading that a table can hold. States and counters may rest.
  * The lag would reveal the time of a reading, so a reading from a private time only counts as missing.
  */
 function stateOfColumns(
-  { facts, summaries }: SourceCheck,
+  { facts, lastValues }: SourceCheck,
   required: readonly [position: number, FeedColumn][],
   { series, calendar }: Demand,
   isShared: (ms: number) => boolean,
@@ -164,12 +160,13 @@ function stateOfColumns(
   for (const [missing, column] of required) {
     const flow = facts.series.get(column.series ?? '');
     if (flow === undefined) return { state: 'silent', missing };
-    const limitMs = flow.isEven ? flow.limitMs : Math.max(flow.limitMs, UNCHANGED_MS_MAX);
-    const last = Number(summaries.find(({ name }) => name === column.series)?.last);
+    const isRegular = flow.isEven && column.kind === 'number' && (column.take ?? 'mean') === 'mean';
+    const limitMs = isRegular ? flow.limitMs : Math.max(flow.limitMs, UNCHANGED_MS_MAX);
+    const last = Number(lastValues.get(column.series ?? ''));
     const isUsable = column.kind === 'text' || (Number.isFinite(last) && fitsInColumn(column, last));
     if (!isUsable || isSilent({ ...flow, limitMs }, nowMs, calendar)) return { state: 'silent', missing };
     // A value that is sent only when it changes can be old when it arrives, so the machine's other series stand in for it.
-    const lagMs = flow.isEven ? lagOf(flow) : leastLag(facts, series);
+    const lagMs = leastLag(facts, isRegular ? seriesOf([column]) : series);
     if (lagMs <= Math.max(CLOCK_OFFSET_MS_MAX, flow.limitMs)) continue;
     if (!isShared(flow.arrivedMs - lagMs)) return { state: 'silent', missing };
     lag ??= Math.round(lagMs / 60_000);

@@ -20,25 +20,21 @@ export interface Rows extends PeriodRange {
   readonly journal: Pick<JournalReader, 'read'>;
 }
 
-/** Adds the values of some rows to those of `earlier` rows. @throws AppError `JOURNAL_*`, `READINGS_*` */
-export async function recentValues(
-  { journal, fromMs: startMs, toMs: endMs }: Rows,
-  feed: Shape,
-  isAllowed: (period: number) => boolean,
-  earlier: readonly ColumnStatus[] = [],
-): Promise<ColumnStatus[]> {
+/** `ranges` are in the order of their times. @throws AppError `JOURNAL_*`, `READINGS_*` */
+export async function recentValues(ranges: readonly Rows[], feed: Shape, isAllowed: (period: number) => boolean): Promise<ColumnStatus[]> {
   const { cadence } = feed;
-  let found = feed.columns.map((_, position) => earlier[position] ?? null);
-  for (let period = periodAt(cadence, startMs); startMs < endMs && period <= periodAt(cadence, endMs - 1); period++) {
-    if (!isAllowed(period)) continue;
-    const { fromMs, toMs } = periodRange(cadence, period);
-    const columns = columnsAt(feed, period);
-    const readings = await readColumns(journal, columns, { fromMs: Math.max(fromMs, startMs), toMs: Math.min(toMs, endMs) });
-    const unconverted = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: true });
-    if (unconverted === null) continue;
-    const table = convertedTable(unconverted, columns);
-    found = found.map((known, position) => cellsOf(table, position + 1).reduce(withCell, known));
-  }
+  let found: ColumnStatus[] = feed.columns.map(() => null);
+  for (const { journal, fromMs: startMs, toMs: endMs } of ranges)
+    for (let period = periodAt(cadence, startMs); startMs < endMs && period <= periodAt(cadence, endMs - 1); period++) {
+      if (!isAllowed(period)) continue;
+      const { fromMs, toMs } = periodRange(cadence, period);
+      const columns = columnsAt(feed, period);
+      const readings = await readColumns(journal, columns, { fromMs: Math.max(fromMs, startMs), toMs: Math.min(toMs, endMs) });
+      const unconverted = tableOfReadings(columns, readings, { ...cadence, fromMs, skipsUnfit: true });
+      if (unconverted === null) continue;
+      const table = convertedTable(unconverted, columns);
+      found = found.map((known, position) => cellsOf(table, position + 1).reduce(withCell, known));
+    }
   return found;
 }
 

@@ -27,7 +27,7 @@ function startMaker(webhookView = {}) {
   const health = { webhook, lastOf: () => ({ cause: world.cause, sinceMs: 0 }) };
   const member = { openHome, health, host: { notify }, scheduler: { add }, changed: vi.fn() } as unknown as MemberContext;
   const subscription = {
-    record: { isStopped: false },
+    record: { isStopped: false, listing: { conditions: { slots: [] } } },
     keys: { isActive: true },
     task: { blockingError: null },
     versions: { calendar: [] },
@@ -46,6 +46,7 @@ function startMaker(webhookView = {}) {
   new Alarms(member, subscriptions as never, statuses as never, new AlarmStore(member, new Map(), new Map()));
   return {
     world,
+    health,
     subscription,
     changes,
     save,
@@ -120,6 +121,21 @@ test.for([true, false])("the maker's own outage or sleep raises no alarm (status
   expect(maker.changes).toEqual([]);
   await maker.pass(3);
   expect(maker.changes).toMatchObject([{ cause: 'contact' }]);
+});
+
+test('an open alarm for lost contact stays open while a restarted maker has not loaded the subscription', async () => {
+  const maker = startMaker();
+  await maker.report(70);
+  await maker.pass(30);
+  const { keys } = maker.subscription;
+  keys.isActive = false;
+  const load = async () => {
+    keys.isActive = true;
+    return { cause: 'flowing', sinceMs: 0 };
+  };
+  Object.assign(maker.health, { lastOf: () => undefined, of: load });
+  await maker.pass(30);
+  expect(maker.changes).toMatchObject([{ state: 'alarm', cause: 'contact' }]);
 });
 
 test('a dead sensor raises an alarm after ten minutes, which count from its first status even after a restart', async () => {

@@ -15,13 +15,13 @@ const root = mkdtempSync(join(tmpdir(), 'vouchsafe-machine-status-'));
 afterAll(() => rmSync(root, { recursive: true }));
 const HOUR = 500_000;
 const at = (minute: number) => (60 * HOUR + minute) * 60_000;
-const columns = ['heat', 'oil', 'extra'].map((title) => ({ series: title, title, unit: '', kind: 'number' }));
+const measurements = ['heat', 'oil', 'extra'].map((title) => ({ series: title, title, unit: '', kind: 'number' }));
 const cadence = { periodSeconds: 3600, zone: null, every: { ms: 60_000, take: 'mean' } };
 
 type Readings = Partial<Record<'heat' | 'oil' | 'extra', number>>;
 
 /** `first` is the first period that may be sent. The column `extra` is optional. */
-function startMachine(first = 0) {
+function startMachine(first = 0, columns: object[] = measurements) {
   let minute = 0;
   const nowMs = () => at(minute);
   const location = { folder: join(mkdtempSync(join(root, 'home')), 'journal'), key: randomKey() };
@@ -104,6 +104,12 @@ test('an old value of a column that is sent only when it changes is no sign of a
   const machine = startMachine();
   await machine.send({ oil: 3 }, 600);
   expect(await machine.run(1, () => ({ heat: 70 }))).toMatchObject([{ state: 'running' }]);
+});
+
+test('a counter may rest after an even pace', async () => {
+  const machine = startMachine(0, [measurements[0] as object, { ...measurements[1], take: 'last' }]);
+  await machine.run(5, healthy);
+  expect((await machine.run(5, () => ({ heat: 70 }))).at(-1)).toMatchObject({ state: 'running' });
 });
 
 test('a fault code is named at the next check', async () => {

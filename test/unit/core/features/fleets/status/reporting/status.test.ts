@@ -40,7 +40,7 @@ async function journalWith(...readings: Reading[]) {
 }
 
 const recentAt = (journal: Journal, feed: Parameters<typeof recentValues>[1], isAllowed: (period: number) => boolean, nowMs: number) =>
-  recentValues({ journal, ...recentRange(feed.cadence, nowMs) }, feed, isAllowed);
+  recentValues([{ journal, ...recentRange(feed.cadence, nowMs) }], feed, isAllowed);
 const valuesOf = async (...args: Parameters<typeof recentAt>) => (await recentAt(...args))[0]?.map(([value]) => value);
 
 test('reports converted means of whole rows, and neither old nor unfinished rows', async () => {
