@@ -41,9 +41,6 @@ export async function postToWebhook(url: string, value: object, stopped?: AbortS
   throw failed(say`The webhook at ${host} answered with the status ${status}.`, remedyFor(status), { status, pauseMs });
 }
 
-/** Returns the pause that the service has asked for with this error, or 0. */
-export const requestedPauseMs = (error: unknown): number => (isAppError(error, 'WEBHOOK_FAILED') ? Number(error.data.pauseMs ?? 0) : 0);
-
 /**
  * Whether the service may have refused the message because of its content.
  * No status proves this: Mattermost, for example, also answers 400 for a deleted webhook.

@@ -9,7 +9,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Clock } from '../../base/ports.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
-import { isRefusal, postToWebhook, requestedPauseMs } from '../clients/webhook.ts';
+import { isRefusal, postToWebhook } from '../clients/webhook.ts';
 import type { WebhookChange, WebhookView } from '../operations/webhook.ts';
 import { type Documents, singleDocument } from '../rules/documents/documents.ts';
 import { retryDelayMs } from '../scheduler/retry-policy.ts';
@@ -51,12 +51,10 @@ export class Webhook {
   readonly #mutex = createQueue();
   /** Undefined until the document is read. */
   #stored: Stored | null | undefined;
-  /** The last failure of a queued message. */
-  #failure: { readonly error: unknown; readonly atMs: number } | undefined;
 
   constructor(ports: WebhookPorts) {
     this.#ports = ports;
-    const retryMs = () => Math.max(this.#pauseLeftMs(), retryDelayMs(this.#task.failures));
+    const retryMs = () => Math.max(Number(this.#task.blockingError?.data.pauseMs ?? 0), retryDelayMs(this.#task.failures));
     this.#task = ports.scheduler.add({ name: 'health-not-posted', run: (signal) => this.#postNext(signal), retryMs });
   }
 
@@ -86,7 +84,6 @@ export class Webhook {
   async change({ action, url = '' }: WebhookChange): Promise<WebhookView> {
     if (action !== 'remove') await this.#test(action === 'set' ? url.trim() : (await this.#load())?.url);
     if (action !== 'test') await this.#task.mutex(() => this.#replace(action === 'set' ? url.trim() : null));
-    this.#failure = undefined;
     this.#task.reset();
     this.#task.wake();
     return this.view();
@@ -99,10 +96,11 @@ export class Webhook {
   async post(changes: readonly HealthChange[]): Promise<void> {
     if (changes.length === 0 || (await this.#load()) === null) return;
     await this.#update((stored) => {
+      // While other changes wait, the task is already scheduled, and must keep the pause that the service has asked for.
+      if (stored.waiting.length === 0) this.#task.wake();
       const all = [...stored.waiting, ...changes.map((change) => this.#stamped(change))];
       return { ...stored, waiting: all.slice(-WAITING_MAX), dropped: stored.dropped + Math.max(0, all.length - WAITING_MAX) };
     });
-    this.#task.wake();
   }
 
   async #test(url: string | undefined): Promise<void> {
@@ -113,29 +111,17 @@ export class Webhook {
   async #postNext(signal: AbortSignal): Promise<NextRun> {
     const stored = await this.#load();
     if (stored === null || stored.waiting.length === 0) return null;
-    // A new change wakes this task, but must not shorten the pause that the service has asked for.
-    if (this.#pauseLeftMs() > 0) throw this.#failure?.error;
     const { url, waiting, dropped } = stored;
     const loss = dropped === 0 ? [] : [this.#note('dropped', `Too many changes were waiting, so the oldest were dropped: ${dropped}.`)];
     const isSingle = this.#task.failures >= FAILURES_BEFORE_SINGLE;
     const changes = [...loss, ...waiting].slice(0, isSingle ? 1 : CHANGES_PER_POST);
-    try {
-      await (isSingle ? this.#sendOrSkip(url, changes[0] as PostedChange, signal) : this.#send(url, changes, signal));
-    } catch (error) {
-      this.#failure = { error, atMs: this.#ports.clock.nowMs() };
-      throw error;
-    }
+    await (isSingle ? this.#sendOrSkip(url, changes[0] as PostedChange, signal) : this.#send(url, changes, signal));
     await this.#update((now) => ({
       ...now,
       waiting: now.waiting.filter((each) => !changes.includes(each)),
       dropped: now.dropped - dropped,
     }));
     return PAUSE_MS;
-  }
-
-  #pauseLeftMs(): number {
-    const { error, atMs = 0 } = this.#failure ?? {};
-    return requestedPauseMs(error) - Math.abs(this.#ports.clock.nowMs() - atMs);
   }
 
   /**
