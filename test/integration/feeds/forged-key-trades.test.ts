@@ -1,20 +1,22 @@
-/** A stranger, the operator and the customer itself make bad key trades. The tests build on each other. */
+/** A stranger, the operator and the customer itself make bad key trades and sales. The tests build on each other. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { assert } from '../../../core/base/assert.ts';
 import type { MadeTable } from '../../../core/dataset/readings/table-of-readings.ts';
 import { addFeedDataset } from '../../../core/features/feeds/selling/closed-periods.ts';
 import { storedListings } from '../../../core/features/listings/listing-records.ts';
+import { deliveryOf } from '../../../core/features/listings/rules/delivery.ts';
 import { listingIdOf } from '../../../core/features/listings/rules/listing.ts';
 import { orderIn } from '../../../core/features/listings/rules/order.ts';
 import { buildKeyTable } from '../../../core/features/listings/rules/seals/key-trade.ts';
 import { saltOf } from '../../../core/features/listings/selling/own-listings.ts';
 import type { IndexedOffer, IndexedRequest } from '../../../core/platform/rules/chain/chain-index.ts';
 import { saleStates } from '../../../core/platform/rules/market/market.ts';
+import { periodRange } from '../../../core/platform/rules/periods/periods.ts';
 import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { advanceSale, advanceTable, draftSale } from '../../../core/program/policies/owner-steps.ts';
 import { newDataset } from '../../../core/trade/datasets/tables.ts';
-import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
+import { type ChannelFleet, presses, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
 import { forgeEvents, readChain } from '../../kit/feeds/forging-operator.ts';
 import { lock, type Person } from '../../kit/feeds/share-scene.ts';
 
@@ -24,6 +26,7 @@ let eve: Person;
 
 const newestRequest = () => readChain(eve, (tables) => tables.requests({}).items[0] as IndexedRequest);
 const offerOf = (offerId: bigint) => readChain(eve, (tables) => tables.offer(offerId) as IndexedOffer);
+const warnings = async () => (await fleet.maker.cli('subscription', 'list'))[0].warnings;
 
 async function expectDelivery(hour: number): Promise<void> {
   await fleet.send(hour, 20);
@@ -91,6 +94,23 @@ test('the true key stays in use if the chain shows a second paid key for its req
   await expectDelivery(1);
 });
 
+test('an hour arrives although the chain shows a sale of it, which the customer has never offered', async () => {
+  const key = await readChain(eve, (tables) => tables.offers({}).items.at(-1) as IndexedOffer);
+  const period = fleet.firstHour + 2;
+  const order = orderIn((await newestRequest()).words);
+  assert(order !== null, 'the request names its listing');
+  const delivery = deliveryOf(order.listing, period, periodRange(presses.cadence, period), []);
+  await forgePaid({ ...key, offerId: key.offerId + 2n, words: JSON.stringify({ ...JSON.parse(key.words), delivery }) });
+  await expect.poll(warnings, patiently).toEqual([expect.stringContaining('Your table lacks 1 of the delivered periods')]);
+  await fleet.customer.stop();
+  await fleet.customer.start();
+
+  await expectDelivery(2);
+  await expect.poll(warnings, patiently).toEqual([]);
+  const sent = await fleet.customer.cli('fleet', 'supplied', 'sent', 'presses');
+  expect(sent).toMatchObject(Array(3).fill({ state: 'delivered', isRecorded: false }));
+});
+
 test("the maker buys neither a stranger's key nor a large one, and uses none that the customer has not signed", async () => {
   await fleet.customer.stop();
   await renewRequest();
@@ -104,7 +124,6 @@ test("the maker buys neither a stranger's key nor a large one, and uses none tha
   await expect.poll(() => offerOf(small.offerId), patiently).toMatchObject({ state: 'paid' });
   expect([await offerOf(foreign.offerId), await offerOf(large.offerId)]).toMatchObject([{ state: 'open' }, { state: 'open' }]);
 
-  const warnings = async () => (await fleet.maker.cli('subscription', 'list'))[0].warnings;
   expect(await warnings()).toEqual([]);
   await fleet.maker.stop();
   await forgePaid({ ...foreign, owner: small.owner });

@@ -127,10 +127,11 @@ export class Holdings {
     return new PeriodMap([...sold, ...sent]);
   }
 
-  /** Whether a period was adopted from a table that lacks it now. */
+  /** Whether the table lacks a period that the home knows only from that table, or only from the chain, which may be forged. */
   #isLost(period: number): boolean {
     if (period < this.#firstRevisable || !this.#collector.gaps.get(period)) return false;
-    return this.#snapshot.books.sent.get(period)?.kind === 'adopted';
+    const delivery = this.#snapshot.books.deliveryFor(period);
+    return delivery?.isSent ? delivery.isAdopted === true : delivery !== undefined && !hasReceived(this.#openHome, delivery.offerId);
   }
 
   async #rootOf({ offerId, isSent, kept }: PaidPeriod): Promise<Hex | undefined> {

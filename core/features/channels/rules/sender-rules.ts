@@ -19,7 +19,7 @@ export interface SendingFacts {
   readonly state: SenderState;
   /** The newest revision of each period that may be sent, oldest period first. */
   readonly sendable: readonly PeriodRevision[];
-  /** The periods whose first revision was sold, or is on offer. */
+  /** The periods whose first revision was sold. */
   readonly bought: { has(period: number): boolean };
   readonly presenceOf: (message: PeriodRevision) => Presence;
   readonly nowMs: number;

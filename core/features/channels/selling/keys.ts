@@ -17,8 +17,6 @@ import { loadEpoch, validClaim } from '../../listings/selling/partners.ts';
 import { type Channel, channelKeyOf } from '../rules/channel.ts';
 import { asksForKey } from './key-offers.ts';
 
-export { hasChannel };
-
 /** The part of `Selling` that this file needs. */
 interface Selling {
   isCompared(listingId: Hex): boolean;
@@ -34,7 +32,7 @@ export interface SendingChannel {
   /** The first and the last period that both the share and the subscription allow. */
   readonly first: number;
   readonly last: number;
-  /** The periods that were sold to the maker, or are still on offer. */
+  /** The periods that were sold to the maker under this share. */
   readonly bought: { has(period: number): boolean };
 }
 
@@ -117,8 +115,8 @@ async function channelTo(openHome: ReadingHome, stored: StoredListing, book: Boo
   const claimed = validClaim(openHome, current, asks.request);
   if (claimed === undefined || brokenShareRule(claimed, newestListing(current), await loadEpoch(openHome)) !== null) return null;
   const channel = deriveChannel(openHome, current, claimed.share.shareId, request, offerId);
-  const running = [...book.running.values()].filter((offer) => offer.listingId === listingId && offer.buyer === buyer.buyer);
-  const bought = { has: (period: number) => account.bought.has(period) || running.some((offer) => offer.period === period) };
+  const sold = book.listings.get(listingId)?.shared.get(claimed.share.shareId);
+  const bought = { has: (period: number) => sold?.has(period) === true && account.bought.has(period) };
   return channel && { channel, listing: asks.listing, ...sharedPeriods(feed.cadence, claimed.share, subscription), bought };
 }
 

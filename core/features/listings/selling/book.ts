@@ -13,11 +13,12 @@ import type { IndexedOffer, IndexedRequest } from '../../../platform/rules/chain
 import { deliveryIn } from '../../../platform/rules/market/delivery-claim.ts';
 import { depositOf } from '../../../platform/rules/market/market.ts';
 import { ifWritable } from '../../../platform/system/atomic-file.ts';
+import { newestListing, type StoredListing } from '../listing-records.ts';
 import { type Order, orderIn } from '../rules/order.ts';
 import type { ListingRequest } from '../rules/owner-rules.ts';
 import { PeriodSet } from '../rules/period-set.ts';
 import { demandsTests } from '../rules/without-tests.ts';
-import { recordDeliveries } from './delivered.ts';
+import { offeredPeriods, recordDeliveries } from './delivered.ts';
 
 export type BookedRequest = ListingRequest & Pick<IndexedRequest, 'market' | 'blockNumber'>;
 
@@ -84,6 +85,8 @@ interface ListingState {
 export interface BookState {
   readonly listings: ReadonlyMap<Hex, ListingState>;
   readonly running: Map<string, RunningOffer>;
+  /** For each share with a channel, the periods that this home has offered. Other sales are forged (K9 in docs/spec/key-trades.md). */
+  readonly offered: ReadonlyMap<Hex, PeriodSet>;
   /** The highest price that each buyer has paid this owner, for anything. */
   readonly highestPaid: Map<Hex, bigint>;
   /** For each buyer and each {@link shareAccount}, the offers that ended unsold within the last day, and when. */
@@ -95,6 +98,7 @@ export interface BookState {
 const PAGE = 500;
 export const DAY_SECONDS = 86_400n;
 
+const idOf = (stored: StoredListing): Hex => newestListing(stored).listingId;
 export const historyKey = ({ version, subscription }: Order): string => `${version} ${subscription?.id}`;
 
 /**
@@ -107,6 +111,7 @@ export class Book {
   readonly #openHome: ReadingHome;
   readonly #requests = new Set<Hex>();
   readonly #offers = new Set<bigint>();
+  readonly #offered = new Map<Hex, PeriodSet>();
   readonly #recording = createQueue();
   #cached: { readonly of: string; readonly book: BookState } | undefined;
   readonly close: () => void;
@@ -126,11 +131,15 @@ export class Book {
   }
 
   /**
-   * Updates and returns the book, and saves the new deliveries of shares. `listingIds` must name all of the owner's listings.
+   * Updates and returns the book, and saves the new deliveries of shares. `listings` must be all of the owner's listings.
    * @throws AppError `CHAIN_UNREACHABLE`
    */
-  async read(listingIds: readonly Hex[]): Promise<BookState> {
-    const book = await this.#readIndex(listingIds);
+  async read(listings: readonly StoredListing[]): Promise<BookState> {
+    for (const stored of listings)
+      for (const [shareId, state] of Object.entries(stored.channels ?? {}) as [Hex, 'on' | 'off'][])
+        if (state === 'off') this.#offered.delete(shareId);
+        else if (!this.#offered.has(shareId)) this.#offered.set(shareId, await offeredPeriods(this.#openHome, idOf(stored), shareId));
+    const book = await this.#readIndex(listings.map(idOf));
     for (const [listingId, { unrecorded }] of book.listings) {
       if (unrecorded.size === 0) continue;
       const sold = new Map(unrecorded);
@@ -146,7 +155,7 @@ export class Book {
     const of = [...owners, ...listingIds].join();
     return this.#openHome.index.read((tables, { seconds }) => {
       const cachedBook = this.#cached?.of === of ? this.#cached.book : undefined;
-      const book = cachedBook ?? emptyBook(listingIds);
+      const book = cachedBook ?? emptyBook(listingIds, this.#offered);
       // Drop the cache during the update, so the next call rebuilds the book if the code below fails.
       this.#cached = undefined;
 
@@ -166,10 +175,10 @@ export class Book {
   }
 }
 
-function emptyBook(listingIds: readonly Hex[]): BookState {
+function emptyBook(listingIds: readonly Hex[], offered: BookState['offered']): BookState {
   const emptyListing = (): ListingState => ({ accounts: new Map(), shared: new Map(), unrecorded: new Map(), keyed: new Set() });
   const listings = new Map(listingIds.map((listingId) => [listingId, emptyListing()]));
-  return { listings, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
+  return { listings, offered, running: new Map(), highestPaid: new Map(), unsold: new Map(), hasExclusive: false };
 }
 
 /** Yields all items, oldest first, with one page in memory. */
@@ -220,7 +229,7 @@ function noteOffer(book: BookState, tables: IndexTables, offer: IndexedOffer): v
     book.unsold.set(key, (book.unsold.get(key) ?? new Map()).set(`${offerId} ${offer.dueAt}`, offer.dueAt));
 }
 
-function noteSales(book: BookState, { request, state, periods }: SaleGroup): void {
+function noteSales(book: BookState, { request, state, periods: claimed }: SaleGroup): void {
   const { buyer, requestId, price } = request;
   if (state === 'paid' && price > (book.highestPaid.get(buyer) ?? 0n)) book.highestPaid.set(buyer, price);
   book.hasExclusive ||= request.exclusiveUntil !== 0n;
@@ -229,6 +238,8 @@ function noteSales(book: BookState, { request, state, periods }: SaleGroup): voi
   const account = listingId && ensureAccount(book, listingId, buyer);
   if (!listingId || !account) return;
   const { shared, unrecorded, keyed } = book.listings.get(listingId) as ListingState;
+  const offered = share && book.offered.get(share.id);
+  const periods = claimed.filter((period) => period === null || offered?.has(period) !== false);
   // An entry without periods stands for a delivered dataset, so a key trade must not make one.
   if (share && (subscription === undefined || periods.some((period) => period !== null))) {
     const sold = unrecorded.get(share.id) ?? new PeriodSet();

@@ -7,7 +7,9 @@ import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { listingDocument } from '../listing-records.ts';
+import { periodAt } from '../../../platform/rules/periods/periods.ts';
+import { saleDocument } from '../../../trade/rules/sale-record.ts';
+import { listingDocument, newestListing } from '../listing-records.ts';
 import { PeriodSet, runShape } from '../rules/period-set.ts';
 import { sharesOf } from './partners.ts';
 
@@ -23,14 +25,25 @@ export async function recordedDeliveries(home: LocalHome, listingId: Hex, shareI
   return runs && new PeriodSet(runs);
 }
 
-/** Adds sales to the record. A buyer's request can name any share id, so only the listing's own shares count. Calls must not overlap. */
+/** Returns the periods that were delivered under a share, and those of the listing's offers that this home is still following. */
+export async function offeredPeriods(home: LocalHome, listingId: Hex, shareId: Hex): Promise<PeriodSet> {
+  // Read the offers first, because an offer's document is removed only after its sale is recorded.
+  const offers = await home.records(saleDocument);
+  const periods = (await recordedDeliveries(home, listingId, shareId)) ?? new PeriodSet();
+  for (const { listed } of offers) if (listed?.listingId === listingId && listed.delivery) periods.add(listed.delivery.period);
+  return periods;
+}
+
+/** Adds sales to the record. The chain can claim any sale, so only own shares and ended periods count. Calls must not overlap. */
 export async function recordDeliveries(home: LocalHome, listingId: Hex, sold: ReadonlyMap<Hex, PeriodSet>): Promise<void> {
   const listing = await home.record(listingDocument(listingId));
   const known = (await home.record(deliveredDocument(listingId)))?.shares ?? {};
   const changed: typeof known = {};
+  const feed = listing && newestListing(listing).feed;
+  const lastEnded = feed ? periodAt(feed.cadence, home.clock.nowMs()) - 1 : Infinity;
   for (const { shareId } of listing === undefined ? [] : sharesOf(listing)) {
     const periods = new PeriodSet(known[shareId]);
-    const added = sold.get(shareId)?.list(undefined, periods);
+    const added = sold.get(shareId)?.list([0, lastEnded], periods);
     if (added === undefined || (added.length === 0 && shareId in known)) continue;
     for (const period of added) periods.add(period);
     changed[shareId] = periods.runs;

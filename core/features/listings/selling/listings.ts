@@ -230,9 +230,9 @@ export class Selling implements Feature<'listing.'> {
   /** Returns the order book (see book.ts). Returns undefined if the owner has no listings, or if the chain has never been read. */
   async readBook(): Promise<BookState | undefined> {
     const { openHome } = this.#member;
-    const ids = (await storedListings(openHome)).map((stored) => newestListing(stored).listingId);
-    if (ids.length === 0) return undefined;
-    return whileOnline(() => openHome.index.reading(() => this.#book.read(ids), { orOld: true }), undefined);
+    const listings = await storedListings(openHome);
+    if (listings.length === 0) return undefined;
+    return whileOnline(() => openHome.index.reading(() => this.#book.read(listings), { orOld: true }), undefined);
   }
 
   async #ownListing(stored: StoredListing): Promise<OwnListing> {

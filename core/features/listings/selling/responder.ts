@@ -137,7 +137,7 @@ export class Responder {
 
     // Read the stored offers before the book. If an offer reaches the chain in between, the book then includes it.
     const storedSales = new Map((await sales(openHome)).map((work) => [work.offerId, work]));
-    const book = await this.#book.read(listings.map((stored) => newestListing(stored).listingId));
+    const book = await this.#book.read(listings);
     const running = new Map(book.running);
     const now = await openHome.trade.timeSeconds();
 
