@@ -6,12 +6,17 @@ import { simulateMembers } from './members/command.ts';
 test.each(canaries)('catches, and prints the story: $name', ({ options, edit, caughtAs }) => {
   const { status, output } = simulateMembers(options, edit);
   expect(output).toMatch(caughtAs);
-  expect(output).toMatch(/^day 1: /m);
+  expect(output).toMatch(options.startsWith('--alarms') ? /^day 0: /m : /^day 1: /m);
   expect(status).toBe(1);
 });
 
 test('an invited fleet survives all its events, and the renewals of its keys', () => {
   const { status, output } = simulateMembers('--invited --days 40 --seed 2');
+  expect(status, output).toBe(0);
+});
+
+test.each([2, 3])('a machine in trouble is never working, and a healthy one always is: seed %d', (seed) => {
+  const { status, output } = simulateMembers(`--alarms --seed ${seed}`);
   expect(status, output).toBe(0);
 });
 

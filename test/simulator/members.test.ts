@@ -15,6 +15,14 @@ test('buys through subscriptions, an order, shares and an invited fleet while th
   expect(output).toMatch(/all checks hold; \d+ days, deliveries: [1-9]\d*, orders: 3, trial trades: [1-9]\d*, key trades: [1-9]/);
 }, 1_800_000);
 
+test('shows a machine in trouble in time, and a healthy one as working', () => {
+  const ofHonest = ['slow-column', 'on-change', 'cycling', 'slow-clock', 'fast-clock', 'dead-sensor', 'absurd-sensor'];
+  const events = [...ofHonest.map((name) => `honest/${name}`), 'withheld-period/peak', 'withheld-letter/paused'];
+  const { status, output } = simulateMembers(`--alarms --seed 1 --events ${events}`);
+  expect(status, output).toBe(0);
+  expect(output).toContain(`all checks hold; machines: ${events.length}`);
+}, 1_800_000);
+
 test.each(canaries)('the fault can still be injected: $name', ({ edit }) => {
   expect(editedSource(edit)).not.toContain(edit.find);
 });

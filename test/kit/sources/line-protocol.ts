@@ -9,12 +9,16 @@ export interface InfluxSource {
   readonly token: string;
 }
 
-/** Repeats the request until the source has acknowledged it. The times in `body` are in seconds. */
-export async function sendLines({ port, token }: InfluxSource, body: string): Promise<void> {
+/**
+ * Repeats the request until the source has acknowledged it. The times in `body` are in seconds.
+ * With `maySetAside`, the source may store only some of the readings.
+ */
+export async function sendLines({ port, token }: InfluxSource, body: string, { maySetAside = false } = {}): Promise<void> {
   const sent = { method: 'POST', headers: { authorization: `Token ${token}` }, body };
   for (const end = performance.now() + 600_000; performance.now() < end; await delay(100)) {
     const response = await fetch(`http://127.0.0.1:${port}/api/v2/write?precision=s`, sent).catch(() => undefined); // its program is down
     if (response?.status === 204) return;
+    if (maySetAside && response?.status === 400 && (await response.text()).includes('partial write')) return;
     assert(response === undefined || response.status === 503, `the source answered ${response?.status}`);
   }
   assert.fail('Waited in vain until the source takes the readings.');

@@ -157,6 +157,60 @@ export const canaries: readonly Canary[] = [
     options: '--invited --days 1 --seed 1 --events lost-messages',
     caughtAs: /"each invited period is in the table once" is violated: the table has these rows for day 0 of \S+ \[\]/,
   },
+  {
+    name: 'a status leaves out rows that arrive late',
+    edit: {
+      file: 'core/features/fleets/status/reporting/machine-status.ts',
+      find: 'if (firstMs === undefined) return [recent];',
+      replace: 'return [recent];',
+    },
+    options: '--alarms --seed 1 --events honest/slow-clock',
+    caughtAs: /"an honest host brings each alarm" is violated: .*slow-clock/,
+  },
+  {
+    name: 'a machine with a dead sensor counts as running',
+    edit: {
+      file: 'core/features/fleets/status/reporting/machine-status.ts',
+      find: 'isSilent({ ...flow, limitMs }, nowMs, calendar)',
+      replace: 'false',
+    },
+    options: '--alarms --seed 1 --events honest/dead-sensor',
+    caughtAs: /"a machine in trouble is never working" is violated: .*dead-sensor/,
+  },
+  {
+    name: 'a fault code counts as a reading',
+    edit: { file: 'core/features/fleets/status/reporting/machine-status.ts', find: 'fitsInColumn(column, last)', replace: 'true' },
+    options: '--alarms --seed 1 --events honest/absurd-sensor',
+    caughtAs: /"a machine in trouble is never working" is violated: .*absurd-sensor/,
+  },
+  {
+    name: 'a state that rests counts as a dead sensor',
+    edit: {
+      file: 'core/features/fleets/status/reporting/machine-status.ts',
+      find: 'Math.max(flow.limitMs, UNCHANGED_MS_MAX)',
+      replace: 'flow.limitMs',
+    },
+    options: '--alarms --seed 1 --events honest/cycling',
+    caughtAs: /"a healthy machine is working" is violated: .*cycling is silent/,
+  },
+  {
+    name: 'a withheld period counts as an idle one',
+    edit: { file: 'core/features/subscriptions/findings.ts', find: 'record.awaited ?? []', replace: '[]' },
+    options: '--alarms --seed 1 --events withheld-period-no-status/peak',
+    caughtAs: /"a machine in trouble is never working" is violated: .*no-status\/peak/,
+  },
+  {
+    name: 'withheld status messages count as turned off',
+    edit: { file: 'core/features/alarms/machine-watch.ts', find: 'record.statusPromise?.isOn', replace: 'false' },
+    options: '--alarms --seed 1 --events withheld-statuses/late-peak',
+    caughtAs: /"a machine in trouble is never working" is violated: .*withheld-statuses/,
+  },
+  {
+    name: 'only a letter ends a pause',
+    edit: { file: 'core/features/fleets/customers/customer.ts', find: "if (state !== 'paused') return state;", replace: 'return state;' },
+    options: '--alarms --seed 1 --events withheld-letter/paused',
+    caughtAs: /"a pause ends when periods arrive" is violated/,
+  },
 ];
 
 const urlOf = ({ file }: Edit) => new URL(`../../../${file}`, import.meta.url);

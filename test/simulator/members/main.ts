@@ -2,6 +2,7 @@
  * `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`.
  * `--trace` prints the story, and `--events NAME,NAME` plays only those events. `--invited` plays only the invited fleet.
  * Each further `--events` adds a round, whose events get the same actors and random numbers as in a run of their own.
+ * `--alarms` plays a few hours of machines in trouble instead (alarms/run.ts). Its events are its machines.
  */
 import { rmSync } from 'node:fs';
 import { inspect, parseArgs } from 'node:util';
@@ -13,6 +14,7 @@ import { today } from './time.ts';
 
 confineProductPorts();
 await installStandIns();
+const { caseNames, playAlarms } = await import('./alarms/run.ts');
 const { eventsOf } = await import('./events.ts');
 const { play } = await import('./run.ts');
 const { createWorld } = await import('./world.ts');
@@ -29,19 +31,20 @@ const { values } = parseArgs({
     seed: { type: 'string', default: '1' },
     events: { type: 'string', multiple: true },
     invited: { type: 'boolean', default: false },
+    alarms: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
   },
 });
 const days = Number(values.days);
 const seed = Number(values.seed);
-const events = eventsOf(values.invited);
-const rounds = values.events?.map((names) => names.split(',')) ?? [Object.keys(events)];
+const events = values.alarms ? caseNames : Object.keys(eventsOf(values.invited));
+const rounds = values.events?.map((names) => names.split(',')) ?? [events];
 const eventNames = rounds.flat();
-if (![days, seed].every(Number.isInteger) || days < 1 || days > DAYS_MAX || eventNames.some((name) => !Object.hasOwn(events, name))) {
+if (![days, seed].every(Number.isInteger) || days < 1 || days > DAYS_MAX || eventNames.some((name) => !events.includes(name))) {
   process.stderr.write(
-    `usage: npm run simulate -- --members [--days 1..${DAYS_MAX}] [--seed NUMBER] [--events NAME,NAME] [--invited] [--trace]\n`,
+    `usage: npm run simulate -- --members [--days 1..${DAYS_MAX}] [--seed NUMBER] [--events NAME,NAME] [--invited] [--alarms] [--trace]\n`,
   );
-  process.stderr.write(`events: ${Object.keys(events).join(', ')}\n`);
+  process.stderr.write(`events: ${events.join(', ')}\n`);
   process.exit(2);
 }
 
@@ -53,7 +56,7 @@ const watchdog = setTimeout(() => aborted.reject(new Violation('the day does not
 process.on('uncaughtException', aborted.reject);
 
 try {
-  await Promise.race([run(), aborted.promise]);
+  await Promise.race([values.alarms ? runAlarms() : run(), aborted.promise]);
 } catch (error) {
   if (!values.trace) print(story.lines.join('\n'));
   print(`seed ${seed}, day ${today()}: ${error instanceof Violation ? error.message : inspect(error)}`);
@@ -65,6 +68,12 @@ try {
 function processorTime(): string {
   const { user, system } = process.cpuUsage();
   return `${Math.round((user + system) / 1e6)} s of processor time`;
+}
+
+async function runAlarms(): Promise<void> {
+  const played = await playAlarms(seed, folder, story, eventNames, () => watchdog.refresh());
+  rmSync(folder, { recursive: true });
+  print(`seed ${seed}: all checks hold; ${played}\n  ${processorTime()}`);
 }
 
 async function run(): Promise<void> {

@@ -68,11 +68,11 @@ export class VirtualTime {
     return { nowMs: () => Date.now() + computer.clockErrorMs, uptimeMs: () => Date.now() - START_MS };
   }
 
-  /** Moves the clock, and fires no timer. */
-  skip(ms: number): void {
+  /** Moves the clock, and fires no timer. `clockMs` is less than `ms` if the clock has run a part of that time by itself. */
+  skip(ms: number, clockMs = ms): void {
     this.members.elapsedMs += ms;
     this.servers.elapsedMs += ms;
-    this.#moveClock(ms);
+    this.#moveClock(clockMs);
   }
 
   /** A trade needs no timer of a server, and their rounds are dear. So they sleep through short ticks. */

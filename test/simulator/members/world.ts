@@ -33,6 +33,9 @@ export interface World extends Environment {
   readonly tradedDespite: Set<string>;
 }
 
+/** Everything that has background tasks. */
+export type Running = Pick<World, 'members' | 'gateways' | 'network' | 'time'>;
+
 export async function createWorld(seed: number, folder: string, story: Story, isFleetAlone: boolean): Promise<World> {
   const time = new VirtualTime(join(folder, 'clock'));
   const network = new SimulatedNetwork(folder, time, story);
@@ -87,7 +90,7 @@ export async function settle(world: World, tickMs: number, quietTicks: number): 
 }
 
 /** Resolves when no program has a task running. The clock jumps only then, so no signed request expires on its way. */
-export async function idle({ members, gateways, network, time }: World): Promise<void> {
+export async function idle({ members, gateways, network, time }: Running): Promise<void> {
   for (let fired = -1; fired !== time.fired; ) {
     fired = time.fired;
     for (const computer of [...members, ...gateways]) {
