@@ -61,13 +61,8 @@ export function describeAlarm(store: AlarmStore, machine: MachineRef, alarm: Ala
   };
 }
 
-export function describeExcursion({
-  kind,
-  column,
-  unit,
-  limit,
-  worst,
-}: Pick<Excursion, 'kind' | 'column' | 'unit' | 'limit' | 'worst'>): Sentence {
+export function describeExcursion(excursion: Pick<Excursion, 'kind' | 'column' | 'unit' | 'limit' | 'worst'>): Sentence {
+  const { kind, column, unit, limit, worst } = excursion;
   const suffix = unit === '' ? '' : ` ${unitForPeople(unit)}`;
   const exact = (value: number) => ({ decimal: String(value) });
   const shown = roundBeyond(kind, limit, worst.value);
