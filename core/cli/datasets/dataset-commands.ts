@@ -33,8 +33,12 @@ function readAs(command: Command): Command {
     .option('--data-line <line>', 'the line of the first row of data')
     .option('--header-line <line>', 'the line with the names of the columns, or none')
     .option('--units-line <line>', 'the line with the units, or none')
+    .option('--shift-names <columns>', 'move the names to the right, or left if negative; 0 puts the first name above the first cell')
+    .option('--skip-damaged', 'skip lines with too few or too many cells, an open quote or an invalid time')
+    .option('--time-pattern <pattern>', 'how times are written, such as "DD.MM.YYYY HH:mm:ss.SSS"; SSS is milliseconds, and fff a fraction')
     .option('--time <columns...>', 'names or numbers of the date and time columns, or "none"')
     .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
+    .option('--interval <length>', 'for rows without times: the time between two rows from --start on, such as 10ms or 50Hz')
     .option('--sensor <columns...>', 'the columns that identify the sensor of each row, or "none" to keep the rows as they are')
     .option('--value <column>', 'the column with the readings, when using --sensor')
     .option(

@@ -5,36 +5,11 @@ import type { ResponseOf } from '../../platform/operations/table.ts';
 import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
 
-type Single =
-  | 'encoding'
-  | 'delimiter'
-  | 'sheet'
-  | 'range'
-  | 'table'
-  | 'sideBySide'
-  | 'cellValues'
-  | 'factors'
-  | 'headerLine'
-  | 'unitsLine'
-  | 'dataLine'
-  | 'start'
-  | 'value'
-  | 'overlap'
-  | 'burst'
-  | 'dates'
-  | 'clock'
-  | 'decimalMark'
-  | 'zone'
-  | 'repeatedHour';
-export type ImportFlags = Readonly<
-  Partial<
-    Record<Single, string> &
-      Record<
-        'reading' | 'missing' | 'time' | 'sensor' | 'split' | 'quality' | 'code' | 'kind' | 'unit' | 'rename' | 'outliers',
-        readonly string[]
-      >
-  >
->;
+type ListFlag = 'reading' | 'missing' | 'time' | 'sensor' | 'split' | 'quality' | 'code' | 'kind' | 'unit' | 'rename' | 'outliers';
+/** The options whose flags have other names, or take no text. */
+type OtherOption = ListFlag | 'codes' | 'kinds' | 'units' | 'names' | 'readings' | 'dateOrder' | 'skipDamaged';
+type TextFlag = Exclude<FlagName, OtherOption> | 'dates';
+export type ImportFlags = Readonly<Partial<Record<TextFlag, string> & Record<ListFlag, readonly string[]> & { skipDamaged: true }>>;
 
 type FlagName = Exclude<
   keyof ImportOptions,
@@ -53,8 +28,12 @@ const usageMessages: Readonly<Record<FlagName, string>> = {
   headerLine: '--header-line takes the number of a line, or none',
   unitsLine: '--units-line takes the number of a line, or none',
   dataLine: '--data-line takes the number of a line',
+  shiftNames: '--shift-names takes a whole number from -9 to 9',
+  skipDamaged: '--skip-damaged takes no value',
   time: '--time takes columns, or none',
   start: '--start takes a time such as 2026-01-30T08:00:00',
+  interval: '--interval takes a length of time such as 10ms, 0.5s or 15min, or a rate such as 50Hz',
+  timePattern: '--time-pattern takes a date, a time of day or both, made of YYYY, YY, MM, MMM, DD, HH, mm, ss, SSS, fff, AM and Z',
   sensor: '--sensor takes columns, or none',
   value: '--value takes a column',
   split: '--split takes columns, or none',
@@ -88,6 +67,7 @@ export function parseImportOptions(options: ImportFlags): ImportOptions {
     headerLine: number(options.headerLine, '--header-line'),
     unitsLine: number(options.unitsLine, '--units-line'),
     dataLine: number(options.dataLine, '--data-line'),
+    shiftNames: options.shiftNames && Number(options.shiftNames),
     start: undefined,
     zone: options.zone === undefined ? undefined : zoneArgument(options.zone, '--zone').name,
     time: columns(options.time),
@@ -151,7 +131,8 @@ function formatFlags(name: FlagName, answer: ImportOptions): readonly string[] {
   const [flag] = usageMessages[name].split(' ');
   // A value that begins with a hyphen would look like another flag.
   const withValue = (text: string) => `${flag}${text.startsWith('-') ? '=' : ' '}${shellWord(text)}`;
-  if (typeof value !== 'object') return [withValue(value === 0 ? 'none' : String(value).replace(/^\t$/, 'tab'))];
+  if (typeof value === 'boolean') return value ? [`${flag}`] : [];
+  if (typeof value !== 'object') return [withValue(value === 0 && name !== 'shiftNames' ? 'none' : String(value).replace(/^\t$/, 'tab'))];
   if (!Array.isArray(value))
     return Object.entries(value).map(([key, choice]) => withValue(`${key}=${typeof choice === 'object' ? choice.unit : choice}`));
   return value.some((text) => text.startsWith('-')) ? value.map(withValue) : [`${flag} ${value.map(shellWord).join(' ') || 'none'}`];

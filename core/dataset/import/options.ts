@@ -1,6 +1,7 @@
 /** Import options say how to read a file. They resolve ambiguities and override detected settings. */
 import { z } from 'zod';
 import { rangeOf } from './layout/range.ts';
+import { intervalOf, isTimePattern } from './time/patterns.ts';
 import { TimeScanner } from './time/times.ts';
 import { Zone } from './time/zones.ts';
 
@@ -66,6 +67,10 @@ export const importOptionsSchema = z.strictObject({
   unitsLine: z.int().min(0).exactOptional(),
   /** The line of the first row of data. The rows between the header and this line are skipped. */
   dataLine: z.int().min(1).exactOptional(),
+  /** Moves the names by this many columns to the right, or to the left if negative. With 0, the first name belongs to the first cell. */
+  shiftNames: z.int().min(-9).max(9).exactOptional(),
+  /** If true, a line with too few or too many cells, an open quote or an invalid time is skipped (corrections.ts). */
+  skipDamaged: z.boolean().exactOptional(),
   /** How a row of factors above the data, such as `Divisors,10,10,1`, applies to the numbers. */
   factors: z.enum(['divide', 'multiply', 'ignore']).exactOptional(),
   /** If true, series are told apart and named as in Vouchsafe 0.4.0. The presets and sources of that version depend on their names. */
@@ -74,6 +79,10 @@ export const importOptionsSchema = z.strictObject({
   time: texts.exactOptional(),
   /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */
   start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
+  /** The time between two rows of a file without times, such as `10 ms` or `50 Hz`. The first row is at `start`. */
+  interval: text.refine((interval) => intervalOf(interval) !== null).exactOptional(),
+  /** How the times are written, such as `DD.MM.YYYY HH:mm:ss.SSS` (time/patterns.ts). */
+  timePattern: z.string().max(100).refine(isTimePattern).exactOptional(),
   /** The columns that say which sensor a row belongs to. If the list is empty, the importer does not look for such columns. */
   sensor: texts.exactOptional(),
   /** The column that holds the values, in a table with one row per sensor and time. */
@@ -142,13 +151,14 @@ export type ImportOptions = Readonly<z.infer<typeof importOptionsSchema>>;
  * The options that say where the table is in the file and how it is split into cells.
  * If one of these options changes, the table may get different columns.
  */
-export const tableLocationOptions = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'sideBySide'] as const;
+export const tableLocationOptions = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'shiftNames', 'sideBySide'] as const;
 
 /** The options that are checked against the result. The others are checked where they are applied. */
 export const checkedOptions = [
   'encoding',
   'delimiter',
   'dataLine',
+  'shiftNames',
   'cellValues',
   'sideBySide',
   'start',

@@ -238,6 +238,8 @@ export interface RowSource {
   readonly questions?: readonly Question[];
   /** Set if the file is text, and so has an encoding. */
   readonly isText?: true;
+  /** Set if lines near the start have NUL bytes, which a power cut leaves behind. */
+  readonly hasNuls?: boolean;
   /** Set only for workbooks. */
   readonly sheets?: readonly string[];
   /** The sheets that are not read, including hidden ones. */

@@ -6,7 +6,7 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import { classOf } from './columns/cell-class.ts';
-import { withFactors } from './layout/factors.ts';
+import { corrected } from './corrections.ts';
 import { sideBySideRows, sidesOf, timesDiffer } from './layout/side-by-side.ts';
 import { type FoundTable, TableFinder } from './layout/table-finder.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
@@ -25,12 +25,14 @@ const IDLE_LINES_MAX = 50;
 /** Reads the files as one table. Passes on the errors of `readTable`, `chosenTables` and `joinedRows`. */
 export async function readFiles(
   given: readonly [NamedSource, ...NamedSource[]],
-  importOptions: ImportOptions,
+  chosen: ImportOptions,
   withScratch: WithScratch,
 ): Promise<Reading> {
   const scaled: NamedSource[] = [];
-  for (const { name, source } of given)
-    scaled.push({ name, source: await withFileNameInErrors(name, async () => withFactors(source, importOptions)) });
+  for (const { name, source } of given) scaled.push({ name, source: await withFileNameInErrors(name, () => corrected(source, chosen)) });
+  // With a sampling interval, the table has been chosen already, and its last column holds the time.
+  const { table: _table, ...sampled } = chosen;
+  const importOptions = chosen.interval === undefined ? chosen : { ...sampled, time: scaled[0]?.source.header?.names.slice(-1) ?? [] };
   const files = withNameDates(scaled, importOptions) as typeof given;
   if (files.length === 1)
     return withSideBySideTables(await readFile(files[0].source, importOptions, withScratch), importOptions, withScratch);

@@ -37,7 +37,7 @@ export function unclosedQuote(line: number): AppError {
     {
       what: say`A quote is opened in the row that begins in line ${line} and never closed.`,
       consequence: nothingImported,
-      remedy: 'Close the quote or remove it.',
+      remedy: 'Close the quote or remove it. Or choose to skip damaged lines.',
     },
     { data: { line } },
   );
@@ -49,10 +49,15 @@ export function otherWidth(line: number, cells: number, width: number): AppError
     {
       what: say`Line ${line} of the file has ${cells} cells, but the table has ${width} columns.`,
       consequence: nothingImported,
-      remedy: 'Correct the line, and put quotes around cells that contain the delimiter. Or choose another delimiter or range.',
+      remedy:
+        'Correct the line, and put quotes around cells that contain the delimiter. Or choose another delimiter or range, or skip damaged lines.',
     },
     { data: { line } },
   );
+}
+
+export function nulBytes(line: number): AppError {
+  return notATable(say`Line ${line} is damaged: it contains NUL bytes.`, say`Remove that line, and import the file again.`);
 }
 
 export function secondTable(line: number): AppError {

@@ -27,6 +27,10 @@ const checks: Readonly<Record<(typeof checkedOptions)[number], Check>> = {
     files.some(({ source }) => source.header === undefined)
       ? null
       : say`A first line of data is chosen, but the format of the file fixes where the data begins.`,
+  shiftNames: ({ recipe }, _options, files) =>
+    files.some(({ source }) => source.header === undefined) && recipe.plan.layout.hasNames
+      ? null
+      : say`A shift of the names is chosen, but the file has no line of names.`,
   cellValues: (_reading, _options, files) =>
     files.some(({ source }) => source.sheets !== undefined)
       ? null

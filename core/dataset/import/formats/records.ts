@@ -29,12 +29,15 @@ export function ownText(cell: string): string {
 export class RecordSplitter {
   readonly #delimiter: string;
   readonly #sink: RowSink;
+  readonly #isLineBound: boolean;
   #bytes = new Uint8Array();
   #rest = '';
   #line = 1;
   #width = 0;
 
-  constructor(delimiter: string, sink: RowSink) {
+  /** If `isLineBound`, a quoted cell cannot span lines. A line with an open quote then becomes a NUL, which marks it as damaged. */
+  constructor(delimiter: string, sink: RowSink, isLineBound = false) {
+    this.#isLineBound = isLineBound;
     this.#delimiter = delimiter;
     this.#sink = sink;
   }
@@ -108,12 +111,14 @@ export class RecordSplitter {
       if (end > row) cells[count++] = text.slice(cell, end);
       if (count < cells.length) cells.length = count;
       this.#width = count;
-      if (quote < end && cells.some((each) => each.trimStart().startsWith('"'))) {
+      const isQuoted = quote < end && cells.some((each) => each.trimStart().startsWith('"'));
+      const isOpen = isQuoted && this.#isLineBound && text.slice(row, end).split('"').length % 2 === 0;
+      if (isQuoted && !isOpen) {
         const after = this.#quotedRow(text, row);
         if (after < 0) break;
         row = after;
       } else {
-        this.#emit(cells);
+        this.#emit(isOpen ? ['\0'] : cells);
         this.#line++;
         row = end + 1;
       }

@@ -152,6 +152,15 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   return { names: chosen, units, groups };
 }
 
+/** Moves the names as the owner has chosen. A row of units with as many cells as the names moves with them. */
+export function shifted(header: Header, shift: number | undefined): Header {
+  const { names, units } = header;
+  if (shift === undefined || names === null) return header;
+  const move = (cells: readonly string[]) => (shift < 0 ? cells.slice(-shift) : [...new Array<string>(shift).fill(''), ...cells]);
+  const movedUnits = units?.cells.length === names.cells.length ? { ...units, cells: move(units.cells) } : units;
+  return { ...header, cells: move(header.cells ?? names.cells), units: movedUnits };
+}
+
 /** Returns whether a cell starts with a unit, as `V (Voltage)` does, or says that there is none. */
 function isBareUnit(cell: string): boolean {
   const unit = unitInCell(cell);

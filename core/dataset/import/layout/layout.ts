@@ -10,7 +10,7 @@ import { ALIGNED, RecordSplitter } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
 import { noColumn, noLine, noRows } from '../refusals.ts';
-import { headerOf, namesOf, unitOf } from './header.ts';
+import { headerOf, namesOf, shifted, unitOf } from './header.ts';
 import { alignUnit, factorQuestions, findFactorRow, unitRowQuestions, widthQuestions } from './header-checks.ts';
 import { isNumericHeader } from './numeric-header.ts';
 import { afterProperties, timeUnitBelow } from './property-rows.ts';
@@ -161,10 +161,10 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
     return { ...layoutOf(source, { ...importOptions, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
   const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
-  const unitHeader = chosenUnits ? { ...header, units: alignUnit(chosenUnits, classes) } : header;
+  const unitHeader = shifted(chosenUnits ? { ...header, units: alignUnit(chosenUnits, classes) } : header, importOptions.shiftNames);
   // If spaces separate the columns, a name may still contain a single space. So also try splitting the header at two or more spaces.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
-  const headerNames = namesOf(header, above, classes, delimiter);
+  const headerNames = namesOf(unitHeader, above, classes, delimiter);
   const names = headerNames.length > dataWidth && phrases?.length === dataWidth ? phrases : headerNames;
   const width = Math.max(dataWidth, names.findLastIndex((name) => name !== '') + 1);
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
@@ -201,7 +201,7 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
     ...factorQuestions(factorRow, importOptions),
     ...unitRowQuestions(layout, [...unused, ...stacked.rows], classes, importOptions),
     // The cells of a workbook have fixed places, so its names cannot slip.
-    ...(source.sheets === undefined ? widthQuestions(layout, names) : []),
+    ...(source.sheets === undefined && importOptions.shiftNames === undefined ? widthQuestions(layout, names) : []),
   ];
   return { ...layout, questions };
 }

@@ -14,7 +14,7 @@ import type { NamedSource, RowSource } from '../../../dataset/import/plan.ts';
 import { headerOf, readFiles, withoutIdle } from '../../../dataset/import/read-files.ts';
 import { readTable } from '../../../dataset/import/reading.ts';
 import type { Reading } from '../../../dataset/import/recipe.ts';
-import { inFile, noRows, notForFormat, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
+import { inFile, noRows, notForFormat, nulBytes, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
 import { withFileNameInErrors } from '../../../dataset/import/rows/joined-rows.ts';
 import { checkOptionsUsed } from '../../../dataset/import/unused-options.ts';
 import { requireReadable, requireRecordable, widthOf } from '../../../dataset/import/width.ts';
@@ -47,7 +47,8 @@ export async function inspectTable(inputs: Inputs, options: InspectOptions = {},
   });
   const reading = withNames(found, importOptions);
   const usesDetectedLayout =
-    reading.recipe.source.tables === undefined && [...tableLocationOptions, 'unitsLine'].every((name) => !(name in importOptions));
+    reading.recipe.source.tables === undefined &&
+    [...tableLocationOptions, 'unitsLine', 'interval', 'timePattern'].every((name) => !(name in importOptions));
   return usesDetectedLayout ? reading : { ...reading, header: await readHeader(inputs, importOptions) };
 }
 
@@ -179,5 +180,8 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
     isJson(text.beginning) && importOptions.delimiter === undefined
       ? await jsonRows(text, importOptions)
       : delimitedRows(text, importOptions);
-  return { ...source, isText: true, questions: [...text.questions, ...(source.questions ?? [])] };
+  // NUL bytes after the last line are only padding.
+  const nul = text.beginning.replace(/\n\0+\n?$/, '').indexOf('\0');
+  if (nul >= 0 && source.header !== undefined) throw nulBytes(text.beginning.slice(0, nul).split('\n').length);
+  return { ...source, isText: true, hasNuls: nul >= 0, questions: [...text.questions, ...(source.questions ?? [])] };
 }

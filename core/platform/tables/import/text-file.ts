@@ -135,7 +135,8 @@ export function encodingDecisions({ encoding, beginning, end }: TextFile): reado
 const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
 /** Reads the rows of delimited text, such as CSV. @throws AppError `DATASET_CSV_MALFORMED` */
-export function delimitedRows(file: TextFile, { delimiter: chosen, range, headerLine, unitsLine, legacySeries }: ImportOptions): RowSource {
+export function delimitedRows(file: TextFile, options: ImportOptions): RowSource {
+  const { delimiter: chosen, range, headerLine, unitsLine, legacySeries, skipDamaged } = options;
   const labview = labviewDelimiter(file.beginning);
   const isInfluxLineProtocol = chosen === undefined && isLineProtocol(file.beginning);
   // If the user specifies a cell range or line numbers, we skip the special readers for Sea-Bird, MTConnect, LabVIEW and interval files.
@@ -160,6 +161,7 @@ export function delimitedRows(file: TextFile, { delimiter: chosen, range, header
       const splitter = new RecordSplitter(
         delimiter,
         isWrapped || repair ? (cells, line) => sink(unwrapCells(repair?.(cells) ?? cells), line) : sink,
+        skipDamaged,
       );
       for await (const piece of textOf(file)) splitter.push(piece);
       splitter.end();
@@ -234,10 +236,13 @@ function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
     // In UTF-16, every second byte of ASCII text is zero.
     if (odd > bytes.length / 4 && even * 50 < odd) return 'utf-16le';
     if (even > bytes.length / 4 && odd * 50 < even) return 'utf-16be';
-    throw notATable(
-      'The file is binary: it contains NUL bytes, which do not occur in text.',
-      'Export the data as CSV with the program that wrote the file.',
-    );
+    // A power cut leaves a few runs of NUL bytes among many lines.
+    const text = Buffer.from(bytes).toString('latin1');
+    if (text.split(/\0+/).length > text.split(/[\r\n]+/).length / 2 || hasManyControls(bytes))
+      throw notATable(
+        'The file is binary: it contains NUL bytes, which do not occur in text.',
+        'Export the data as CSV with the program that wrote the file.',
+      );
   }
   if (/^\s*<(?:\?xml|!doctype|html)/i.test(head))
     throw notATable(
@@ -245,13 +250,17 @@ function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
       'Save the data as CSV and import that file.',
     );
   if (isUtf8(bytes)) return null;
-  const controls = bytes.reduce((count, byte) => count + (byte < 0x20 && (byte < 0x07 || byte > 0x0d) ? 1 : 0), 0);
-  if (controls * 100 > bytes.length)
+  if (hasManyControls(bytes))
     throw notATable(
       'The file is binary: many of its bytes are not characters.',
       'Export the data as CSV with the program that wrote the file.',
     );
   return null;
+}
+
+function hasManyControls(bytes: Uint8Array): boolean {
+  const controls = bytes.reduce((count, byte) => count + (byte > 0 && byte < 0x20 && (byte < 0x07 || byte > 0x0d) ? 1 : 0), 0);
+  return controls * 100 > bytes.length;
 }
 
 /** Returns the error for an old `.xls` file or for an encrypted workbook. Both kinds of file begin with the same magic bytes. */

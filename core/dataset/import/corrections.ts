@@ -1,0 +1,137 @@
+/**
+ * Applies the options with which an owner corrects how a file is read: a pattern for the time, the skipping of damaged lines, and a
+ * sampling interval. Each rewrites the file's rows, so the later steps of the import need not know about it.
+ */
+import { type Sentence, say } from '../../base/sentence.ts';
+import { classOf } from './columns/cell-class.ts';
+import { layoutDecisions, layoutQuestions, nameOf } from './decisions.ts';
+import { withFactors } from './layout/factors.ts';
+import { columnNamed, isTotal, layoutOf, namedLayout } from './layout/layout.ts';
+import { chosenTables, tablesIn } from './layout/tables.ts';
+import { likelyStartOf, startOf } from './layout/titles.ts';
+import type { ImportOptions } from './options.ts';
+import type { Layout, RowSource } from './plan.ts';
+import { optionNotApplicable } from './refusals.ts';
+import { intervalOf, patternReader } from './time/patterns.ts';
+
+const LINES_NAMED = 10;
+
+type RowFunction<Result> = (cells: readonly string[], line: number) => Result;
+
+/** @throws AppError `DATASET_ANSWER_UNFIT` if a correction does not fit the file */
+export async function corrected(source: RowSource, options: ImportOptions): Promise<RowSource> {
+  const whole = await withoutDamagedLines(withTimePattern(source, options), options);
+  if (options.interval === undefined) return withFactors(whole, options);
+  const untimed = { ...options, time: [] };
+  const scaled = withFactors(whole, untimed);
+  return withSampleTimes(await chosenTables(scaled, await tablesIn(scaled), untimed), options);
+}
+
+/** The pattern applies to the column, or the pair of a date and a time of day, that it fits most often. */
+function withTimePattern(source: RowSource, options: ImportOptions): RowSource {
+  const { timePattern } = options;
+  if (timePattern === undefined) return source;
+  const layout = layoutIn(source, options);
+  const read = patternReader(timePattern);
+  const readIn = (cells: readonly string[], columns: readonly number[]) => read(columns.map((column) => cells[column]?.trim()).join(' '));
+  const chosen = options.time?.map((name) => columnNamed(layout, name)) ?? [...layout.names.keys()];
+  const candidates = chosen.flatMap((column, index) => [[column], chosen.slice(index, index + 2)]);
+  const fits = candidates.map((each) => layout.sample.filter((cells) => (readIn(cells, each)?.length ?? 0) >= each.length).length);
+  const columns = candidates[fits.indexOf(Math.max(1, ...fits))];
+  if (columns === undefined) throw optionNotApplicable(say`No column has times in the pattern ${timePattern}.`);
+  const names = columns.map((column) => nameOf(layout, column)).join(', ');
+  return rewritten(source, layout.dataLine, [say`The times in "${names}" are read with the pattern ${timePattern}.`], () => (cells) => {
+    const parts = readIn(cells, columns);
+    return cells.map((cell, column) => {
+      if (!columns.includes(column)) return cell;
+      // The question mark makes a time of another form invalid. Otherwise it would be read by a guess, against the owner's pattern.
+      if (parts === null) return classOf(cell.trim()) === 'time' ? `${cell} (?)` : cell;
+      return columns.length === 1 ? parts.join(' ') : (parts[columns.indexOf(column)] as string);
+    });
+  });
+}
+
+const hasNul = (cells: readonly string[]) => cells.some((cell) => cell.includes('\0'));
+const isRemark = (cells: readonly string[]) => isTotal(cells) || cells[0]?.startsWith('#');
+
+/** Lines with NUL bytes are always skipped. A skipped line becomes one empty cell, which still counts as a sample. */
+async function withoutDamagedLines(source: RowSource, options: ImportOptions): Promise<RowSource> {
+  if (!source.hasNuls && !options.skipDamaged) return source;
+  const isDamaged = options.skipDamaged ? await damageTest(source, options) : hasNul;
+  const lines: number[] = [];
+  let count = 0;
+  await source.rows((cells, line) => {
+    if (isDamaged(cells, line) && count++ < LINES_NAMED) lines.push(line);
+  });
+  const note = say`Number of damaged lines that are skipped: ${count}. Line numbers: ${lines.join(', ') + (count > LINES_NAMED ? ', …' : '')}.`;
+  return count === 0 ? source : rewritten(source, 0, [note], () => (cells, line) => (isDamaged(cells, line) ? [''] : cells));
+}
+
+/** A row is damaged if it has too few or too many cells, or an invalid time. Headers, remarks and totals are not damaged. */
+async function damageTest(source: RowSource, options: ImportOptions): Promise<RowFunction<boolean>> {
+  const { dataLine, sample, width, names } = layoutIn(source, options);
+  const usual = sample.toSorted((left, right) => left.length - right.length)[sample.length >> 1] ?? [];
+  const time = usual.findIndex((cell) => classOf(cell) === 'time');
+  const found = await tablesIn(source);
+  const tables =
+    found.length < 2
+      ? [{ top: 0, dataLine, least: usual.length, most: width, time }]
+      : found.map(({ top, dataLine, firstRow: { length } }) => ({ top, dataLine, least: length, most: length, time: -1 }));
+  return (cells, line) => {
+    if (hasNul(cells)) return true;
+    const table = tables.findLast(({ top }) => top <= line);
+    const filled = cells.findLastIndex((cell) => cell.trim() !== '') + 1;
+    if (table === undefined || line < table.dataLine || filled === 0) return false;
+    const isWhole = cells.length >= table.least && filled <= table.most && classOf(cells[table.time]?.trim() ?? '') !== 'text';
+    return !isWhole && !isRemark(cells) && cells[0]?.trim() !== names[0];
+  };
+}
+
+/** Adds a last column with the time that has elapsed since the start. */
+function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
+  const step = intervalOf(options.interval ?? '');
+  if (step === null) return source;
+  if (options.time?.length) throw optionNotApplicable(say`Both a time column and a sampling interval are chosen.`);
+  const layout = layoutIn(source, options);
+  const { width, names, units, titles, dataLine } = layout;
+  if ((startOf(layout, options, false) ?? likelyStartOf(layout, options, false)) === null)
+    throw optionNotApplicable(say`A sampling interval is set, but no start time.`, say`Enter the start time of the first row.`);
+  const decisions = [...layoutDecisions(layout), say`The rows are taken to be ${options.interval ?? ''} apart, without gaps.`];
+  const timed = rewritten({ ...source, last: [] }, dataLine, decisions, () => {
+    let samples = 0n;
+    return (cells) => {
+      const classes = cells.map((cell) => classOf(cell.trim()));
+      // An empty line, a repeated header, a remark or a total is not a sample.
+      if (cells.length === 0 || (classes.includes('text') && !classes.includes('number')) || isRemark(cells)) return cells;
+      const nanos = (samples++ * step.nanos) / step.divisor;
+      const elapsed = nanos % 1000n === 0n ? String(nanos / 1000n) : `${nanos}e-3`;
+      return [...Array.from({ length: width }, (_, column) => cells[column] ?? ''), elapsed, ...cells.slice(width)];
+    };
+  });
+  return {
+    ...timed,
+    header: { names: [...names, names.includes('Time') ? 'Time of the sample' : 'Time'], units: [...units, 'us'], titles },
+    questions: [...(source.questions ?? []), ...layoutQuestions(layout), ...(layout.questions ?? [])],
+    first: timed.first.filter(({ cells, line }) => line >= dataLine && cells.length > width),
+    rows: (sink) => timed.rows((cells, line) => (line < dataLine || cells.length === 0 ? undefined : sink(cells, line))),
+  };
+}
+
+function layoutIn(source: RowSource, options: ImportOptions): Layout {
+  return source.header === undefined ? layoutOf(source, options) : namedLayout(source.header, source.first);
+}
+
+/** Rewrites the rows from line `from` on. `begin` is called for each pass over the rows, so a rewrite may count them. */
+function rewritten(source: RowSource, from: number, notes: Sentence[], begin: () => RowFunction<readonly string[]>): RowSource {
+  const sample = begin();
+  return {
+    ...source,
+    decisions: [...source.decisions, ...notes],
+    first: source.first.map(({ cells, line }) => ({ line, cells: line < from ? cells : sample(cells, line) })),
+    last: source.last.map(({ cells, line }) => ({ line, cells: sample(cells, Number.POSITIVE_INFINITY) })),
+    rows(sink) {
+      const rewrite = begin();
+      return source.rows((cells, line) => sink(line < from ? cells : rewrite(cells, line), line));
+    },
+  };
+}
