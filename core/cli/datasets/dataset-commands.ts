@@ -66,7 +66,7 @@ function readAs(command: Command): Command {
     .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
     .option(
       '--clock <reading>',
-      'how to read times that step backwards: as-written, midnight-ends-day, late-date, early-date, twelve-hour or swapped-date',
+      'how to read times that step backwards: as-written, midnight-ends-day, late-date, early-date, twelve-hour, swapped-date or unpadded-milliseconds',
     )
     .option('--decimal-mark <mark>', 'whether numbers have a decimal point or a decimal comma, if the file is ambiguous')
     .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])

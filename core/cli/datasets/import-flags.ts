@@ -13,7 +13,7 @@ export type ImportFlags = Readonly<Partial<Record<TextFlag, string> & Record<Lis
 
 type FlagName = Exclude<
   keyof ImportOptions,
-  'defaultsToUtc' | 'badUnknowns' | 'earlierRules' | 'knownSentinels' | 'legacySeries' | 'explicit' | 'acceptsNewTimes'
+  'defaultsToUtc' | 'badUnknowns' | 'earlierRules' | 'knownSentinels' | 'legacySeries' | 'explicit' | 'acceptsNewTimes' | 'largestTable'
 >;
 
 const usageMessages: Readonly<Record<FlagName, string>> = {

@@ -110,7 +110,12 @@ function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
   });
   return {
     ...timed,
-    header: { names: [...names, names.includes('Time') ? 'Time of the sample' : 'Time'], units: [...units, 'us'], titles },
+    header: {
+      names: [...names, names.includes('Time') ? 'Time of the sample' : 'Time'],
+      units: [...units, 'us'],
+      titles,
+      unusedRows: layout.unusedRows,
+    },
     questions: [...(source.questions ?? []), ...layoutQuestions(layout), ...(layout.questions ?? [])],
     first: timed.first.filter(({ cells, line }) => line >= dataLine && cells.length > width),
     rows: (sink) => timed.rows((cells, line) => (line < dataLine || cells.length === 0 ? undefined : sink(cells, line))),

@@ -5,9 +5,8 @@
  */
 
 import { type LocalizedText, type Sentence, say } from '../../base/sentence.ts';
-import { classOf, looksLikeTime } from './columns/cell-class.ts';
 import { columnsNamed } from './columns/header-index.ts';
-import type { Layout, Plan, Question, RowNotes, TimePlan } from './plan.ts';
+import { ask, type Layout, type Plan, type Question, type RowNotes, type TimePlan } from './plan.ts';
 import { zoneQuestions } from './time/doubtful-zone.ts';
 import { type DateOrder, isoTime } from './time/times.ts';
 import type { ZoneClock } from './time/zone-clock.ts';
@@ -19,6 +18,7 @@ const orders: Readonly<Record<DateOrder, Sentence>> = {
   'year-first': say`year first`,
 };
 const missing = say`missing`;
+const missingOrReading = (text: string) => [{ missing: [text] }, { readings: [text] }];
 
 /** Returns the name of a column, or its number if it has no name. */
 export function nameOf({ names }: Layout, column: number): string {
@@ -40,45 +40,23 @@ export function optionName({ names }: Layout, column: number): string {
 }
 
 export function wordQuestion(word: string, isMissing: boolean): Question {
-  const text = say`text`;
-  return {
-    topic: ['missing-number', word],
-    about: say`Does "${word}" stand for a missing number?`,
-    choices: [missing, text],
-    suggested: isMissing ? missing : text,
-    answers: [{ missing: [word] }, { readings: [word] }],
-  };
+  const about = say`Does "${word}" stand for a missing number?`;
+  return ask(['missing-number', word], about, [missing, say`text`], missingOrReading(word), isMissing ? 0 : 1);
 }
 
 export function markQuestion(word: string): Question {
   const about = say`Does "${word}" stand for a missing value in a column of texts?`;
-  return {
-    topic: ['missing-text', word],
-    about,
-    choices: [missing, say`text`],
-    suggested: missing,
-    answers: [{ missing: [word] }, { readings: [word] }],
-  };
+  return ask(['missing-text', word], about, [missing, say`text`], missingOrReading(word));
 }
 
 export function sentinelQuestion(value: number): Question {
-  return {
-    topic: ['sentinel', String(value)],
-    about: say`Is ${String(value)} a reading? It is far from all other values in its column.`,
-    choices: [missing, say`a reading`],
-    suggested: missing,
-    answers: [{}, { readings: [String(value)] }],
-  };
+  const about = say`Is ${String(value)} a reading? It is far from all other values in its column.`;
+  return ask(['sentinel', String(value)], about, [missing, say`a reading`], [{}, { readings: [String(value)] }]);
 }
 
 export function plausibleSentinelQuestion(value: string): Question {
-  return {
-    topic: ['plausible-sentinel', value],
-    about: say`Is ${value} a reading? It is close to the other values in its column, but often stands for a missing value.`,
-    choices: [missing, say`a reading`],
-    suggested: say`a reading`,
-    answers: [{ missing: [value] }, { readings: [value] }],
-  };
+  const about = say`Is ${value} a reading? It is close to the other values in its column, but often stands for a missing value.`;
+  return ask(['plausible-sentinel', value], about, [missing, say`a reading`], missingOrReading(value), 1);
 }
 
 export function layoutDecisions({
@@ -107,30 +85,12 @@ export function layoutDecisions({
 export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine }: Layout): Question[] {
   if (timedLine !== undefined && !isHeaderGuessed) {
     const about = say`The rows between the header and line ${timedLine} have no time. Are they readings, or do they describe the columns?`;
-    const choices = [say`readings`, say`descriptions`];
-    return [
-      {
-        topic: ['untimed-rows', String(timedLine)],
-        about,
-        choices,
-        suggested: choices[0] as LocalizedText,
-        answers: [{}, { dataLine: timedLine }],
-      },
-    ];
+    return [ask(['untimed-rows', String(timedLine)], about, [say`readings`, say`descriptions`], [{}, { dataLine: timedLine }])];
   }
   if (!isHeaderGuessed || headerLine === null) return [];
-  const header = say`the header`;
   const start = names.slice(0, 4).join(' ').trim();
   const about = say`Line ${headerLine} ("${start}") looks different from the rows below it. Is it the header or a row of data?`;
-  return [
-    {
-      topic: ['header', String(headerLine), start],
-      about,
-      choices: [header, say`a row of data`],
-      suggested: header,
-      answers: [{}, { headerLine: 0 }],
-    },
-  ];
+  return [ask(['header', String(headerLine), start], about, [say`the header`, say`a row of data`], [{}, { headerLine: 0 }])];
 }
 
 export function rowDecisions(notes: RowNotes): Sentence[] {
@@ -150,13 +110,8 @@ export function rowDecisions(notes: RowNotes): Sentence[] {
 }
 
 export function orderQuestion(example: string, order: DateOrder, other: DateOrder): Question {
-  return {
-    topic: ['date-order', example, order, other],
-    about: say`Is "${example}" written with the ${orders[order]} or the ${orders[other]}?`,
-    choices: [orders[order], orders[other]],
-    suggested: orders[order],
-    answers: [{ dateOrder: order }, { dateOrder: other }],
-  };
+  const about = say`Is "${example}" written with the ${orders[order]} or the ${orders[other]}?`;
+  return ask(['date-order', example, order, other], about, [orders[order], orders[other]], [{ dateOrder: order }, { dateOrder: other }]);
 }
 
 export function describeTime(plan: Plan, time: TimePlan, offset: number | null, decisions: LocalizedText[], questions: Question[]): void {
@@ -170,13 +125,7 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   else if (time.example !== '') decisions.push(say`Dates such as "${time.example}" are read with the ${orders[time.order]}.`);
   if (offset !== null) return;
   decisions.push(say`The file does not give a time zone.`);
-  questions.push({
-    topic: ['zone'],
-    about: say`In which time zone are the times?`,
-    choices: [say`local`, 'UTC'],
-    suggested: say`local`,
-    answers: [],
-  });
+  questions.push(ask(['zone'], say`In which time zone are the times?`, [say`local`, 'UTC'], []));
 }
 
 /**
@@ -192,34 +141,21 @@ export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decision
       say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
     );
   if (single.size === 0 || plan.singleHours.size > 0) return;
-  const choices = [say`summer time`, say`standard time`];
-  questions.push({
-    topic: ['repeated-hour', String(single.size)],
-    about: say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${single.size}). Is that hour in summer time or standard time?`,
-    choices,
-    suggested: choices[isDescending ? 1 : 0] as Sentence,
-    answers: [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }],
-  });
+  const about = say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${single.size}). Is that hour in summer time or standard time?`;
+  const answers = [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }] as const;
+  questions.push(ask(['repeated-hour', String(single.size)], about, [say`summer time`, say`standard time`], answers, isDescending ? 1 : 0));
 }
 
 export function numberQuestion(example: string, mark: Plan['mark']): Question {
   const isDecimal = example.includes(mark);
-  const other = mark === '.' ? ',' : '.';
-  return {
-    topic: ['decimal-mark', example],
-    about: say`Is "${example}" a number with three decimals, or a number above a thousand?`,
-    choices: [say`three decimals`, say`above a thousand`],
-    suggested: isDecimal ? say`three decimals` : say`above a thousand`,
-    answers: isDecimal ? [{ decimalMark: mark }, { decimalMark: other }] : [{ decimalMark: other }, { decimalMark: mark }],
-  };
+  const other: Plan['mark'] = mark === '.' ? ',' : '.';
+  const about = say`Is "${example}" a number with three decimals, or a number above a thousand?`;
+  const answers = isDecimal ? [{ decimalMark: mark }, { decimalMark: other }] : [{ decimalMark: other }, { decimalMark: mark }];
+  return ask(['decimal-mark', example], about, [say`three decimals`, say`above a thousand`], answers, isDecimal ? 0 : 1);
 }
 
-/**
- * Reports the sensor column and the value column, if the table has one row per sensor and time.
- * For other tables, warns if the last column has numbers but no name.
- */
-export function columnDecisions({ layout, series, time }: Plan): Sentence[] {
-  const { names, sample, width, hasNames } = layout;
+/** Reports the sensor column and the value column, if the table has one row per sensor and time. */
+export function columnDecisions({ layout, series }: Plan): Sentence[] {
   if (series?.isUnfolded || series?.keys.length === 0) return [];
   if (series !== null) {
     const keys = series.keys.map((column) => nameOf(layout, column)).join(', ');
@@ -229,28 +165,10 @@ export function columnDecisions({ layout, series, time }: Plan): Sentence[] {
       say`Each sensor in "${keys}" becomes a column with its values from "${value}". The other columns are not imported. They remain in the original file.`,
     ];
   }
-  if (names.filter((name) => /^\d\d?:\d\d(?::00)?(?: ?[-–] ?\d\d?:\d\d)?$/.test(name)).length >= 24)
-    return [say`The file has one column for each time of day. These columns stay separate, and do not become one series.`];
-  const isSplit = hasNames && names.at(-1) === '' && sample.every((cells) => /^\d+$/.test(cells[width - 1] ?? ''));
-  const split = isSplit ? [say`The last column has no name. Check whether numbers with a decimal comma were split into two columns.`] : [];
-  return time === null ? [...split, ...timelessDecisions(layout)] : split;
-}
-
-/** Explains why columns that look like times do not give the rows their time. */
-function timelessDecisions(layout: Layout): Sentence[] {
-  const named = [...layout.names.keys()].filter((column) => /^(time|zeit|t ?[[(])/i.test(layout.names[column] ?? ''));
-  if (named.length > 1 && named.every((column) => layout.sample.some((cells) => classOf(cells[column] ?? '') === 'number')))
-    return [
-      say`Several columns hold elapsed times, so the values of a row may not belong together. Enter the start time to join them by time.`,
-    ];
-  return [...layout.names.keys()].flatMap((column) => {
-    const wrong = layout.sample
-      .map((cells) => cells[column] ?? '')
-      .find((cell) => looksLikeTime(cell.replace(/ [A-Z]{2,5}$/, '')) && classOf(cell) === 'text');
-    return wrong === undefined
-      ? []
-      : [say`The column "${nameOf(layout, column)}" is not read as times, because "${wrong}" is not a valid time.`];
-  });
+  const hours = layout.names.filter((name) => /^\d\d?:\d\d(?::00)?(?: ?[-–] ?\d\d?:\d\d)?$/.test(name));
+  return hours.length < 24
+    ? []
+    : [say`The file has one column for each time of day. These columns stay separate, and do not become one series.`];
 }
 
 export function markDecisions({ layout, columnMarks, time }: Plan): Sentence[] {

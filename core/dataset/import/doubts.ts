@@ -7,7 +7,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type LocalizedText, say, sentenceOf } from '../../base/sentence.ts';
 import type { Preset } from './preset.ts';
 import type { Reading } from './recipe.ts';
-import { isAccepted, keyOf, type Topic } from './topics.ts';
+import { CHECKED, checkKinds, isAccepted, keyOf, type Topic } from './topics.ts';
 
 type Doubtful = Pick<Reading, 'questions' | 'losses'>;
 
@@ -31,13 +31,20 @@ export function acceptedBy({ accepted }: Pick<Preset, 'accepted'>): readonly str
   return accepted ?? [keyOf(['zone'])];
 }
 
-/** @throws AppError `IMPORT_NEEDS_OWNER` with the first doubt that is not accepted */
-export function requireSettled(reading: Doubtful, accepted: readonly string[]): void {
-  const open = doubtsOf(reading).find(({ topic }) => !isAccepted(topic, accepted));
-  if (open === undefined) return;
-  throw new AppError('IMPORT_NEEDS_OWNER', {
-    what: say`The preset does not cover this: ${sentenceOf(open.message)}`,
-    consequence: 'The file is not imported yet.',
+/**
+ * Returns a warning about the first doubt that only a preset of Vouchsafe 0.5.0 or earlier may ignore, or null if there is none.
+ * @throws AppError `IMPORT_NEEDS_OWNER` with the first other doubt that is not accepted
+ */
+export function requireSettled(reading: Doubtful, accepted: readonly string[]): AppError | null {
+  const open = doubtsOf(reading).filter(({ topic }) => !isAccepted(topic, accepted));
+  const blocking = open.find(({ topic }) => accepted.includes(CHECKED) || !checkKinds.some((kind) => kind === topic[0]));
+  const doubt = blocking ?? open[0];
+  if (doubt === undefined) return null;
+  const error = new AppError('IMPORT_NEEDS_OWNER', {
+    what: say`The preset does not cover this: ${sentenceOf(doubt.message)}`,
+    consequence: blocking ? say`The file is not imported yet.` : say`The file was read like the earlier files, which may be wrong.`,
     remedy: 'Import it by hand, and keep the settings. They then apply to later files too.',
   });
+  if (blocking) throw error;
+  return error;
 }

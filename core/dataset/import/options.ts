@@ -31,7 +31,15 @@ export const encodings = [
   'euc-kr',
 ] as const;
 export const dateOrders = ['day-first', 'month-first', 'year-first'] as const;
-export const clocks = ['as-written', 'midnight-ends-day', 'late-date', 'early-date', 'twelve-hour', 'swapped-date'] as const;
+export const clocks = [
+  'as-written',
+  'midnight-ends-day',
+  'late-date',
+  'early-date',
+  'twelve-hour',
+  'swapped-date',
+  'unpadded-milliseconds',
+] as const;
 export const overlaps = ['sensors', 'correction', 'keep'] as const;
 
 const text = z.string().max(1000);
@@ -58,6 +66,8 @@ export const importOptionsSchema = z.strictObject({
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
   /** Which table to read, if the file has several below each other. `none` reads their rows as one table. */
   table: tableChoice.exactOptional(),
+  /** Set for a preset of Vouchsafe 0.5.0 or earlier, which read only the largest of tables with different headers. */
+  largestTable: z.literal(true).exactOptional(),
   /** Which table to read, if several stand side by side with their own times. `none` gives all cells of a line the same time. */
   sideBySide: tableChoice.exactOptional(),
   /** A workbook's number format can show 1500 as 1.5 kW. This option says which of the two numbers is read. The default is `shown`. */
@@ -170,10 +180,10 @@ export const checkedOptions = [
 ] as const;
 
 /**
- * Options that turn off three automatic steps: splitting the rows by machine, correcting times, and removing values with a bad quality code.
- * They are needed, for example, to reread the original file of data that was stored without these steps.
+ * Options that turn off four automatic steps: splitting the rows by machine, correcting times, removing values with a bad quality code,
+ * and joining different tables. They are needed, for example, to reread the original file of data that was stored without them.
  */
-export const asWritten: ImportOptions = { split: [], quality: [], clock: 'as-written' };
+export const asWritten: ImportOptions = { split: [], quality: [], clock: 'as-written', largestTable: true };
 
 /**
  * Adds the units that a buyer's request or a preset (saved import settings) expects.

@@ -39,6 +39,8 @@ export interface Layout {
   readonly dataLine: number;
   /** Rows above the header. */
   readonly titles: readonly Row[];
+  /** The rows above the data that give neither the header nor the units. */
+  readonly unusedRows: readonly Row[];
   /** The number of rows between the header and the data, excluding the row of units. */
   readonly skipped: number;
   /** The labels of the skipped rows that give each column a number, such as `Gain`. */
@@ -222,6 +224,11 @@ export interface Question {
   readonly answers: readonly ImportOptions[];
 }
 
+/** Builds a question. `assumed` is the index of the choice that applies until the user answers, and -1 stands for the last. */
+export function ask(topic: Topic, about: LocalizedText, choices: Question['choices'], answers: Question['answers'], assumed = 0): Question {
+  return { topic, about, choices, suggested: choices.at(assumed) ?? '', answers };
+}
+
 /**
  * A message that says how the import changes a column, for example by rounding, with an example.
  * The message's first argument is the column's name.
@@ -253,7 +260,7 @@ export interface RowSource {
   /** Set if the file format prescribes the decimal mark, so that no detection is needed. */
   readonly decimals?: { readonly mark: DecimalMark; readonly open: string | null };
   /** Set if the format stores names and units separately from the rows. */
-  readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
+  readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles' | 'unusedRows'>>;
   /** The first lines of a text whose columns are aligned with spaces. */
   readonly alignedLines?: readonly string[];
   /** Samples from the start and the end of the file. */

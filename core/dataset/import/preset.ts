@@ -2,7 +2,7 @@
 import { SENTINELS } from '../fields/placeholders.ts';
 import { mayNameSensors } from './columns/sensor-names.ts';
 import type { ImportOptions } from './options.ts';
-import { codesAcceptedAsBad, isAccepted } from './topics.ts';
+import { CHECKED, codesAcceptedAsBad, isAccepted } from './topics.ts';
 
 export interface Preset {
   readonly name: string;
@@ -32,8 +32,10 @@ export function withAcceptedCodes(preset: Preset): Preset {
  */
 export function optionsOfPreset(preset: Pick<Preset, 'answers' | 'accepted'> | undefined): ImportOptions {
   if (preset === undefined) return {};
-  const knownSentinels = [...SENTINELS].map(String).filter((value) => isAccepted(['sentinel', value], preset.accepted ?? []));
-  return { earlierRules: true, knownSentinels, ...preset.answers };
+  const { accepted = [] } = preset;
+  const knownSentinels = [...SENTINELS].map(String).filter((value) => isAccepted(['sentinel', value], accepted));
+  const readsLargest = isAccepted(['table'], accepted) && !accepted.includes(CHECKED) && preset.answers.table === undefined;
+  return { earlierRules: true, knownSentinels, ...(readsLargest && { largestTable: true }), ...preset.answers };
 }
 
 /**

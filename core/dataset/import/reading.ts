@@ -5,6 +5,7 @@
  */
 
 import { type LocalizedText, say } from '../../base/sentence.ts';
+import { checkResult } from './check/check-result.ts';
 import { checkedPlan } from './checked-plan.ts';
 import { markOf } from './columns/decimal-marks.ts';
 import { durationQuestions, parserOf } from './columns/durations.ts';
@@ -39,16 +40,15 @@ import { ownText } from './formats/records.ts';
 import { missingInTitles } from './layout/titles.ts';
 import type { ImportOptions } from './options.ts';
 import type { Plan, RowSource, SeriesColumns } from './plan.ts';
-import type { ColumnReading, ColumnRecipe, Pass, Reading, SeriesSummary, Span } from './recipe.ts';
+import type { ColumnReading, ColumnRecipe, Pass, Reading, Recipe, SeriesSummary, Span } from './recipe.ts';
 import { noBurst } from './refusals.ts';
 import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';
 import { RowSorter } from './rows/row-sorter.ts';
 import { eachFileRow, type RowVisitor } from './rows/rows.ts';
 import { memoryScratch, type Scratch, type WithScratch } from './rows/scratch.ts';
-import { backwardStepQuestions, repairDecisions } from './time/backward-steps.ts';
+import { repairDecisions } from './time/backward-steps.ts';
 import { burstQuestions, burstsOf } from './time/bursts.ts';
 import { timeQuestions } from './time/candidates.ts';
-import { missedTimeQuestions } from './time/missed-times.ts';
 import { offsetColumnQuestions } from './time/offset-column.ts';
 import { TimeReader } from './time/reader.ts';
 import { TimeSummary } from './time/summary.ts';
@@ -253,10 +253,6 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   const questions = [
     ...(source.questions ?? []),
     ...layoutQuestions(layout),
-    // The layout comes from a sample, so a later row may still fill the whole header.
-    ...(layout.questions ?? []).filter(
-      ({ topic }) => topic[0] !== 'header-width' || topic[1] !== 'wider' || pass.notes.shortRows >= pass.rows,
-    ),
     ...splitQuestions(plan, source),
     ...codeQuestions(plan, pass.notes.codes),
   ];
@@ -286,9 +282,19 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));
   questions.push(...textQuestions(plan, recorded, importOptions, pass), ...timeQuestions(plan, importOptions));
-  questions.push(...durationQuestions(plan, recorded, importOptions), ...missedTimeQuestions(plan, source, importOptions));
+  questions.push(...durationQuestions(plan, recorded, importOptions));
   questions.push(...unixTimeQuestions(plan, importOptions), ...offsetColumnQuestions(plan));
-  questions.push(...backwardStepQuestions(source, plan, pass, importOptions));
+  const recipe: Recipe = {
+    source,
+    plan,
+    columns: kept,
+    series: new Map(series.map(({ key, recipe }) => [key, recipe])),
+    zone: zoneOf(plan, offset),
+    badValues: gapCount(pass.notes.codes),
+    skippedLines: pass.notes.between + pass.notes.footers.length,
+    times,
+  };
+  questions.push(...checkResult(recipe, pass, importOptions));
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);
@@ -315,16 +321,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     questions,
     losses: losses.filter((loss) => loss !== null),
     troubles: problemLines(pass, kept),
-    recipe: {
-      source,
-      plan,
-      columns: kept,
-      series: new Map(series.map(({ key, recipe }) => [key, recipe])),
-      zone: zoneOf(plan, offset),
-      badValues: gapCount(pass.notes.codes),
-      skippedLines: pass.notes.between + pass.notes.footers.length,
-      times,
-    },
+    recipe,
   };
 }
 

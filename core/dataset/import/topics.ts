@@ -5,16 +5,30 @@
  * unattended. Because topics are stored, never change a kind or its subjects.
  */
 
+/** The kinds of questions that Vouchsafe 0.5.0 did not ask, or asked less often. For its presets and sources, they are only warnings. */
+export const checkKinds = [
+  'shifted-names',
+  'unused-header',
+  'unused-columns',
+  'repeated-times',
+  'small-steps',
+  'missed-unit',
+  'skipped-units',
+] as const;
+/** A preset has this key if it was saved by a version that asks those questions. */
+export const CHECKED = '["checked"]';
+
 export type Topic = readonly [
   kind:
     | keyof typeof legacyKeys
+    | (typeof checkKinds)[number]
     | 'implausible'
     | 'plausible-sentinel'
     | 'unit-in-part'
+    | 'unit-as-name'
     | 'durations'
     | 'quality-code'
     | 'factors'
-    | 'skipped-units'
     | 'header-width'
     | 'split'
     | 'overlap'
@@ -37,7 +51,7 @@ export function isAccepted(topic: Topic, accepted: readonly string[]): boolean {
   // Both ways to read a column of durations keep every value, so an unattended import does not wait for the answer.
   if (kind === 'durations') return true;
   // Until the answer, the column keeps every value and claims no unit.
-  if (kind === 'unit-in-part') return true;
+  if (kind === 'unit-in-part' || kind === 'unit-as-name') return true;
   // The question which burst of samples to read needs no answer, because any rounding of the times is reported as a loss with its own
   // topic.
   if (kind === 'bursts') return true;

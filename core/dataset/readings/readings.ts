@@ -136,6 +136,7 @@ export type SetAside =
   | 'same-time'
   | 'same-stretch'
   | 'unclear-column'
+  | 'unclear-file'
   | 'stored-bad'
   | 'long-list'
   | 'no-rate'

@@ -2,7 +2,7 @@
  * Reads the whole unit in a column's name, where titles.ts finds none or only a part: `importKWh` is in kWh, and `density_kg_m3` is not in m³.
  * Only the import uses these rules. Those of titles.ts also decide the names of stored series, and how published requests are read.
  */
-import { fitsQuantity } from './quantities.ts';
+import { fitsQuantity, mayBeLabel } from './quantities.ts';
 import { isUnit, readUnit } from './spelling.ts';
 import { factorIn, unitInName } from './titles.ts';
 import { endingsAfterQuantity, inchesOfWater, plainEndings, ratioEndings } from './vocabulary.ts';
@@ -104,4 +104,29 @@ function partInBrackets(name: string): WholeUnit | null {
   const [first = ''] = words;
   const part = [first, first.split('/')[0] ?? ''].find((word) => word !== text && (isPlainUnit(word) || word === 'bar'));
   return part === undefined || /^[A-Z]{2}$/.test(part) ? null : { text, part };
+}
+
+/** Texts that are no units if another name has their counterpart, as in `Temp (min)` beside `Temp (max)`. */
+const counterparts = new Map(Object.entries({ min: /max/i, v: /(?<![a-z])U(?![a-z])/, w: /(?<![a-z])U(?![a-z])/ }));
+
+/**
+ * Returns any part of a name that may be a unit, the last and longest first. It is only good enough for a question.
+ * @param others the names of the other columns
+ */
+export function possibleUnitIn(name: string, others: string): string | undefined {
+  const words = name
+    .slice(0, NAME_LENGTH_MAX)
+    .normalize('NFKC')
+    .split(/[\s_,;:=|[\](){}<>]+|\.(?!\d)|-(?!\d$)|(?<=\p{Ll}{3})(?=\p{Lu}|[°%])/u)
+    .filter(Boolean);
+  for (let end = words.length; end > 0; end--)
+    for (const part of [3, 2, 1].map((count) => words.slice(Math.max(0, end - count), end))) {
+      const unit = [part.join(' '), part.some(isPlainUnit) ? part.join('/') : ''].find(isUnit);
+      if (unit === undefined || /^(?:db|var|BIT|bit|in water)$/.test(unit) || counterparts.get(unit.toLowerCase())?.test(others)) continue;
+      const isClear = /[°%]/.test(unit) || (isPlainUnit(unit) && !mayBeLabel(unit) && !/^[TGM][a-z]$/.test(unit));
+      const mayEndName = !/^(?:[A-Z][A-Za-z]|[^mshVW]|[Mm]et[er]{2}|[Dd]ays?|[Hh]our|p[hH])$/.test(unit) && !/\S\(s\)$/.test(name);
+      if (isClear || (end === words.length && (mayEndName || (end > 1 && fitsQuantity(name, unit))))) return unit;
+    }
+  // Square brackets usually hold a unit, even an unknown one.
+  return /.\[([^\d[\]][^[\]]{1,11})\]$/u.exec(name)?.[1];
 }

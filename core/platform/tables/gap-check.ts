@@ -75,8 +75,8 @@ async function compareWithFile(
   // A table without gaps can still lack readings, so check the header for marks too.
   // If all values of one machine were removed, that machine has no column, and it causes no gap if other machines have the same times.
   if (!hasMark(await readHeader(file, earlier.answers)) && !(await hasGaps(stored))) return [];
-  const read = (options: ImportOptions) =>
-    inspectTable(file, signal ? { signal } : {}, { defaultsToUtc: true, clock: 'as-written', legacySeries: true, ...options });
+  const earlierDefaults: ImportOptions = { defaultsToUtc: true, clock: 'as-written', legacySeries: true, largestTable: true };
+  const read = (options: ImportOptions) => inspectTable(file, signal ? { signal } : {}, { ...earlierDefaults, ...options });
   const first = await read(earlier.answers);
   const { qualities, layout, series } = first.recipe.plan;
   if (qualities.length === 0 && !hasMark(layout.names)) return [];

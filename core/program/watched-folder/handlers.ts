@@ -125,7 +125,7 @@ function taskView(home: string, { name, state, datasetId, error, progress }: Wat
     about: datasetId === null ? null : { kind: 'dataset', id: datasetId, side: 'owner' },
     state: wasCancelled || state === 'changing' ? 'cancelled' : taskStates[state],
     progress: state === 'importing' ? { step: 'import', fraction: progress } : null,
-    error: error === null || wasCancelled ? null : viewOfError(error),
+    error: error === null || wasCancelled || state === 'imported' ? null : viewOfError(error),
     cancellable: state === 'importing',
   };
 }

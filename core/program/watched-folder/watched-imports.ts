@@ -10,7 +10,7 @@ import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { say } from '../../base/sentence.ts';
-import { acceptedBy } from '../../dataset/import/doubts.ts';
+import { acceptedBy, requireSettled } from '../../dataset/import/doubts.ts';
 import { optionsOfPreset, presetFor } from '../../dataset/import/preset.ts';
 import { repeatsRows } from '../../dataset/table/repeated-rows.ts';
 import type { Table } from '../../dataset/table/table.ts';
@@ -24,7 +24,7 @@ import { importPresets } from '../../trade/datasets/import-presets.ts';
 import { lineageOf } from '../../trade/datasets/lineage.ts';
 import { overlapFinder } from '../../trade/datasets/overlaps.ts';
 import { type FileDataset, fileDatasets, saveSharedRows } from '../../trade/datasets/shared-rows.ts';
-import { importTable } from '../../trade/datasets/tables.ts';
+import { importWithReport } from '../../trade/datasets/tables.ts';
 import { inheritTerms } from '../../trade/datasets/terms-of-use.ts';
 import { otherVersionsOf } from '../../trade/datasets/versions.ts';
 import { DATASET_NAME_LENGTH_MAX } from '../../trade/rules/datasets/dataset-record.ts';
@@ -53,11 +53,11 @@ export async function importWatched(
   file: FolderFile,
   publish: Publish,
   { signal, onProgress }: TransferOptions,
-): Promise<Hex> {
+): Promise<{ readonly datasetId: Hex; readonly warning: AppError | null }> {
   const { path } = file;
   const { sha256, contained } = await findContainedDatasets(file, await fileDatasets(openHome), signal);
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
-  if (same !== undefined) return same.datasetId;
+  if (same !== undefined) return { datasetId: same.datasetId, warning: null };
   if (contained[0] !== undefined) throw repeatedRowsError(contained[0]);
   await requireNoDeletedRows(openHome, file, await fileDatasets(openHome), signal);
 
@@ -80,7 +80,8 @@ export async function importWatched(
     ...(preset.columns === null ? {} : { columns: preset.columns }),
   };
   const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
-  const { datasetId } = await importTable(openHome, path, choice, watch);
+  const { work, report } = await importWithReport(openHome, path, choice, watch);
+  const { datasetId } = work;
 
   // An import reads its file several times. If the file grew meanwhile, the table may lack rows that the stored file has.
   if ((await (await openHome.tables).document(datasetId)).original?.sha256 !== sha256) {
@@ -92,7 +93,7 @@ export async function importWatched(
     });
   }
   await checkAndPublish(openHome, file, datasetId, publish, signal);
-  return datasetId;
+  return { datasetId, warning: requireSettled(report, choice.accepted) };
 }
 
 /**

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { topicsOf } from '../../dataset/import/doubts.ts';
 import type { Preset } from '../../dataset/import/preset.ts';
-import { keyOf } from '../../dataset/import/topics.ts';
+import { CHECKED, keyOf } from '../../dataset/import/topics.ts';
 import { documentFamily } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { ImportChoices, ImportReport } from '../../platform/tables/home-tables.ts';
@@ -33,6 +33,6 @@ export function settingsOf(choices: ImportChoices, report: ImportReport): z.inpu
     answers: { ...answers, earlierRules },
     units: unitsForLater(choices),
     columns: report.chosen && [...report.chosen],
-    accepted: [...new Set([...sentinels, ...topicsOf(report)])],
+    accepted: [...new Set([CHECKED, ...sentinels, ...topicsOf(report)])],
   };
 }

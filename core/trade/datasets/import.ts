@@ -6,6 +6,7 @@
 
 import { beyondSentences, withoutOriginal } from '../../dataset/import/beyond-table.ts';
 import { acceptedBy, topicsOf } from '../../dataset/import/doubts.ts';
+import { CHECKED } from '../../dataset/import/topics.ts';
 import { unambiguousSpelling } from '../../dataset/units/spelling.ts';
 import type { LocalHome } from '../../platform/member/home/ports.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
@@ -50,7 +51,7 @@ export async function importDataset(
       answers: report.answers,
       units: unitsForLater(choices),
       columns: report.chosen,
-      accepted: accepted ?? [...new Set([...acceptedBy(earlier ?? {}), ...topicsOf(report)])],
+      accepted: [...new Set([CHECKED, ...(accepted ?? [...acceptedBy(earlier ?? {}), ...topicsOf(report)])])],
     });
   }
 

@@ -8,7 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { columnId } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import type { DurationColumn, Layout, Plan, Question, TimePlan } from '../plan.ts';
+import { ask, type DurationColumn, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
 import { isMissingMark } from './cell-class.ts';
 import { type MeasuredNumber, parseNumber } from './numbers.ts';
@@ -91,13 +91,8 @@ export function durationQuestions(plan: Plan, columns: readonly ColumnRecipe[], 
 
 function kindQuestion({ id, name, kind }: ColumnRecipe): Question {
   const choices = [say`yes, read them in seconds`, say`no, keep the column as text`] as const;
-  return {
-    topic: ['durations', name],
-    about: say`Does the column "${name}" hold durations?`,
-    choices,
-    suggested: choices[kind === 'number' ? 0 : 1],
-    answers: [{ kinds: { [id]: 'number' } }, { kinds: { [id]: 'text' } }],
-  };
+  const about = say`Does the column "${name}" hold durations?`;
+  return ask(['durations', name], about, choices, [{ kinds: { [id]: 'number' } }, { kinds: { [id]: 'text' } }], kind === 'number' ? 0 : 1);
 }
 
 /** Whether a workbook's column may hold durations as days. pandas writes them that way, such as 0.0104166666666667 for 15 minutes. */
@@ -106,14 +101,9 @@ function mayCountDays({ isWorkbook, layout }: Plan, { name, kind, unit, numbers 
 }
 
 function daysQuestion({ id, name }: ColumnRecipe): Question {
-  const choices = [say`yes`, say`no unit`] as const;
-  return {
-    topic: ['durations', name],
-    about: say`Are the numbers in "${name}" days? Workbooks store durations in days, and this column gives no unit.`,
-    choices,
-    suggested: choices[1],
-    answers: ['d', ''].map((unit) => ({ units: { [id]: { unit, insteadOf: '' } } })),
-  };
+  const about = say`Are the numbers in "${name}" days? Workbooks store durations in days, and this column gives no unit.`;
+  const answers = ['d', ''].map((unit) => ({ units: { [id]: { unit, insteadOf: '' } } }));
+  return ask(['durations', name], about, [say`yes`, say`no unit`], answers, 1);
 }
 
 function sampleOf({ sample }: Layout, position: number): string[] {

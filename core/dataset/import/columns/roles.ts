@@ -9,7 +9,7 @@ import { STATE } from '../../fields/quality.ts';
 import { nameOf, optionName } from '../decisions.ts';
 import { columnNamed, SAMPLE_ROWS } from '../layout/layout.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Question, RowSource, SeriesColumns } from '../plan.ts';
+import { ask, type Plan, type Question, type RowSource, type SeriesColumns } from '../plan.ts';
 import { notLongFormat } from '../refusals.ts';
 import { classOf } from './cell-class.ts';
 import { faintOf, keysAmong, labelsOf } from './labels.ts';
@@ -19,7 +19,7 @@ import { isValueName, seriesOf, unfoldedSeries, unitName } from './series.ts';
 import { withSeriesUnits } from './unit-columns.ts';
 
 /** Internal columns that process historians export next to the value. They are not measurements. */
-const BOOKKEEPING = /^(ww\w+|vvalue|flags|internal|_numericid|id|substituted|annotated|time_ms)$/i;
+export const BOOKKEEPING = /^(ww\w+|vvalue|flags|internal|_numericid|id|substituted|annotated|time_ms)$/i;
 
 /** What reading the whole file has revealed beyond the sample, which is taken from the start of the file. */
 interface Survey {
@@ -107,15 +107,9 @@ export function splitQuestions({ series, layout }: Plan, { keys: given = [] }: R
   const { doubtful } = series;
   const keys = series.keys.filter((column) => !given.includes(column));
   const names = doubtful.map((column) => nameOf(layout, column));
-  const yes = say`yes, give each its own columns`;
   const answerOf = (columns: readonly number[]) => ({ split: columns.map((column) => optionName(layout, column)) });
-  return [
-    {
-      topic: ['split', ...names],
-      about: say`Does "${names.join(', ')}" say which machine or sensor a row belongs to?`,
-      choices: [yes, say`no, it is ordinary data`],
-      suggested: yes,
-      answers: [answerOf(keys), answerOf(keys.filter((column) => !doubtful.includes(column) && column !== series.namedBy))],
-    },
-  ];
+  const about = say`Does "${names.join(', ')}" say which machine or sensor a row belongs to?`;
+  const sure = keys.filter((column) => !doubtful.includes(column) && column !== series.namedBy);
+  const choices = [say`yes, give each its own columns`, say`no, it is ordinary data`];
+  return [ask(['split', ...names], about, choices, [answerOf(keys), answerOf(sure)])];
 }

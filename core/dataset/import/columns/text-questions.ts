@@ -5,7 +5,7 @@
 import { say } from '../../../base/sentence.ts';
 import { columnId } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Question } from '../plan.ts';
+import { ask, type Plan, type Question } from '../plan.ts';
 import type { ColumnRecipe, Pass } from '../recipe.ts';
 import type { Topic } from '../topics.ts';
 import { classOf } from './cell-class.ts';
@@ -37,24 +37,22 @@ export function textQuestions(
       (hasNumbers ? recipe.odd.some(({ text }) => !recipe.words.has(text)) : recipe.numbers.count > 0),
   );
   const choices = [say`as text`, say`as numbers, and every other cell counts as missing`];
-  const ask = (topic: Topic, about: Question['about'], some: readonly ColumnRecipe[]): Question => ({
-    topic,
-    about,
-    choices,
-    suggested: choices[0] ?? '',
-    answers: (['text', 'number'] as const).map((kind) => ({ kinds: Object.fromEntries(some.map((recipe) => [idOf(recipe), kind])) })),
+  const readAs = (kind: 'text' | 'number', some: readonly ColumnRecipe[]) => ({
+    kinds: Object.fromEntries(some.map((each) => [idOf(each), kind])),
   });
+  const askAbout = (topic: Topic, about: Question['about'], ...some: ColumnRecipe[]) =>
+    ask(topic, about, choices, [readAs('text', some), readAs('number', some)]);
   if (mixed.length > QUESTIONS_MAX)
-    return [ask(['mixed-columns'], say`Many columns hold numbers mixed with other content. How should they be read?`, mixed)];
+    return [askAbout(['mixed-columns'], say`Many columns hold numbers mixed with other content. How should they be read?`, ...mixed)];
   if (mixed.length > 0)
-    return mixed.map((recipe) =>
-      ask(['mixed-column', recipe.name], say`The column "${recipe.name}" holds numbers mixed with other content. How should it be read?`, [
-        recipe,
-      ]),
+    return mixed.map((each) =>
+      askAbout(
+        ['mixed-column', each.name],
+        say`The column "${each.name}" holds numbers mixed with other content. How should it be read?`,
+        each,
+      ),
     );
-  return hasNumbers || texts.some(isAsked)
-    ? []
-    : unsplitQuestions(plan, texts, (each) => ({ kinds: Object.fromEntries(each.map((recipe) => [idOf(recipe), 'text' as const])) }));
+  return hasNumbers || texts.some(isAsked) ? [] : unsplitQuestions(plan, texts, (some) => readAs('text', some));
 }
 
 /** Handles a table in which no cell is a number, although its cells have digits. Offers the delimiters that would yield numbers. */
@@ -73,14 +71,7 @@ function unsplitQuestions(
   const delimiters = [...new Set(cells.join('').match(/[^\p{L}\p{N}"\r\n.,+\-\u{10000}-\u{10ffff}]/gu))].filter(
     (sign) => cells.filter((cell) => cell.split(sign).some((part) => classOf(part.trim()) === 'number')).length * 2 > cells.length,
   );
-  const asIs = say`as text`;
-  return [
-    {
-      topic: ['no-numbers'],
-      about: say`No column holds numbers, although the cells have digits. Check the delimiter, the header and the notation of the numbers. How should the cells be read?`,
-      choices: [asIs, ...delimiters.map((sign) => say`split at "${sign.replace('\t', '\\t')}"`)],
-      suggested: asIs,
-      answers: [asText(numeric), ...delimiters.map((delimiter) => ({ delimiter }))],
-    },
-  ];
+  const about = say`No column holds numbers, although the cells have digits. Check the delimiter, the header and the notation of the numbers. How should the cells be read?`;
+  const choices = [say`as text`, ...delimiters.map((sign) => say`split at "${sign.replace('\t', '\\t')}"`)];
+  return [ask(['no-numbers'], about, choices, [asText(numeric), ...delimiters.map((delimiter) => ({ delimiter }))])];
 }

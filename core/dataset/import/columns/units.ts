@@ -10,7 +10,7 @@ import { unitForPeople } from '../../units/for-people.ts';
 import { isSameUnit, readUnit, unambiguousSpelling, unconverted } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
 import type { ImportOptions, UnitOption } from '../options.ts';
-import type { Question } from '../plan.ts';
+import { ask, type Question } from '../plan.ts';
 import type { ColumnRecipe, Reading } from '../recipe.ts';
 import { noNumberColumn } from '../refusals.ts';
 import { findMisreadText } from '../time/earlier-rules.ts';
@@ -59,13 +59,8 @@ export function settleUnits(
   for (const { id, name, unitOfSome, stated } of numbers) {
     if (unitOfSome === null || stated.length > 1) continue;
     const about = say`Only some cells of "${name}" have the unit ${unitOfSome}. Are the other numbers in that unit too?`;
-    questions.push({
-      topic: ['partial-unit', name, unitOfSome],
-      about,
-      choices: [say`yes`, say`no, keep the column as text`],
-      suggested: say`yes`,
-      answers: [{}, { kinds: { [id]: 'text' } }],
-    });
+    const choices = [say`yes`, say`no, keep the column as text`];
+    questions.push(ask(['partial-unit', name, unitOfSome], about, choices, [{}, { kinds: { [id]: 'text' } }]));
   }
   return columns.map((column) => ({ ...column, unit: findings.has(column) ? (findings.get(column) as Finding).unit : column.unit }));
 }
@@ -224,13 +219,7 @@ function unitQuestion(
     const { unit, fraction } = withoutFraction(assumed);
     importOptions.push(optionOf(assumed === '' || unit.startsWith('{') ? assumed : `${fraction}{${unit}}`));
   }
-  return {
-    topic: [...topic, ...columns.map(({ name }) => name)],
-    about,
-    choices,
-    suggested: choices.at(units.indexOf(assumed)) as LocalizedText,
-    answers: importOptions,
-  };
+  return ask([...topic, ...columns.map(({ name }) => name)], about, choices, importOptions, units.indexOf(assumed));
 }
 
 function describeUnitChoice(unit: string): Sentence {
@@ -241,7 +230,7 @@ function describeUnitChoice(unit: string): Sentence {
   return scale === undefined ? verbatim(unit) : say`temperatures in ${scale}`;
 }
 
-function namesOf(columns: readonly ColumnRecipe[]): Sentence {
+export function namesOf(columns: readonly ColumnRecipe[]): Sentence {
   const names = columns.slice(0, NAMES_SHOWN).map(({ name }) => say`"${name}"`);
   const shown = listed(names, ', ');
   return columns.length > NAMES_SHOWN ? say`${shown} and ${columns.length - NAMES_SHOWN} more` : shown;

@@ -31,6 +31,12 @@ const formats: readonly Format[] = [
   { name: 'Gantner UDBF', magic: /^.{5}UniversalDataBinFile/s, endings: 'udbf', programs: 'GI.bench, test.viewer' },
   { name: 'iba PDA', magic: /^PDA\d.*\0/s, endings: '', programs: 'ibaAnalyzer' },
   { name: 'Universal File Format (UFF)', magic: /^ {4}-1 *\r?\n +(58b?|151|164)\s/, endings: 'uff unv', programs: 'pyuff' },
+  {
+    name: 'COMTRADE',
+    magic: /^[^\n]*(file type: *CFG|\n *\d+ *, *\d+ *A *, *\d+ *D\b)/i,
+    endings: 'cff',
+    programs: 'SIGRA, Python (comtrade)',
+  },
   { name: 'WAV', magic: /^(RIFF|RF64).{4}WAVE/s, endings: 'wav', programs: 'Audacity, SciPy' },
   { name: 'HOBO', endings: 'hobo', programs: 'HOBOware' },
   { name: 'Yokogawa WDF', endings: 'wdf wvf', programs: 'Xviewer' },

@@ -2,14 +2,11 @@
  * Checks that the header of an imported file fits its data, and that no skipped row changes the meaning of the numbers.
  * Each finding becomes a question. The assumed answer always leaves the names, the units and the numbers as they are.
  */
-import { say } from '../../../base/sentence.ts';
+import { say, verbatim } from '../../../base/sentence.ts';
 import { type Decimal, parseDecimal } from '../../decimal.ts';
-import { fitsQuantity, mayBeLabel } from '../../units/quantities.ts';
-import { isUnit } from '../../units/spelling.ts';
-import { unitInCell, withoutFraction } from '../../units/titles.ts';
-import { type CellClass, classOf } from '../columns/cell-class.ts';
+import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Layout, Question, Row } from '../plan.ts';
+import { ask, type Layout, type Question, type Row } from '../plan.ts';
 import type { Topic } from '../topics.ts';
 import { propertyLabel, unitsLabel } from './property-rows.ts';
 
@@ -63,16 +60,11 @@ function changesNumbers({ cells }: Row): boolean {
 
 export function factorQuestions(row: Row | undefined, { factors }: ImportOptions): Question[] {
   if (row === undefined || factors !== undefined || !changesNumbers(row)) return [];
-  const unchanged = say`leave the numbers as they are`;
   const shown = row.cells.filter(Boolean).slice(0, CELLS_SHOWN).join(' ');
+  const about = say`Line ${row.line} ("${shown}") seems to give a factor for each column. How do the factors apply to the numbers?`;
+  const choices = [say`divide by the factors`, say`multiply by the factors`, say`leave the numbers as they are`];
   return [
-    {
-      topic: ['factors', labelOf(row.cells)],
-      about: say`Line ${row.line} ("${shown}") seems to give a factor for each column. How do the factors apply to the numbers?`,
-      choices: [say`divide by the factors`, say`multiply by the factors`, unchanged],
-      suggested: unchanged,
-      answers: [{ factors: 'divide' }, { factors: 'multiply' }, { factors: 'ignore' }],
-    },
+    ask(['factors', labelOf(row.cells)], about, choices, [{ factors: 'divide' }, { factors: 'multiply' }, { factors: 'ignore' }], -1),
   ];
 }
 
@@ -81,63 +73,44 @@ export function alignUnit(row: Row, classes: readonly CellClass[]): Row {
   const [only, second] = numberColumns(classes);
   const [label = '', unit, more] = row.cells.flatMap((cell) => cell.split(/ ?[:=] ?/)).filter(Boolean);
   if (only === undefined || second !== undefined || row.cells[only] || !unitsLabel.test(label) || !unit || more) return row;
-  return { ...row, cells: classes.map((_, column) => (column === only ? unit : '')) };
+  return { ...row, cells: classes.map((_, column) => (column === only ? `[${unit}]` : '')) };
 }
 
-/** Asks about a skipped row that has units for columns without one. */
-export function unitRowQuestions(
-  layout: Layout,
-  skipped: readonly Row[],
-  classes: readonly CellClass[],
-  options: ImportOptions,
-): Question[] {
-  if (layout.unitsLine !== null || options.unitsLine !== undefined) return [];
-  const columns = numberColumns(classes);
-  for (const row of skipped.toReversed()) {
-    const { cells, line } = alignUnit(row, classes);
-    const isLabelled = cells !== row.cells || cells.some((cell) => unitsLabel.test(cell));
-    const filled = columns.flatMap((column) => {
-      const unit = unitInCell(cells[column] ?? '');
-      return unit === null || unitsLabel.test(unit) ? [] : { column, unit, name: layout.names[column] ?? '' };
-    });
-    const known = filled
-      .filter(({ unit }) => classOf(unit) !== 'number' || withoutFraction(unit).places > 0)
-      .filter(({ unit }) => isUnit(withoutFraction(unit).unit));
-    const isClear = known.some(({ name, unit }) => !mayBeLabel(unit) || fitsQuantity(name, unit));
-    const isUnitRow = known.length * 2 >= columns.length && (isLabelled || (isClear && known.length * 2 > filled.length));
-    const isOpen = known.some(({ column, name, unit }) => {
-      const chosen = options.units?.[name];
-      return layout.units[column] === null && (chosen === undefined || (chosen.insteadOf !== undefined && chosen.unit !== unit));
-    });
-    if (!isUnitRow || !isOpen || cells.findLastIndex(Boolean) >= classes.length) continue;
-    const units = [...new Set(known.map(({ unit }) => unit))].slice(0, CELLS_SHOWN).join(', ');
-    const none = say`no unit`;
-    return [
-      {
-        topic: ['skipped-units', units],
-        about: say`Line ${line} seems to give units: ${units}. In which unit are the numbers?`,
-        choices: [say`${units}, as line ${line} says`, none],
-        suggested: none,
-        answers: [{ unitsLine: line }, { unitsLine: 0 }],
-      },
-    ];
-  }
-  return [];
+/** Asks if the columns have no names, although lines above them have a text for most columns. */
+export function unusedHeaderQuestions({ unusedRows, width }: Layout): Question[] {
+  const isNames = ({ cells }: Row) => cells.filter((cell) => classOf(cell) === 'text').length > Math.max(1, width / 2);
+  const rows = unusedRows.filter(isNames).slice(-CELLS_SHOWN);
+  const choices = rows.map(({ line, cells }) => say`line ${line} ("${cells.slice(0, CELLS_SHOWN).join(' ')}")`);
+  const answers = rows.map(({ line }) => ({ headerLine: line }));
+  const about = say`The columns have no names. Does a line above them give the names?`;
+  return rows.length === 0 ? [] : [ask(['unused-header'], about, [say`number the columns`, ...choices], [{}, ...answers])];
 }
 
-/** Asks if the header has more names than any row has cells, or fewer cells than every row has values. */
-export function widthQuestions({ sample, hasNames }: Layout, header: readonly string[]): Question[] {
-  const names = header.findLastIndex(Boolean) + 1;
+/**
+ * Asks if it is not plain which cells the names belong to, and offers each way to line them up.
+ * `written` is the header as the file has it, and `assumed` has a name for each column.
+ */
+export function widthQuestions({ sample, hasNames }: Layout, written: readonly string[], assumed: readonly string[]): Question[] {
+  const [first = []] = sample;
+  const names = assumed.findLastIndex(Boolean) + 1;
   const cells = Math.max(...sample.map(({ length }) => length));
-  if (!hasNames || (names <= cells && sample.some((row) => row.findLastIndex(Boolean) < header.length))) return [];
-  const fromLeft = say`yes, counted from the left`;
-  return [
-    {
-      topic: ['header-width', names > cells ? 'wider' : 'narrower', String(names), String(cells)],
-      about: say`The header has ${names} names, but the rows have ${cells} cells. Does each name stand above its own values?`,
-      choices: [fromLeft, say`no, number the columns instead`],
-      suggested: fromLeft,
-      answers: [{}, { headerLine: 0 }],
-    },
-  ];
+  const filled = Math.max(...sample.map((row) => row.findLastIndex(Boolean) + 1));
+  const guess = Number(assumed[0] === '' && assumed.length === written.length + 1);
+  const own = names - guess;
+  const mayBeTime = (cell: string) => classOf(cell) === 'time' || /^\d{9}|^\d{5}[.,]\d{3}/.test(cell);
+  const namesTimes = (shift: number) => written.some((name, column) => timeName.test(name) && mayBeTime(first[column + shift] ?? ''));
+  const differs = names > cells || sample.every((row) => row.findLastIndex(Boolean) >= assumed.length);
+  // A delimiter at the end of each line can hide that the header has one name more or less.
+  const fitsShifted = own === filled + 1 ? written[0] !== '' : own !== filled && namesTimes(filled - own);
+  if (!hasNames || !(differs || (!namesTimes(guess) && (guess > 0 || fitsShifted)))) return [];
+  const isPossible = (shift: number) => shift !== guess && Math.abs(shift) < 10 && (namesTimes(shift) || !namesTimes(guess));
+  const shifts = [...new Set([0, filled - own, ...[-1, 1].filter(namesTimes)])].filter(isPossible);
+  const describe = (header: readonly string[], shift: number) => {
+    const pairs = header.flatMap((name, column) => (name && column + shift >= 0 ? `${name} = ${first[column + shift] || '–'}` : []));
+    return verbatim(pairs.slice(0, CELLS_SHOWN).join(', '));
+  };
+  const topic: Topic = differs ? ['header-width', names > cells ? 'wider' : 'narrower', String(names), String(cells)] : ['shifted-names'];
+  const about = say`The header has ${own} names, but the rows have ${filled} values. Which name belongs to which value?`;
+  const choices = [describe(assumed, 0), ...shifts.map((shift) => describe(written, shift)), say`number the columns`];
+  return [ask(topic, about, choices, [{}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }])];
 }

@@ -11,7 +11,7 @@ import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
 import { noColumn, noLine, noRows } from '../refusals.ts';
 import { headerOf, namesOf, shifted, unitOf } from './header.ts';
-import { alignUnit, factorQuestions, findFactorRow, unitRowQuestions, widthQuestions } from './header-checks.ts';
+import { alignUnit, factorQuestions, findFactorRow, widthQuestions } from './header-checks.ts';
 import { isNumericHeader } from './numeric-header.ts';
 import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
@@ -182,6 +182,7 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const layout: Layout = {
     width,
     factorRow,
+    unusedRows: [...unused, ...stacked.rows].map((row) => alignUnit(row, classes)),
     names: stacked.names.map((name, column) => (timeUnits[column] ? 'Time' : name)),
     units: clean.map((name, column) => timeUnits[column] ?? (stacked.flags.has(column) ? null : unitOf(unitHeader, name, column))),
     hasNames: headerLine !== null,
@@ -197,13 +198,10 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
     nameLines: [headerLine ?? 0, ...stacked.rows.map(({ line }) => line)].toSorted((left, right) => left - right),
     sample: onlyDataRows([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
-  const questions = [
-    ...factorQuestions(factorRow, importOptions),
-    ...unitRowQuestions(layout, [...unused, ...stacked.rows], classes, importOptions),
-    // The cells of a workbook have fixed places, so its names cannot slip.
-    ...(source.sheets === undefined && importOptions.shiftNames === undefined ? widthQuestions(layout, names) : []),
-  ];
-  return { ...layout, questions };
+  // The cells of a workbook have fixed places, so its names cannot slip.
+  const maySlip = source.sheets === undefined && importOptions.shiftNames === undefined;
+  const aboutWidth = maySlip ? widthQuestions(layout, header.cells ?? header.names?.cells ?? [], names) : [];
+  return { ...layout, questions: [...factorQuestions(factorRow, importOptions), ...aboutWidth] };
 }
 
 /**
@@ -225,7 +223,10 @@ function rowIn(rows: readonly Row[], line: number | undefined): Row | null | und
 }
 
 /** Builds the layout for a format that stores column names separately from the rows. */
-export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource['header']>, first: readonly Row[]): Layout {
+export function namedLayout(
+  { names, units, titles = [], unusedRows = [] }: NonNullable<RowSource['header']>,
+  first: readonly Row[],
+): Layout {
   if (first.length === 0) throw noRows();
   const sample = first.map(({ cells }) => cells);
   return {
@@ -236,6 +237,7 @@ export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource
     headerLine: null,
     unitsLine: null,
     dataLine: 0,
+    unusedRows,
     titles,
     skipped: 0,
     sample,

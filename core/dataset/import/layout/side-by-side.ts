@@ -8,7 +8,7 @@ import { timeName } from '../columns/cell-class.ts';
 import { layoutDecisions } from '../decisions.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Question, RowSource, TimePlan } from '../plan.ts';
+import { ask, type Plan, type RowSource, type TimePlan } from '../plan.ts';
 import { noTable } from '../refusals.ts';
 import { timeNamePenalty, timeTitle } from '../time/candidates.ts';
 import { zonesIn } from '../time/zone-hints.ts';
@@ -91,13 +91,9 @@ export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Side
     say`use one time for the whole line`,
     ...pieces.map(({ names }, index) => say`read only table ${index + 1} (${[...names.values()].slice(0, 3).join(', ')})`),
   ];
-  const question: Question = {
-    topic: ['side-by-side'],
-    about: say`The file seems to hold tables side by side, each with its own times. How should they be read?`,
-    choices,
-    suggested: choices[choice === 'all' ? 0 : 1] as LocalizedText,
-    answers: (['all', 'none', ...pieces.map((_, index) => index + 1)] as const).map((sideBySide) => ({ sideBySide })),
-  };
+  const about = say`The file seems to hold tables side by side, each with its own times. How should they be read?`;
+  const answers = (['all', 'none', ...pieces.map((_, index) => index + 1)] as const).map((sideBySide) => ({ sideBySide }));
+  const question = ask(['side-by-side'], about, choices, answers, choice === 'all' ? 0 : 1);
   const sourceWithQuestion = {
     ...source,
     questions: [...(source.questions ?? []), ...(importOptions.sideBySide === undefined ? [question] : [])],

@@ -7,7 +7,7 @@ import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf } from '../columns/cell-class.ts';
 import type { RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Question, Row, RowSource } from '../plan.ts';
+import { ask, type Row, type RowSource } from '../plan.ts';
 import { noTable, notJoinable } from '../refusals.ts';
 import { withTitleDates } from '../time/title-dates.ts';
 import { SAMPLE_ROWS } from './layout.ts';
@@ -41,13 +41,8 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
   };
   const joins = [...(pieces === null ? [] : (['all'] as const)), ...(isAlike ? (['none'] as const) : [])];
   const choices = [...new Set([...joins, ...listed.map((_, index) => index + 1), choice])];
-  const question: Question = {
-    topic: ['table'],
-    about: say`Which table holds the data?`,
-    choices: choices.map(describeChoice),
-    suggested: describeChoice(choice),
-    answers: choices.map((each) => ({ table: each })),
-  };
+  const answers = choices.map((each) => ({ table: each }));
+  const question = ask(['table'], say`Which table holds the data?`, choices.map(describeChoice), answers, choices.indexOf(choice));
   const withDecision = (decision: LocalizedText): RowSource => ({
     ...source,
     tables: listed,
@@ -74,13 +69,13 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
 
 /**
  * Suggests what to read. Tables that continue each other are read as one. Otherwise a header line that the user has chosen selects its
- * table, and tables with a recurring header are joined. Of unrelated tables, the largest is read.
+ * table, and tables with times are joined, which drops no reading. Of tables that cannot be joined, the largest is read.
  */
 function suggestion(
   tables: readonly FoundTable[],
   canJoin: boolean,
   isAlike: boolean,
-  { headerLine = 0 }: ImportOptions,
+  { headerLine = 0, largestTable }: ImportOptions,
 ): NonNullable<ImportOptions['table']> {
   const hasTitles = new Set(tables.slice(1).flatMap(({ titles }) => titles)).size > 0;
   const restarts = tables.some(
@@ -91,7 +86,8 @@ function suggestion(
   const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
   if (isAlike && (!restarts || isLong)) return 'none';
   const tableOfHeaderLine = tables.findLastIndex(({ top }) => top <= headerLine) + 1;
-  if (tableOfHeaderLine === 0 && canJoin && new Set(tables.map(({ header }) => header)).size < tables.length) return 'all';
+  const recurs = new Set(tables.map(({ header }) => header)).size < tables.length;
+  if (tableOfHeaderLine === 0 && canJoin && (recurs || !largestTable)) return 'all';
   const most = Math.max(...tables.map(({ rows }) => rows));
   return tableOfHeaderLine || tables.findIndex(({ rows }) => rows === most) + 1;
 }

@@ -9,7 +9,7 @@ import { restsAtZero } from '../../fields/placeholders.ts';
 import { titleList } from '../../table/cut-plan.ts';
 import type { CodeCounts } from '../columns/quality.ts';
 import { nameOf, optionName } from '../decisions.ts';
-import type { CodeTally, Plan, Question } from '../plan.ts';
+import { ask, type CodeTally, type Plan, type Question } from '../plan.ts';
 
 const QUESTIONS_MAX = 12;
 
@@ -59,17 +59,12 @@ export function codeQuestions(plan: Plan, tallies: readonly CodeTally[]): Questi
   return [...Map.groupBy(open, ({ code }) => code)].slice(0, QUESTIONS_MAX).map(([code, some]) => {
     const hasGaps = gapCount(some) > 0;
     const own = columnsOf(some);
-    return {
-      topic: ['quality-code', code, hasGaps ? 'placeholders' : 'good'],
-      about: say`What does "${code}" in ${namesOf(plan, some)} say about the quality of a value?`,
-      choices: [say`bad, so the values count as missing`, good, say`nothing, the column is ordinary data`, ...(hasGaps ? [partly] : [])],
-      suggested: hasGaps ? partly : good,
-      answers: [
-        { codes: { [code]: 'bad' } },
-        { codes: { [code]: 'good' } },
-        { quality: marks.filter((column) => !own.has(column)).map((column) => optionName(plan.layout, column)) },
-        ...(hasGaps ? [{}] : []),
-      ],
-    };
+    const about = say`What does "${code}" in ${namesOf(plan, some)} say about the quality of a value?`;
+    const choices = [say`bad, so the values count as missing`, good, say`nothing, the column is ordinary data`];
+    const quality = marks.filter((column) => !own.has(column)).map((column) => optionName(plan.layout, column));
+    const answers: Question['answers'] = [{ codes: { [code]: 'bad' } }, { codes: { [code]: 'good' } }, { quality }];
+    return hasGaps
+      ? ask(['quality-code', code, 'placeholders'], about, [...choices, partly], [...answers, {}], -1)
+      : ask(['quality-code', code, 'good'], about, choices, answers, 1);
   });
 }

@@ -126,7 +126,7 @@ export function joinedRows(
       const own = new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision]));
       return [...decisions, ...own.values(), ...[...leftOut.values()].flat()];
     },
-    header: { names, units, titles: (zoned[0] ?? firstFile).plan.layout.titles },
+    header: { names, units, titles: (zoned[0] ?? firstFile).plan.layout.titles, unusedRows: firstFile.plan.layout.unusedRows },
     first: joined.flatMap(({ sample }) => sample.map((cells, row) => ({ line: row + 1, cells }))),
     last: [],
     rows: async (sink) => {

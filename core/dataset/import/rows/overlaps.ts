@@ -9,7 +9,7 @@ import { isValueName, labelIn, SERIES_MAX } from '../columns/series.ts';
 import { isNamedAsRevision, subjectOf, withoutEnding } from '../formats/file-names.ts';
 import { ownText } from '../formats/records.ts';
 import { type ImportOptions, overlaps } from '../options.ts';
-import type { Plan, Question, RowSource } from '../plan.ts';
+import { ask, type Plan, type Question, type RowSource } from '../plan.ts';
 import type { Recipe } from '../recipe.ts';
 import { tooManyCorrections } from '../refusals.ts';
 import type { Moment } from '../time/times.ts';
@@ -158,13 +158,10 @@ function questionOf(pair: Pair, suggested: (typeof overlaps)[number]): Question 
     correction: say`a correction, in which ${later.name} replaces values of the same time`,
     keep: say`the same sensors, and all rows are kept`,
   };
-  return {
-    topic: ['overlap', suggested],
-    about: say`${earlier.name} and ${later.name} cover the same time. Do such files hold other sensors, or a correction?`,
-    choices: overlaps.map((choice) => choiceTexts[choice]),
-    suggested: choiceTexts[suggested],
-    answers: overlaps.map((overlap) => ({ overlap })),
-  };
+  const about = say`${earlier.name} and ${later.name} cover the same time. Do such files hold other sensors, or a correction?`;
+  const choices = overlaps.map((choice) => choiceTexts[choice]);
+  const answers = overlaps.map((overlap) => ({ overlap }));
+  return ask(['overlap', suggested], about, choices, answers, overlaps.indexOf(suggested));
 }
 
 /** Adds a column that names the sensor of each file. */

@@ -15,7 +15,7 @@ import { zoneInTitles } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Plan, Row, RowNotes, RowSource, TimePlan } from '../plan.ts';
 import { noRows, otherWidth, secondTable } from '../refusals.ts';
-import { createClockRepairer } from '../time/clock-repair.ts';
+import { createClockRepairer, fractionIn } from '../time/clock-repair.ts';
 import { datesBeside, findOtherTimeColumns, inZone, timePlanOf } from '../time/columns.ts';
 import { withOffsetColumn } from '../time/offset-column.ts';
 import { TimeReader } from '../time/reader.ts';
@@ -140,6 +140,8 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
     }
     if (repair !== undefined && hasTime && reader !== null) {
       const offset = (reader.offset ?? 0) * 60;
+      const milliseconds = plan.repair?.kind === 'unpadded-milliseconds' ? Number(fractionIn(cells, time?.parts)) : Number.NaN;
+      if (milliseconds < 1000) reader.nanos = milliseconds * 1e6;
       reader.seconds = repair(reader.seconds + offset, series === null ? '' : labelIn(cells, series)) - offset;
     }
     if (hasTime && reader !== null && reader.offset === null && clock !== null)

@@ -5,9 +5,9 @@
  */
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Question, RowSource } from '../plan.ts';
+import { ask, type Plan, type Question, type RowSource } from '../plan.ts';
 import type { Checked, Job, Pass } from '../recipe.ts';
-import type { ClockRepair } from './clock-repair.ts';
+import { type ClockRepair, fractionIn } from './clock-repair.ts';
 import type { TimeStep, TimeSummary } from './summary.ts';
 import { isoTime } from './times.ts';
 
@@ -15,12 +15,13 @@ type Kind = ClockRepair['kind'];
 
 const HOUR = 3600;
 const isNearlyADay = (hours: number) => hours >= 16 && hours < 24;
-/** The corrections, the most likely first. `explains` tests the size of a step back. */
+/** The corrections, the most likely first. `explains` tests the size of a step back. If it accepts none, the correction is only offered. */
 const repairs: Readonly<Record<Kind, { readonly explains: (hours: number) => boolean; readonly description: LocalizedText }>> = {
   'midnight-ends-day': { explains: isNearlyADay, description: say`00:00 is the end of the day` },
   'late-date': { explains: isNearlyADay, description: say`the date changes some time after midnight` },
   'early-date': { explains: isNearlyADay, description: say`the date changes some time before midnight` },
   'twelve-hour': { explains: (hours) => hours >= 9 && hours < 12, description: say`a.m. and p.m. are missing from a 12-hour clock` },
+  'unpadded-milliseconds': { explains: () => false, description: say`milliseconds lack leading zeros, so .5 is 5 ms` },
   'swapped-date': { explains: (hours) => hours >= 15 * 24 && hours < 350 * 24, description: say`day and month are swapped up to the 12th` },
 };
 
@@ -82,7 +83,7 @@ function isRegular(steps: readonly TimeStep[]): boolean {
   const alike = steps.filter((step) => hoursOf(step) === hoursOf(first) && (step.from - first.from) % period === 0);
   // If a step is longer than the period, whole blocks of rows are just listed in reverse order.
   const isWithinPeriod = hoursOf(first) * HOUR <= Math.abs(period);
-  return hoursOf(first) >= 0.5 && isWithinPeriod && Math.abs(period) <= 7 * 24 * HOUR && alike.length >= 0.9 * steps.length;
+  return isWithinPeriod && Math.abs(period) <= 7 * 24 * HOUR && alike.length >= 0.9 * steps.length;
 }
 
 export function repairDecisions({ repair }: Plan): LocalizedText[] {
@@ -91,18 +92,21 @@ export function repairDecisions({ repair }: Plan): LocalizedText[] {
 
 export function backwardStepQuestions(source: RowSource, plan: Plan, pass: Pass, { clock }: ImportOptions): Question[] {
   // Joined files step back wherever they overlap, and overlaps.ts asks about that.
-  const step = plan.repairedStep ?? ('files' in source ? undefined : timelines(pass).map(suspectSteps).find(isRegular)?.[0]);
+  const regular = 'files' in source ? undefined : timelines(pass).map(suspectSteps).find(isRegular)?.[0];
+  const lengths = new Set(plan.layout.sample.map((cells) => fractionIn(cells, plan.time?.parts)?.length ?? 0).filter(Boolean));
+  const inOneSecond = timelines(pass).flatMap(({ reversals }) => reversals.first.filter(({ from, to }) => from === to));
+  const unpadded = lengths.size > 1 ? inOneSecond[0] : undefined;
+  const step = plan.repairedStep ?? regular ?? unpadded;
   if (clock !== undefined || step === undefined) return [];
-  const format = (seconds: number) => isoTime({ seconds, nanos: 0 }, pass.offset);
-  const kinds = plan.repair === undefined ? [] : [plan.repair.kind];
+  const [from = '', to = ''] = [step.from, step.to].map((seconds) => isoTime({ seconds, nanos: 0 }, pass.offset));
+  const where = from === to ? say`within the second ${from}` : say`from ${from} to ${to}`;
+  const about = say`The times jump against the order of the rows, for example ${where}. How should they be read?`;
+  const kinds: Kind[] = plan.repair
+    ? [plan.repair.kind]
+    : unpadded && from === to && Math.max(...lengths) === 3
+      ? ['unpadded-milliseconds']
+      : [];
   const choices = [...kinds.map((kind) => repairs[kind].description), say`as they are written`];
-  return [
-    {
-      topic: ['backward-steps', ...kinds],
-      about: say`The times jump against the order of the rows, for example from ${format(step.from)} to ${format(step.to)}. How should they be read?`,
-      choices,
-      suggested: choices[0] ?? '',
-      answers: [...kinds.map((kind) => ({ clock: kind })), { clock: 'as-written' }],
-    },
-  ];
+  const answers = [...kinds, 'as-written' as const].map((kind) => ({ clock: kind }));
+  return [ask([hoursOf(step) >= 0.5 ? 'backward-steps' : 'small-steps', ...kinds], about, choices, answers, plan.repair ? 0 : -1)];
 }

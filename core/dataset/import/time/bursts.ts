@@ -7,7 +7,7 @@
 import { say } from '../../../base/sentence.ts';
 import { SPREAD_MAX } from '../../table/constants.ts';
 import { timeStorage } from '../columns/precision.ts';
-import type { Question } from '../plan.ts';
+import { ask, type Question } from '../plan.ts';
 import type { Recipe } from '../recipe.ts';
 import { eachFileRow } from '../rows/rows.ts';
 import { isoTime } from './times.ts';
@@ -56,14 +56,8 @@ export async function burstsOf({ source, plan, times }: Recipe): Promise<readonl
 export function burstQuestions(bursts: readonly Burst[], offset: number | null): Question[] {
   if (bursts.length < 2) return [];
   const listed = bursts.slice(0, LISTED_MAX);
-  const all = say`all bursts, with rounded times`;
-  return [
-    {
-      topic: ['bursts'],
-      about: say`The file holds ${bursts.length} bursts (short runs of fast samples). To keep their exact times, import each burst alone. Which should be read?`,
-      choices: [all, ...listed.map(([seconds], index) => say`burst ${index + 1} (${isoTime({ seconds, nanos: 0 }, offset)})`)],
-      suggested: all,
-      answers: [{}, ...listed.map((_, index) => ({ burst: index + 1 }))],
-    },
-  ];
+  const about = say`The file holds ${bursts.length} bursts (short runs of fast samples). To keep their exact times, import each burst alone. Which should be read?`;
+  const choices = listed.map(([seconds], index) => say`burst ${index + 1} (${isoTime({ seconds, nanos: 0 }, offset)})`);
+  const answers = listed.map((_, index) => ({ burst: index + 1 }));
+  return [ask(['bursts'], about, [say`all bursts, with rounded times`, ...choices], [{}, ...answers])];
 }

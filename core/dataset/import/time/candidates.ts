@@ -5,7 +5,7 @@
 import { say, verbatim } from '../../../base/sentence.ts';
 import { columnId, nameOf } from '../decisions.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Question, TimePlan } from '../plan.ts';
+import { ask, type Plan, type Question, type TimePlan } from '../plan.ts';
 import { TimeReader } from './reader.ts';
 
 /** Patterns for the names of columns that say when the file was made, when a value peaked, or which period was queried. */
@@ -62,15 +62,9 @@ export function timeQuestions(plan: Plan, importOptions: ImportOptions): Questio
     const cells = (row: readonly string[]) => each.parts.map(({ column }) => row[column] ?? '').join(' ');
     return verbatim(`${timeTitle(plan, each)} (${layout.sample.map(cells).find((text) => text.trim() !== '')})`);
   });
-  return [
-    {
-      topic: ['time-column'],
-      about: say`Which column says when the values of a row were measured?`,
-      choices: [...choices, say`no column`],
-      suggested: choices[0] ?? '',
-      answers: [...times.map(({ parts }) => ({ time: parts.map(({ column }) => columnId(column)) })), { time: [] }],
-    },
-  ];
+  const about = say`Which column says when the values of a row were measured?`;
+  const answers = times.map(({ parts }) => ({ time: parts.map(({ column }) => columnId(column)) }));
+  return [ask(['time-column'], about, [...choices, say`no column`], [...answers, { time: [] }])];
 }
 
 /** Returns whether a column only repeats the time of the row: in another zone or notation, as its date, or as the end of its interval. */

@@ -44,6 +44,8 @@ function repairTime({ kind, startsAfterNoon }: ClockRepair, written: number, pre
       return isSameDate && clock < HALF_DAY && step < -HALF_DAY ? written + DAY_SECONDS : written;
     case 'early-date':
       return clock >= HALF_DAY && step >= DAY_SECONDS && step < DAY_SECONDS + HALF_DAY ? written - DAY_SECONDS : written;
+    case 'unpadded-milliseconds':
+      return written;
     case 'swapped-date':
       return swapDayAndMonth(written);
     case 'twelve-hour': {
@@ -54,6 +56,12 @@ function repairTime({ kind, startsAfterNoon }: ClockRepair, written: number, pre
       return isAfterNoon ? morning + HALF_DAY : morning;
     }
   }
+}
+
+/** Returns the digits after the seconds in the time of a row. Some loggers write 5 ms as `.5`, which looks like half a second. */
+export function fractionIn(cells: readonly string[], parts: readonly { readonly column: number }[] = []): string | undefined {
+  const text = parts.map(({ column }) => cells[column]).join(' ');
+  return /(?::\d\d?:\d\d?|\d{6})[.,:;](\d+)/.exec(text)?.[1];
 }
 
 function midnightBefore(seconds: number): number {

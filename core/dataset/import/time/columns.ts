@@ -141,7 +141,7 @@ export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string,
   const plan = detectPlan(layout, mark, delimiter, importOptions);
   if (plan === null && importOptions.start !== undefined) throw noElapsedTimeColumn();
   const unix = plan === null ? findUnixColumn(layout) : undefined;
-  if (!unix?.isSteady) return plan;
+  if (unix === undefined) return plan;
   const guessed = planOf([[unix.column, 'epoch']], { decimals: unix.decimals });
   return { ...guessed, order: 'year-first', otherOrder: null, example: '', offset: null, isGuessed: true };
 }

@@ -11,12 +11,14 @@ import { nameOf, optionName } from '../decisions.ts';
 import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
-import type { Layout, Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
+import { ask, type Layout, type Plan, type Question, type Row, type RowSource, type TimePlan } from '../plan.ts';
 import { planOf } from '../rows/rows.ts';
+import type { Topic } from '../topics.ts';
 import { timeNamePenalty } from './candidates.ts';
 import { isElapsed, mayBeTime, timePlanOf } from './columns.ts';
 import { TimeReader } from './reader.ts';
 import { isoTime } from './times.ts';
+import { isCounter, isPlausibleTime, orderedNumbers } from './unix-times.ts';
 
 /** The maximum number of candidate columns to examine. Each candidate costs a detection over all columns, or a test in every row. */
 const SUSPECTS_MAX = 5;
@@ -51,7 +53,7 @@ async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]>
     // Allow one constant number, because a logger writes a placeholder until its clock is set.
     return !cells.some(mayBeTime) && new Set(cells.filter((cell) => classOf(cell) === 'number')).size < 2;
   };
-  const columns = likeliestFirst(layout, freeColumns(plan).filter(isCandidate));
+  const columns = likeliestColumns(plan, isCandidate);
   const rows: Row[] = [];
   if (columns.length === 0) return rows;
   let all = 0;
@@ -76,64 +78,69 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
   if (importOptions.time !== undefined || (time !== null && !lacksClock(plan, time))) return [];
   const optionFor = (columns: readonly number[]) => ({ time: columns.map((column) => optionName(layout, column)) });
   const own = time?.parts.map(({ column }) => column) ?? [];
-  const planWith = (column: number): TimePlan | null => {
+  const planWith = (...columns: number[]): TimePlan | null => {
     try {
-      return timePlanOf(layout, mark, delimiter, { ...importOptions, ...optionFor([...own, column]) });
+      return timePlanOf(layout, mark, delimiter, { ...importOptions, ...optionFor([...own, ...columns]) });
     } catch (error) {
       if (isAppError(error) && error.code === 'DATASET_ANSWER_UNFIT') return null;
       throw error;
     }
   };
-  const without = time === null ? say`no, the rows have no time` : say`no, use only the date`;
-  const buildQuestion = (column: number, about: LocalizedText, columns = [...own, column]): Question => ({
-    topic: ['no-time', nameOf(layout, column)],
-    about,
-    choices: [without, say`yes`],
-    suggested: without,
-    // The default answer deliberately sets no option. The app applies default answers, and can save them as settings for later files.
-    // A saved "no time column" would prevent those files from getting their times.
-    answers: [{}, optionFor(columns)],
-  });
-  const candidates = likeliestFirst(
-    layout,
-    freeColumns(plan).filter((column) => looksLikeTimes(plan, column)),
-  );
+  // The assumed "no" sets no option. The app saves assumed answers for later files, which would then not get their times.
+  const offer = (topic: Topic, about: LocalizedText, columns: readonly number[]) => [
+    ask(topic, about, [time === null ? say`no, the rows have no time` : say`no, use only the date`, say`yes`], [{}, optionFor(columns)]),
+  ];
+  const candidates = likeliestColumns(plan, (column) => looksLikeTimes(plan, column));
   for (const column of candidates) {
     if (planWith(column) === null) continue;
     const name = nameOf(layout, column);
     const about = say`Only some cells of "${name}" are times. Does this column give the time of a row? Rows without a valid time are kept.`;
     // A date may have its time of day beside it.
     const hasClock = time === null && candidates.includes(column + 1) && cellsOf(layout, column + 1).some((cell) => /^\d\d?:/.test(cell));
-    return [buildQuestion(column, about, hasClock ? [column, column + 1] : undefined)];
+    return offer(['no-time', name], about, hasClock ? [column, column + 1] : [...own, column]);
   }
-  const [unread] = candidates;
-  if (unread !== undefined) {
-    const name = nameOf(layout, unread);
-    const example = cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '';
-    const choice = time === null ? say`import the rows without times` : say`put every row at midnight`;
-    const about =
-      time === null
-        ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, export them like 2026-01-30 08:00:00. How should the file be read?`
-        : say`"${example}" in the column "${name}" cannot be read as a time of day. To get it, export it like 08:00:00. How should the file be read?`;
-    const others = time === null ? [] : [say`import the rows without times`];
-    const topic = time === null ? (['no-time', name, 'timeless'] as const) : (['no-time', name] as const);
-    return [
-      { topic, about, choices: [choice, ...others], suggested: choice, answers: [optionFor(own), ...others.map(() => ({ time: [] }))] },
-    ];
-  }
-  if (time !== null || layout.titles.length === 0) return [];
-  for (const column of likeliestFirst(
-    layout,
-    freeColumns(plan).filter((each) => each <= 1 && isNamed(layout, each)),
-  )) {
-    const elapsedPlan = planWith(column);
-    if (elapsedPlan === null || !isElapsed(elapsedPlan)) continue;
-    const start = isoTime(elapsedPlan.start, null);
+  const counted = time === null ? likeliestColumns(plan, (column) => mayCountTime(layout, column)) : [];
+  for (const column of counted) {
+    // A number of days may have its time of day beside it.
+    const found = (candidates.includes(column + 1) ? planWith(column, column + 1) : null) ?? planWith(column);
+    const reader = found && new TimeReader(found, mark);
+    if (!reader || !layout.sample.some((cells) => reader.read(cells) === 'time')) continue;
+    if (isElapsed(found) ? column > 1 || !isNamed(layout, column) : !isPlausibleTime(reader.seconds)) continue;
     const name = nameOf(layout, column);
-    const about = say`The lines above the table name the time ${start}. Does "${name}" hold the time that has passed since then?`;
-    return [{ ...buildQuestion(column, about), topic: ['no-time', name, 'timeless'] }];
+    const about = isElapsed(found)
+      ? say`The lines above the table name the time ${isoTime(found.start, null)}. Does "${name}" hold the time that has passed since then?`
+      : say`The numbers in "${name}" look like times, beginning at ${isoTime(reader, reader.offset)}. Do they give the time of a row?`;
+    const columns = found.parts.map((part) => part.column);
+    return offer(['no-time', name, 'timeless'], about, columns);
   }
-  return [];
+  const unread = candidates[0] ?? counted.find((column) => isLikelyTime(layout, column) && orderedNumbers(layout, column).length > 0);
+  if (unread === undefined) return [];
+  const name = nameOf(layout, unread);
+  const example = cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '';
+  const timeless = say`import the rows without times`;
+  if (time === null) {
+    const about = candidates.includes(unread)
+      ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, enter their pattern, such as YYYY-MM-DD HH:mm:ss. How should the file be read?`
+      : say`"${name}" seems to count time from an unknown start. To get times, enter the start time. How should the file be read?`;
+    return [ask(['no-time', name, 'timeless'], about, [timeless], [{}])];
+  }
+  const about = say`"${example}" in the column "${name}" cannot be read as a time of day. To get it, enter the pattern of the times, such as HH:mm:ss. How should the file be read?`;
+  return [ask(['no-time', name], about, [say`put every row at midnight`, timeless], [optionFor(own), { time: [] }])];
+}
+
+/** Whether the numbers of a column may count days or seconds. A name such as `DayNumber` rules that out only for whole numbers. */
+function mayCountTime(layout: Layout, column: number): boolean {
+  const isLarge = layout.sample.slice(0, 3).some((cells) => Number.parseFloat(cells[column] ?? '') > 30_000);
+  const mayCount = isNamed(layout, column) || (isLarge && (hasLongFraction(layout, column) || !isCounter(layout, column)));
+  return mayCount && (isLikelyTime(layout, column) || orderedNumbers(layout, column).length > 0);
+}
+
+function isLikelyTime(layout: Layout, column: number): boolean {
+  return column <= 1 && (isNamed(layout, column) || hasLongFraction(layout, column));
+}
+
+function hasLongFraction(layout: Layout, column: number): boolean {
+  return !layout.units[column] && cellsOf(layout, column).some((cell) => /[.,]\d{4}/.test(cell));
 }
 
 /** Whether every row of the sample is at midnight, and no column was read as its time of day. */
@@ -165,11 +172,9 @@ function isNamed({ names }: Layout, column: number): boolean {
   return timeName.test(names[column] ?? '') || /^\W*t ?[[(/]/i.test(names[column] ?? '');
 }
 
-function freeColumns({ layout, time }: Plan): number[] {
-  return [...layout.names.keys()].filter((column) => !time?.parts.some((part) => part.column === column));
-}
-
-function likeliestFirst(layout: Layout, columns: readonly number[]): number[] {
+/** Returns the columns that pass the test and are not part of the time, those named like times first. */
+function likeliestColumns({ layout, time }: Plan, test: (column: number) => boolean): number[] {
+  const columns = [...layout.names.keys()].filter((column) => !time?.parts.some((part) => part.column === column) && test(column));
   return columns.toSorted((left, right) => Number(isNamed(layout, right)) - Number(isNamed(layout, left))).slice(0, SUSPECTS_MAX);
 }
 

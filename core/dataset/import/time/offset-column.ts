@@ -6,7 +6,7 @@ import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { isMissingMark } from '../columns/cell-class.ts';
 import { nameOf } from '../decisions.ts';
-import type { Layout, Plan, Question, TimePlan } from '../plan.ts';
+import { ask, type Layout, type Plan, type Question, type TimePlan } from '../plan.ts';
 import { isElapsed } from './columns.ts';
 import { offsetInCell } from './offsets.ts';
 import { TimeReader } from './reader.ts';
@@ -40,14 +40,8 @@ export function offsetColumnQuestions({ layout, time }: Plan): Question[] {
   const [first = 0, ...later] = offsetCells(layout, time.offsetColumn).map((cell) => offsetInCell(cell) ?? 0);
   const opposite = first !== 0 && first <= 12 * 60 && later.length === 0 ? [isoOffset(-first)] : [];
   const suggested = say`local time with the offset of each row, such as ${first === 0 ? 'UTC' : `UTC${isoOffset(first)}`}`;
-  return [
-    {
-      topic: ['offset-column', name],
-      about: say`The column "${name}" seems to hold offsets from UTC. In which zone are the times?`,
-      choices: [suggested, ...['', ...opposite].map((offset) => say`${`UTC${offset}`} all year`)],
-      suggested,
-      // The first answer sets no zone, because a saved zone would be wrong for the files of another season.
-      answers: [{}, ...['UTC', ...opposite].map((zone) => ({ zone }))],
-    },
-  ];
+  const about = say`The column "${name}" seems to hold offsets from UTC. In which zone are the times?`;
+  const choices = [suggested, ...['', ...opposite].map((offset) => say`${`UTC${offset}`} all year`)];
+  // The first answer sets no zone, because a saved zone would be wrong for the files of another season.
+  return [ask(['offset-column', name], about, choices, [{}, ...['UTC', ...opposite].map((zone) => ({ zone }))])];
 }

@@ -7,7 +7,7 @@
 import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { zoneName, zoneTexts } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Layout, Plan, Question, RowNotes, TimePlan, ZoneHint } from '../plan.ts';
+import { ask, type Layout, type Plan, type Question, type RowNotes, type TimePlan, type ZoneHint } from '../plan.ts';
 import { statedOffsets } from './offsets.ts';
 import { isoOffset } from './times.ts';
 import { type ZoneMeaning, zoneMeanings } from './zone-abbreviations.ts';
@@ -95,15 +95,10 @@ export function describeZones(
   decisions: LocalizedText[],
   questions: Question[],
 ): void {
-  const ask = (text: string, zones: readonly string[], choices: readonly LocalizedText[]) => {
+  const askZone = (text: string, zones: readonly string[], choices: readonly LocalizedText[]) => {
     const about = say`The file gives its time zone as "${text}". Which zone is meant?`;
-    questions.push({
-      topic: ['stated-zone', text],
-      about,
-      choices,
-      suggested: choices[0] ?? '',
-      answers: zones.map((each) => ({ zone: each })),
-    });
+    const answers = zones.map((each) => ({ zone: each }));
+    questions.push(ask(['stated-zone', text], about, choices, answers));
   };
   for (const word of notes.ambiguousZones) {
     const all = zoneMeanings.get(word) ?? [];
@@ -112,7 +107,7 @@ export function describeZones(
     if (settled !== undefined) continue;
     const zoneNames = all.map(({ place }) => place ?? 'UTC');
     const choices = all.map(({ offset }, index) => say`${zoneNames[index] as string} (${`UTC${isoOffset(offset)}`})`);
-    ask(word.toUpperCase(), zoneNames, choices);
+    askZone(word.toUpperCase(), zoneNames, choices);
   }
   const { zoneHint: hint } = plan;
   const hasOwnZone = notes.clock?.isUsed === false && !plan.time?.isFromZone;
@@ -124,6 +119,6 @@ export function describeZones(
   const choices = hint.zones.map((each) =>
     each.includes('/') ? say`local time in ${each}` : say`${each.replace(/^(?!U)/, 'UTC')} all year`,
   );
-  if (choices.length > 0) ask(hint.text, hint.zones, choices);
-  else if (plan.zone !== null) ask(hint.text, [], [plan.zone.name]);
+  if (choices.length > 0) askZone(hint.text, hint.zones, choices);
+  else if (plan.zone !== null) askZone(hint.text, [], [plan.zone.name]);
 }

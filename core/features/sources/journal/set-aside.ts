@@ -144,6 +144,10 @@ export const reasons: Readonly<Record<SetAside, Reason>> = {
     step: say`If the column names machines or sensors, split the series into one for each. If the column is ordinary data, keep the series.`,
     action: 'answer',
   },
+  'unclear-file': {
+    why: say`The files may be misread, because their names, units or times raise a question that no preset answers.`,
+    step: say`Import one of the files by hand, answer its questions, and save a preset. If the readings are right, keep the series as it is.`,
+  },
   'stored-bad': {
     why: say`The source has already stored values that the file marks as bad. From now on, it skips such values, which leaves gaps.`,
     step: say`If a feed has already delivered the bad values, tell everybody who received them. To get the past readings without the bad values, import the files as a dataset.`,

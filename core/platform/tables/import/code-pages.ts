@@ -3,7 +3,7 @@
 import { TextDecoder } from 'node:util';
 import { say } from '../../../base/sentence.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
-import type { Question } from '../../../dataset/import/plan.ts';
+import { ask, type Question } from '../../../dataset/import/plan.ts';
 
 export type Encoding = NonNullable<ImportOptions['encoding']>;
 
@@ -83,10 +83,7 @@ export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding
   });
   const about = say`The file does not name its encoding. Which of these texts is right?`;
   const importOptions = possible.map(({ encoding }) => ({ encoding }));
-  return {
-    encoding: best.encoding,
-    questions: [{ topic: ['encoding'], about, choices, suggested: choices[0] ?? '', answers: importOptions }],
-  };
+  return { encoding: best.encoding, questions: [ask(['encoding'], about, choices, importOptions)] };
 }
 
 /**

@@ -8,7 +8,7 @@ import { say } from '../../../base/sentence.ts';
 import { decimalMarkOf } from '../../../dataset/import/columns/decimal-marks.ts';
 import { SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
-import type { RowSource } from '../../../dataset/import/plan.ts';
+import { ask, type RowSource } from '../../../dataset/import/plan.ts';
 import { noRows, noSheet } from '../../../dataset/import/refusals.ts';
 import type { SourceFile } from './input-file.ts';
 import type { NumberMark } from './typed-numbers.ts';
@@ -93,14 +93,9 @@ function describeSheets(
   if (choices.length > 1) decisions.push(say`Only the sheet "${name}" is read. Number of other sheets: ${choices.length - 1}.`);
   if (hidden.length > 0)
     decisions.push(say`These hidden sheets are not read, but buyers get them with the original file: ${namesOf(hidden).join(', ')}.`);
+  const answers = choices.map((sheet) => ({ sheet }));
   if (choices.length > 1 && importOptions.sheet === undefined)
-    questions.push({
-      topic: ['sheet'],
-      about: say`Which sheet holds the data?`,
-      choices,
-      suggested: name,
-      answers: choices.map((sheet) => ({ sheet })),
-    });
+    questions.push(ask(['sheet'], say`Which sheet holds the data?`, choices, answers, choices.indexOf(name)));
   return choices;
 }
 

@@ -14,7 +14,7 @@ import { headerTopics } from '../../../../dataset/import/layout/header-checks.ts
 import { type ImportOptions, withExpectedUnits, withOptions } from '../../../../dataset/import/options.ts';
 import { fitsWider, optionsOfPreset, type Preset, presetFor } from '../../../../dataset/import/preset.ts';
 import type { Reading, Recipe } from '../../../../dataset/import/recipe.ts';
-import { isAccepted, type Topic } from '../../../../dataset/import/topics.ts';
+import { CHECKED, isAccepted, type Topic } from '../../../../dataset/import/topics.ts';
 import type { About, SetAside } from '../../../../dataset/readings/readings.ts';
 import type { InputFile } from '../../../../platform/tables/import/input-file.ts';
 import { inspectTable, readHeader } from '../../../../platform/tables/import/inspect.ts';
@@ -48,6 +48,10 @@ export interface Inspection {
   readonly isChosen: boolean;
   /** Whether doubts about the header were ignored, because the file continues series that Vouchsafe 0.4.0 or earlier read the same way. */
   readonly isHeaderWaived: boolean;
+  /** Whether the source began after Vouchsafe 0.5.0. */
+  readonly isChecked: boolean;
+  /** A doubt that does not hold the file back, because the source or its preset is from Vouchsafe 0.5.0 or earlier. */
+  readonly warning: AppError | null;
   readonly questions: readonly FileQuestion[];
   readonly settled: readonly FileQuestion[];
 }
@@ -95,7 +99,8 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
     preset?.answers.factors === undefined &&
     earlier !== undefined &&
     earlier.factors === undefined;
-  attempt.requireSettled(isHeaderWaived ? headerTopics : []);
+  const isChecked = !claims.hasInherited && marks.latest((stretch) => !stretch.isChecked) === undefined;
+  const warning = attempt.requireSettled(isHeaderWaived ? headerTopics : [], isChecked);
   return {
     reading: attempt.reading,
     columns: columnsOf(recipe, preset, register),
@@ -104,6 +109,8 @@ export async function inspect(context: SourceContext, file: InputFile, claims: C
     labels,
     isInherited: false,
     isHeaderWaived,
+    isChecked,
+    warning,
     isByFile: options.overlap === 'sensors' || splits.some(({ code }) => code === 'same-stretch'),
     isChosen: found.isChosen,
     questions: found.isChosen ? [] : columnQuestions(attempt.openSubjects('split').flat(), labels, register),
@@ -170,14 +177,15 @@ class Attempt {
    * Throws if the importer has a doubt that the preset does not accept. We ignore a doubt about splitting, because it becomes a question
    * for the owner. We also ignore a lack of numbers in a file that has only bad values so far.
    */
-  requireSettled(ignored: readonly Topic[0][]): void {
+  requireSettled(ignored: readonly Topic[0][], isChecked: boolean): AppError | null {
     const { questions, losses, recipe } = this.reading;
     const isMoot = (kind: Topic[0]) => kind === 'split' || ignored.includes(kind) || (kind === 'no-numbers' && recipe.badValues > 0);
-    requireSettled({ questions: questions.filter(({ topic }) => !isMoot(topic[0])), losses }, this.#accepted);
+    const accepted = this.#accepted.filter((key) => isChecked || key !== CHECKED);
+    return requireSettled({ questions: questions.filter(({ topic }) => !isMoot(topic[0])), losses }, accepted);
   }
 
   get #accepted(): readonly string[] {
-    return this.preset === undefined ? [] : acceptedBy(this.preset);
+    return this.preset === undefined ? [CHECKED] : acceptedBy(this.preset);
   }
 }
 
@@ -244,7 +252,7 @@ async function inspectInherited(
 ): Promise<Omit<Inspection, 'names' | 'preset' | 'isHeaderWaived'>> {
   // Unknown quality codes do not block this file, because the importer's default answers keep every plausible value.
   const unknown = [...new Set(unsplit.openSubjects('quality-code').map(([code = '']) => code))];
-  unsplit.requireSettled(['quality-code', ...headerTopics]);
+  const warning = unsplit.requireSettled(['quality-code', ...headerTopics], false);
   const { reading } = unsplit;
   const { recipe } = reading;
   const labels = await labelsIn(recipe);
@@ -259,6 +267,8 @@ async function inspectInherited(
     columns: columnsOf(recipe, found.preset, register),
     labels,
     isInherited: true,
+    isChecked: false,
+    warning,
     isByFile: false,
     isChosen: found.isChosen,
     questions,

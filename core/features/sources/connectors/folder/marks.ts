@@ -38,6 +38,8 @@ export interface Stretch {
   readonly steps?: readonly string[];
   /** How a row of factors applies. Missing if the file's header was not checked, as in Vouchsafe 0.4.0 and earlier. */
   readonly factors?: ImportOptions['factors'];
+  /** Missing if the source began with Vouchsafe 0.5.0 or earlier, so that newer questions about its files are only warnings. */
+  readonly isChecked?: true | undefined;
 }
 
 /**

@@ -6,6 +6,7 @@
  * Series from those versions are called *inherited*, and keep receiving rows while a question is open.
  */
 
+import { english } from '../../../../base/sentence.ts';
 import { optionName } from '../../../../dataset/import/decisions.ts';
 import { subjectOf, withoutEnding } from '../../../../dataset/import/formats/file-names.ts';
 import type { Recipe } from '../../../../dataset/import/recipe.ts';
@@ -136,7 +137,11 @@ function isUnchecked({ before }: Table): boolean {
   return before !== undefined && before.splits === undefined;
 }
 
-function stretchOf({ reading: { recipe }, preset, isHeaderWaived }: Inspection, columns: readonly Column[], subject: string): Stretch {
+function stretchOf(
+  { reading: { recipe }, preset, isHeaderWaived, isChecked }: Inspection,
+  columns: readonly Column[],
+  subject: string,
+): Stretch {
   const { times, plan } = recipe;
   const fromMs = msOf(times.earliest as Moment);
   const toMs = msOf(times.latest as Moment);
@@ -151,6 +156,7 @@ function stretchOf({ reading: { recipe }, preset, isHeaderWaived }: Inspection, 
     notation: notationOf(recipe),
     steps: stepsIn(plan),
     factors: isHeaderWaived ? undefined : (preset?.answers.factors ?? 'ignore'),
+    isChecked: isChecked || undefined,
   };
 }
 
@@ -170,12 +176,15 @@ async function recordQuestions(
   questions: readonly FileQuestion[],
   isStored: boolean,
 ) {
-  const { reading, columns, settled } = inspection;
+  const { reading, columns, settled, warning } = inspection;
   const { recipe } = reading;
   const batch = journal.batch();
   const affects = affectedBy(journal, inspection);
   for (const { code, series } of settled) batch.resolve(code, series);
   if (!isStored) batch.resolve('same-stretch', table.name);
+  const series = subjectOf(table.file.name) || table.name;
+  if (warning === null) batch.resolve('unclear-file', series);
+  else batch.askAboutFile('unclear-file', { series, example: english(warning.sentences.what) }, true, 1, affects);
   if (questions.length > 0) {
     let count = 0;
     await eachValue(recipe, isUnchecked(table) ? fromStart(columns) : columns, { onValue: () => count++ });

@@ -3,7 +3,7 @@
  * user's choice. The lists grow while the sheet is read, because any row can add to them.
  */
 import { type LocalizedText, type Sentence, say } from '../../../../base/sentence.ts';
-import type { Question } from '../../../../dataset/import/plan.ts';
+import { ask, type Question } from '../../../../dataset/import/plan.ts';
 import type { Topic } from '../../../../dataset/import/topics.ts';
 
 export class SheetNotes {
@@ -19,14 +19,8 @@ export class SheetNotes {
   /** Asks about a format that shows thousands or millions without a unit. The column's title may refer to either number. */
   askScale(topic: Topic, example: () => Sentence): void {
     if (!this.#isNew('scale')) return;
-    const choices = [say`as shown`, say`as stored`] as const;
-    this.questions.push({
-      topic,
-      about: say`${example()} How should such numbers be read?`,
-      choices,
-      suggested: choices[0],
-      answers: [{ cellValues: 'shown' }, { cellValues: 'stored' }],
-    });
+    const about = say`${example()} How should such numbers be read?`;
+    this.questions.push(ask(topic, about, [say`as shown`, say`as stored`], [{ cellValues: 'shown' }, { cellValues: 'stored' }]));
   }
 
   #isNew(topic: string): boolean {

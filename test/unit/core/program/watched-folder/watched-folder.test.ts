@@ -9,6 +9,7 @@ import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { requireSettled, topicsOf } from '../../../../../core/dataset/import/doubts.ts';
+import { CHECKED } from '../../../../../core/dataset/import/topics.ts';
 import { dataFilesIn } from '../../../../../core/features/sources/connectors/folder/listing.ts';
 import type { OpenHome } from '../../../../../core/platform/member/home/open-home.ts';
 import { loadPoseidon } from '../../../../../core/platform/proving/poseidon.ts';
@@ -122,6 +123,17 @@ test('a file waits if its dates would be read in another order than those of the
   await savePreset(documents, { ...preset, answers: { dateOrder: 'day-first' } });
   await later(watched);
   expect(published).toEqual(['a', 'b']);
+});
+
+test('a question of the check only warns under a preset of 0.5.0, and holds the file back under a later preset', async () => {
+  const watched = await watching();
+  await write('a.csv', rows(1, 1, 2, 2, 3, 3));
+  expect(await later(watched)).toEqual(['a.csv imported']);
+  expect(reasonOf(watched)).toMatch(/same time again and again.*read like the earlier files/);
+  await savePreset(documents, { ...preset, accepted: [CHECKED, '["zone"]'] });
+  await write('b.csv', rows(4, 4, 5, 5, 6, 6));
+  expect(await later(watched)).toEqual(['b.csv waiting', 'a.csv imported']);
+  expect(published).toEqual(['a']);
 });
 
 test('imports a new archive, but none that an earlier release has ignored', async () => {

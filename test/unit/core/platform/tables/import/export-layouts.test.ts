@@ -154,7 +154,7 @@ describe('the log of an MTConnect adapter', () => {
 /** A label that has its `rare` value in every third row, and a current that follows it. */
 function alternating(name: string, rare: string, usual: string): string {
   const rows = Array.from({ length: 30 }, (_, row) => `§,${row % 3 === 0 ? `${rare},21` : `${usual},60`}.${row % 7}`);
-  return [`time,${name},amps`, ...rows].join('\n');
+  return [`time,${name},amps (A)`, ...rows].join('\n');
 }
 
 test.each([

@@ -164,9 +164,14 @@ describe('times that step backwards', () => {
   });
 
   test.each([
+    ['a day', range(0, 23)],
+    ['a shift', range(6, 16)],
+  ])('are not corrected for %s that is listed twice', async (_, hours) => {
+    expect((await read('Time', [...hours, ...hours].map(at))).asked).toEqual(['repeated-times']);
+  });
+
+  test.each([
     ['the end of summer time', [...range(0, 2.75, 0.25), ...range(2, 6, 0.25)]],
-    ['a day that is listed twice', [...range(0, 23), ...range(0, 23)]],
-    ['a shift that is listed twice', [...range(6, 16), ...range(6, 16)]],
     ['a row that arrived late', [...range(12, 30), 9]],
     ['days with the newest first', [4, 3, 2, 1, 0].flatMap((day) => range(24 * day, 24 * day + 23))],
     ['months in another order', [...range(720, 760), ...range(0, 40)]],

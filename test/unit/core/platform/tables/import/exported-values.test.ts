@@ -61,8 +61,11 @@ describe('units', () => {
     'm³/h': ['Flow (m3)/h', 'flow_m3_h', 'flow_m3_per_h'],
     mmHg: ['Vacuum (mm) Hg'],
     inH2O: ['DP (in. w.c.)', 'DP (inWG)', 'DP [iwc]', 'DP (inches of water)', 'DP (inH₂O)', 'DP ("WC)', 'static_inwc', 'Duct in. H2O'],
-    '': ['temp_db', 'speed_var', 'progressBar', 'Oxygen in water', 'Flow (min 5)', 'timestamps_seen', 'Power (meter 2)'],
+    '': ['temp_db', 'speed_var', 'Oxygen in water', 'Flow (min 5)', 'timestamps_seen', 'Power (meter 2)'],
   };
+  test('progressBar has no unit until the owner confirms it', async () => {
+    expect(await read('progressBar')).toMatchObject({ units: [''], asked: ['missed-unit'] });
+  });
   test.each(Object.entries(namesByUnit).flatMap(([unit, names]) => names.map((name) => [name, unit])))(
     '%s is in "%s"',
     async (name, unit) => {

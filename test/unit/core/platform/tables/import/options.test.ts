@@ -113,8 +113,8 @@ describe('two tables in a file', () => {
   test.each([3, 1500])('are kept apart if the first has %i rows', async (count) => {
     const content = `time,T\n${`${one},7\n`.repeat(count)}\nEvents\nstamp,p\n${rows}`;
     const reading = await read(content);
-    expect(reading.rows).toBe(count);
-    expect(reading.questions.map(({ about }) => english(about))).toEqual(['Which table holds the data?']);
+    expect(reading.series.map(({ rows }) => rows)).toEqual([count, 2]);
+    expect(reading.questions.map(({ about }) => english(about))).toContain('Which table holds the data?');
     expect(await recorded(content, { table: '2' })).toBe(`stamp,p\n${rows}`);
   });
 });

@@ -31,7 +31,7 @@ const blocks = block('North', 1) + block('South', 5);
 test.each<[string, string, string, string]>([
   ['tables side by side', sides, '§08:00,1,5 §08:01,2, §08:02,,6', 'side by side'],
   ['tables with different titles', blocks, '§08:00,1,5 §08:01,2,6', 'Which table'],
-  ['tables with other units', 'Time,p\n,psi\n§08:00,1\n§08:01,2\nTime,p\n,bar\n§08:02,3', '§08:00,1 §08:01,2', 'Which table'],
+  ['tables with other units', 'Time,p\n,psi\n§08:00,1\n§08:01,2\nTime,p\n,bar\n§08:02,3', '§08:00,1, §08:01,2, §08:02,,3', 'Which table'],
   [
     'tables with the date in their title',
     'Day 2024-01-29\nTime,a\n12:00,1\n00:00,2\n\nDay 2024-01-30\nTime,a\n12:00,3\n13:00,4',

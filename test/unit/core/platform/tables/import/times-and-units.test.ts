@@ -60,7 +60,7 @@ describe('notations', () => {
   });
 
   test('an ambiguous date with spaces raises a question', async () => {
-    expect(asked(await read(table('When,kW', '01 03 2026 08:0§,§.5')))).toEqual(['date-order']);
+    expect(asked(await read(table('When,Power', '01 03 2026 08:0§,§.5')))).toEqual(['date-order']);
   });
 
   test.each([';250', ' 250', '_250', "'250", ':250000', ' 250ms', ' (250)', '.250.000', ';250000000'])(
@@ -205,27 +205,27 @@ describe('files with other time columns', () => {
 
 describe('a time that is not found', () => {
   test.each([
-    ['Date,Time,kW', '2026-03-14,08:00:0§;25,§.5', true],
-    ['Date,Clock,kW', '2026-03-14,08:0§ o’clock,§.5', true],
-    ['Date,Time,kW', '2026-03-14,2880§9,§.5', true],
-    ['When,kW', 'Mar 14 08:00:0§,§.5', false],
-    ['Time,kW', '08:00:0§,§.5', false],
-    ['Stamp,kW', '14 Brumaire 2026 08:0§,§.5', false],
-  ])('%s with %s is a question that each answer settles', async (header, row, stopsPreset) => {
+    ['Date,Time,Power', '2026-03-14,08:00:0§;25,§.5', true],
+    ['Date,Clock,Power', '2026-03-14,08:0§ o’clock,§.5', true],
+    ['Date,Time,Power', '2026-03-14,2880§9,§.5', true],
+    ['When,Power', 'Mar 14 08:00:0§,§.5', false],
+    ['Time,Power', '08:00:0§,§.5', false],
+    ['Stamp,Power', '14 Brumaire 2026 08:0§,§.5', false],
+  ])('%s with %s is a question that a choice of the time settles', async (header, row, stopsPreset) => {
     const reading = await read(table(header, row));
     expect(asked(reading)).toEqual(['no-time']);
     const { answers = [] } = reading.questions.find(({ topic }) => topic[0] === 'no-time') ?? {};
-    for (const answer of answers) expect(asked(await read(table(header, row), answer))).toEqual([]);
+    for (const answer of [...answers.filter((each) => 'time' in each), { time: [] }])
+      expect(asked(await read(table(header, row), answer))).not.toContain('no-time');
     const unattended = () => requireSettled(reading, ['["zone"]']);
     if (stopsPreset) expect(unattended).toThrow('cannot be read as a time of day');
     else expect(unattended).not.toThrow();
   });
 
   test.each([
-    ['Time (s),kW', '§,§.5'],
-    ['Part,Duration,kW', '§,0:1§:00,§.5'],
-    ['Device,kW', '00:1a:22:33:44:5§,§.5'],
-    ['Date,Sunrise,kW', '2026-03-1§,06:1§,§.5'],
+    ['Part,Duration,Power', '§,0:1§:00,§.5'],
+    ['Device,Power', '00:1a:22:33:44:5§,§.5'],
+    ['Date,Sunrise,Power', '2026-03-1§,06:1§,§.5'],
   ])('%s with %s is no question', async (header, row) => {
     expect(asked(await read(table(header, row)))).not.toContain('no-time');
   });

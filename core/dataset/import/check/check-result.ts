@@ -1,0 +1,90 @@
+/**
+ * The one check after all guesses: compares what the import has made of a file with the file itself (docs/spec/import.md, "The check").
+ * It only asks. The assumed answer is always the result as it is, so the check changes no value, name, unit or time.
+ * It uses the sample and the statistics of the last pass, and never reads the file again.
+ */
+import { say } from '../../../base/sentence.ts';
+import { markIn } from '../columns/quality.ts';
+import { BOOKKEEPING } from '../columns/roles.ts';
+import { labelIn } from '../columns/series.ts';
+import { isConstant } from '../columns/summary.ts';
+import { nameOf, optionName } from '../decisions.ts';
+import { unusedHeaderQuestions } from '../layout/header-checks.ts';
+import type { ImportOptions } from '../options.ts';
+import { ask, type Plan, type Question } from '../plan.ts';
+import type { Pass, Recipe } from '../recipe.ts';
+import { backwardStepQuestions } from '../time/backward-steps.ts';
+import { missedTimeQuestions } from '../time/missed-times.ts';
+import { missedUnitQuestions } from './missed-units.ts';
+
+const REPEATS_MIN = 3;
+const PAIRED_MAX = 6;
+
+export function checkResult(recipe: Recipe, pass: Pass, options: ImportOptions): Question[] {
+  const { source, plan } = recipe;
+  const missedTimes = missedTimeQuestions(plan, source, options);
+  return [
+    // The layout comes from a sample, so a later row may still fill the whole header.
+    ...(plan.layout.questions ?? []).filter(({ topic }) => topic[1] !== 'wider' || pass.notes.shortRows >= pass.rows),
+    ...(plan.layout.hasNames || options.headerLine !== undefined || source.header ? [] : unusedHeaderQuestions(plan.layout)),
+    ...unusedColumnQuestions(recipe, options),
+    ...missedTimes,
+    // Times repeat anyway while their time of day is missing.
+    ...(missedTimes.length === 0 ? repeatedTimeQuestions(recipe, pass, options) : []),
+    ...backwardStepQuestions(source, plan, pass, options),
+    ...missedUnitQuestions(recipe, pass, options),
+  ];
+}
+
+/** A table with one row for each sensor and time imports only one column of values. Asks if another column seems to hold readings. */
+function unusedColumnQuestions({ plan, columns }: Recipe, options: ImportOptions): Question[] {
+  const { series, layout, qualities } = plan;
+  if (series === null || series.values !== undefined || (options.sensor ?? options.value) !== undefined) return [];
+  const used = [series.value, ...series.keys, ...qualities.map(({ column }) => column)];
+  const names = columns
+    .filter(({ position, name }) => !used.includes(position) && !BOOKKEEPING.test(name) && markIn(name) === null)
+    .filter(({ kind, numbers, stated }) => kind === 'number' && !isConstant(numbers) && (numbers.decimals > 0 || stated.length > 0))
+    .map(({ name }) => name);
+  if (names.length === 0) return [];
+  const about = say`These columns seem to hold readings too: ${names.join(', ')}. Which columns should each sensor get?`;
+  const all = { sensor: [], split: series.keys.map((column) => optionName(layout, column)) };
+  return [ask(['unused-columns', ...names], about, [say`only "${nameOf(layout, series.value)}"`, say`all columns`], [{}, all])];
+}
+
+/** Asks if a series has the same time again and again, and offers the columns that tell those rows apart. */
+function repeatedTimeQuestions({ source, plan, series, columns }: Recipe, pass: Pass, options: ImportOptions): Question[] {
+  const isChosen = options.overlap === 'keep' || options.table === 'none' || options.clock === 'as-written';
+  if (isChosen || source.questions?.some(({ topic }) => topic[0] === 'overlap') || (options.split ?? options.sensor)?.length === 0)
+    return [];
+  const timelines = (series.size > 0 ? [...series] : columns.map((column) => ['', column] as const)).map(([key, { name, numbers }]) => {
+    const { count, repeated, stepsBack, hoursBack, reversals } = pass.series.get(key)?.times ?? pass.times;
+    // Rows of one time may fill different columns. So count only the values that exceed the number of different times.
+    const repeats = Math.min(repeated, numbers.count - (count - repeated));
+    // Clocks go back at night when summer time ends.
+    const isClockChange =
+      stepsBack === 1 && hoursBack === 1 && ((reversals.first[0]?.to ?? 0) + (pass.offset ?? 0) * 60) % 86_400 < 4 * 3600;
+    return { name, repeats: isClockChange ? 0 : repeats, isFrequent: repeats * 10 >= count };
+  });
+  const repeating = timelines.filter(({ repeats }) => repeats >= REPEATS_MIN);
+  const splits = repeating.length === 0 ? [] : separatingColumns(plan);
+  const example = repeating.find(({ isFrequent }) => isFrequent || splits.length > 0);
+  if (example === undefined) return [];
+  const keys = plan.series?.keys.filter((column) => !source.keys?.includes(column)) ?? [];
+  const about = say`"${example.name}" has the same time again and again (rows that repeat a time: ${example.repeats}). The rows may belong to several sensors, or their times may be too coarse. How should they be read?`;
+  const choices = splits.map((more) => say`split them by "${more.map((column) => nameOf(plan.layout, column)).join(', ')}"`);
+  const answers = splits.map((more) => ({ split: [...more, ...keys].map((column) => optionName(plan.layout, column)) }));
+  return [ask(['repeated-times'], about, [say`keep all values in one series`, ...choices], [{}, ...answers])];
+}
+
+/** Returns the columns, or else the pairs of columns, that tell most rows of the sample with the same sensor and time apart. */
+function separatingColumns({ layout: { sample }, time, series, labels, faint }: Plan): number[][] {
+  const known = [...(time?.parts.map(({ column }) => column) ?? []), ...(series?.keys ?? [])];
+  const rows = [...new Map(sample.map((cells) => [cells.join('\n'), cells])).values()];
+  const repeatsWith = (more: number[]) => rows.length - new Set(rows.map((cells) => labelIn(cells, { keys: [...known, ...more] }))).size;
+  const before = repeatsWith([]);
+  const separates = (more: number[]) => repeatsWith(more) * 10 < before;
+  const columns = [...labels.map(({ column }) => column), ...faint].filter((column) => !known.includes(column));
+  const singles = columns.map((column) => [column]).filter(separates);
+  const pairs = columns.slice(0, PAIRED_MAX).flatMap((first, index, all) => all.slice(index + 1).map((second) => [first, second]));
+  return singles.length > 0 ? singles : pairs.filter(separates);
+}
