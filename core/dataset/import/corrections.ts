@@ -12,6 +12,7 @@ import { likelyStartOf, startOf } from './layout/titles.ts';
 import type { ImportOptions } from './options.ts';
 import type { Layout, RowSource } from './plan.ts';
 import { optionNotApplicable } from './refusals.ts';
+import { isHeader } from './rows/rows.ts';
 import { intervalOf, patternReader } from './time/patterns.ts';
 
 const LINES_NAMED = 10;
@@ -82,7 +83,7 @@ async function damageTest(source: RowSource, options: ImportOptions): Promise<Ro
     const table = tables.findLast(({ top }) => top <= line);
     const filled = cells.findLastIndex((cell) => cell.trim() !== '') + 1;
     if (table === undefined || line < table.dataLine || filled === 0) return false;
-    const isWhole = cells.length >= table.least && filled <= table.most && classOf(cells[table.time]?.trim() ?? '') !== 'text';
+    const isWhole = cells.length >= table.least && filled <= table.most && /time|empty/.test(classOf(cells[table.time]?.trim() ?? ''));
     return !isWhole && !isRemark(cells) && cells[0]?.trim() !== names[0];
   };
 }
@@ -97,12 +98,13 @@ function withSampleTimes(source: RowSource, options: ImportOptions): RowSource {
   if ((startOf(layout, options, false) ?? likelyStartOf(layout, options, false)) === null)
     throw optionNotApplicable(say`A sampling interval is set, but no start time.`, say`Enter the start time of the first row.`);
   const decisions = [...layoutDecisions(layout), say`The rows are taken to be ${options.interval ?? ''} apart, without gaps.`];
+  const usual = layout.sample[0]?.length ?? width;
   const timed = rewritten({ ...source, last: [] }, dataLine, decisions, () => {
     let samples = 0n;
     return (cells) => {
-      const classes = cells.map((cell) => classOf(cell.trim()));
-      // An empty line, a repeated header, a remark or a total is not a sample.
-      if (cells.length === 0 || (classes.includes('text') && !classes.includes('number')) || isRemark(cells)) return cells;
+      // A row such as `OVER,OVER` is a sample, but a repeated header or a shorter line of text is not.
+      const isText = classOf(cells[0]?.trim() ?? '') === 'text' && (cells.length < usual || isHeader(cells, layout));
+      if (cells.length === 0 || isText || isRemark(cells)) return cells;
       const nanos = (samples++ * step.nanos) / step.divisor;
       const elapsed = nanos % 1000n === 0n ? String(nanos / 1000n) : `${nanos}e-3`;
       return [...Array.from({ length: width }, (_, column) => cells[column] ?? ''), elapsed, ...cells.slice(width)];

@@ -15,7 +15,7 @@ const fields: Readonly<Record<string, string>> = {
   AM: '(?<half>[AaPp][Mm])',
   Z: '(?<zone>Z|[+-]\\d\\d:?\\d\\d)',
 };
-const token = new RegExp(`${Object.keys(fields).join('|')}|.`, 'gs');
+const token = new RegExp(`${Object.keys(fields).join('|')}| +|.`, 'gs');
 const nanosIn: Readonly<Record<string, number>> = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, min: 6e10, h: 36e11, d: 864e11 };
 const hertzIn: Readonly<Record<string, number>> = { Hz: 1, kHz: 1e3, MHz: 1e6 };
 
@@ -33,14 +33,14 @@ export function isTimePattern(pattern: string): boolean {
 
 /** Returns a function that rewrites a text as a date and a time of day which `TimeScanner` reads in only one way, or returns null. */
 export function patternReader(pattern: string): (text: string) => readonly string[] | null {
-  const source = tokensOf(pattern).map((each) => fields[each] ?? each.replace(/[$()*+.?[\\\]^{|}]/, '\\$&').replace(' ', ' +'));
+  const source = tokensOf(pattern).map((each) => fields[each] ?? each.replace(/[$()*+.?[\\\]^{|}]/, '\\$&').replace(/ +/, ' +'));
   const expression = new RegExp(`^${source.join('')}$`, 'u');
   return (text) => {
     const found = expression.exec(text)?.groups;
     if (found === undefined) return null;
     const { year, month = '', day = '', hour, minute = '0', second = '0', milliseconds, half, zone } = found;
     const fraction = milliseconds?.padStart(3, '0') ?? found.fraction;
-    const date = year && [year.padStart(4, Number(year) < 70 ? '20' : '19'), month.padStart(2, '0'), day.padStart(2, '0')].join('-');
+    const date = year && [year.padStart(4, Number(year) < 50 ? '20' : '19'), month.padStart(2, '0'), day.padStart(2, '0')].join('-');
     const clock = hour && [hour, minute, second].map((part) => part.padStart(2, '0')).join(':') + (fraction ? `.${fraction}` : '');
     return [date, clock && [clock, half, zone].filter(Boolean).join(' ')].filter((part) => part !== undefined);
   };

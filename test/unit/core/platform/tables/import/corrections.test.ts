@@ -105,8 +105,8 @@ describe('a sampling interval', () => {
   });
 
   test('counts missing and damaged samples, but no remarks or totals', async () => {
-    const lines = ['A,B', '1,2', ',', '# pause', '', '3,4,5,6', 'NaN,NaN', '7,8', '9,10', 'Total,20'];
-    const found = await read(lines, { start, interval: '1s', skipDamaged: true });
+    const lines = ['A,B', '1,2', ',', '# pause', '', '3,4,5,6', 'OVER,OVER', 'A,B', '7,8', '9,10', 'Total,20'];
+    const found = await read(lines, { start, interval: '1s', skipDamaged: true, missing: ['OVER'] });
     expect(found).toMatchObject({ numbers: ['A 1..9', 'B 2..10'], times: [`${start}Z`, '2026-04-14T08:00:05Z'] });
   });
 

@@ -18,6 +18,14 @@ const preset = (header: string, answers: ImportOptions, accepted: string[] = [])
 const quiet = { open: [], error: null };
 const waits = (words: string) => ({ message: expect.stringContaining(words) });
 
+test('a growing log is read with the corrections in its preset, also after a power cut', async () => {
+  const folder = folderJournal([preset('flow', { timePattern: 'YYYY-MM-DD HH:mm:ss.SSS', skipDamaged: true })]);
+  const line = (milliseconds: number, cells: string | number) => `2025-03-16 08:00:00.${milliseconds};${cells}\n`;
+  await folder.add({ 'a.csv': `time;flow\n${line(5, 1)}${line(25, 2)}${line(45, 3)}` });
+  const read = await folder.add({ 'a.csv': `${'\0'.repeat(64)}${line(65, 4)}${line(85, '5;5')}${line(105, 6)}` });
+  expect(read).toMatchObject({ ...quiet, values: { flow: [1, 2, 3, 6] } });
+});
+
 describe('the decimal mark', () => {
   test.each([
     ['whole numbers', '3;20', '3,125;20', 'three decimals'],
