@@ -42,6 +42,7 @@ export const datasetCodes = {
   IMPORT_WAS_DELETED: 'A file in the watched folder may have rows of a dataset that you deleted.',
   PART_EMPTY: 'The chosen part of the dataset contains no readings.',
   PART_INVALID: 'The chosen columns, period or interval do not give a valid part of the dataset.',
+  PRESET_FILE_REFUSED: 'The file is not a valid preset, or a preset with its name exists.',
   PRESET_MISSING: 'No saved import settings fit the columns of this file.',
   PRESET_UNKNOWN: 'No saved import settings have this name.',
   SAMPLE_TOO_LARGE: 'The sample file would have too many cells.',

@@ -12,8 +12,12 @@ import { acceptUnsealedOption } from './unsealed-option.ts';
 const datasetActions = () => import('./dataset-actions.ts');
 const deletionActions = () => import('./deletion-actions.ts');
 const importActions = () => import('./import-actions.ts');
+const presetActions = () => import('./preset-actions.ts');
 const updateActions = () => import('./update-actions.ts');
 const watchActions = () => import('./watch-actions.ts');
+
+const filesHelp =
+  'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input';
 
 /** Adds the options that control how a file is parsed. */
 function readAs(command: Command): Command {
@@ -80,10 +84,7 @@ function readAs(command: Command): Command {
 
 function addInspect(dataset: Command): void {
   readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
-    .argument(
-      '<files...>',
-      'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input',
-    )
+    .argument('<files...>', filesHelp)
     .option(
       '--home <folder>',
       'your home folder, in which to look for saved import settings (a preset) that fit the file; VOUCHSAFE_HOME is used only with --preset',
@@ -131,10 +132,7 @@ export function datasetCommand(): Command {
   const dataset = new Command('dataset').description('import files as datasets, and publish, cut or delete them');
   addInspect(dataset);
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
-    .argument(
-      '<files...>',
-      'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input',
-    )
+    .argument('<files...>', filesHelp)
     .option(
       '--columns <names...>',
       'import only these columns and the time column; if several columns have the same name, pick one with its number, as in "(column 5)"',
@@ -221,10 +219,17 @@ export function datasetCommand(): Command {
     (await watchActions()).stop(options),
   );
   const preset = dataset.command('preset').description('manage presets: saved import settings for files with the same header');
-  homeCommand(preset, 'list', 'list your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));
+  homeCommand(preset, 'list', 'list your presets').action(async (options) => (await presetActions()).listPresets(options));
   homeCommand(preset, 'remove', 'delete a preset; datasets that were imported with it are kept')
     .argument('<name>', 'name of the preset')
-    .action(async (name, options) => (await import('./preset-actions.ts')).removeNamed(name, options));
+    .action(async (name, options) => (await presetActions()).removeNamed(name, options));
+  homeCommand(preset, 'save', 'save a preset as a file, to give it to a colleague')
+    .argument('<name>', 'name of the preset')
+    .argument('<file>', 'the new file')
+    .action(async (name, file, options) => (await presetActions()).saveFile(name, file, options));
+  homeCommand(preset, 'load', 'add the preset from a file to your presets')
+    .argument('<file>', 'a file from `dataset preset save`, or from the app')
+    .action(async (file, options) => (await presetActions()).loadFile(file, options));
   return dataset;
 }
 

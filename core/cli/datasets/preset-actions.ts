@@ -28,6 +28,18 @@ export async function removeNamed(name: string, options: HomeOptions): Promise<v
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 
+export async function saveFile(name: string, file: string, options: HomeOptions): Promise<void> {
+  await withStored(options, (handlers) => handlers['preset.save']({ name, path: file, keepsExisting: true }));
+  addResult('dataset preset save', { name, file });
+  print(`The preset is saved in ${file}. A colleague loads it with: vouchsafe dataset preset load FILE`);
+}
+
+export async function loadFile(file: string, options: HomeOptions): Promise<void> {
+  const { name } = await withStored(options, (handlers) => handlers['preset.load']({ path: file }));
+  addResult('dataset preset load', { name });
+  print(`The preset is loaded. Use it with: ${command(`dataset import FILE --preset ${shellWord(name)}`, options.home)}`);
+}
+
 /** Looks up a preset by its name (`named`). If no name is given, suggests a preset that matches the column names in `files`. */
 export async function findPreset(
   all: readonly Preset[],

@@ -713,6 +713,8 @@ const declarations = {
   'dataset watch show': watched,
   'dataset watch stop': watched,
   'dataset preset list': list(pick(presetView, 'name', 'header', 'units', 'columns')),
+  'dataset preset save': object({ name, file: text }),
+  'dataset preset load': object({ name }),
   'dataset preset remove': object({ name, removed: flag }),
 
   'offer check': object(

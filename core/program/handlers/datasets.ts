@@ -116,11 +116,8 @@ export function datasetHandlers(
       member.changed('datasets', 'outbox');
       return kept;
     },
-    'preset.remove': async (request) => {
-      await stored['preset.remove'](request);
-      member.changed('datasets');
-      return {};
-    },
+    'preset.load': (request) => stored['preset.load'](request).finally(() => member.changed('datasets')),
+    'preset.remove': (request) => stored['preset.remove'](request).finally(() => member.changed('datasets')),
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * Handles the operations that need only the files of a home: listing datasets, and listing or removing import presets (saved import
+ * Handles the operations that need only the files of a home: listing datasets, and managing import presets (saved import
  * settings). This module loads nothing for the chain or for proofs.
  * A command can therefore call these handlers without opening the whole program, which takes ten times as long.
  */
@@ -9,7 +9,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { type Documents, loadAll } from '../../platform/rules/documents/documents.ts';
 import type { HomeFolders } from '../../platform/tables/home-folders.ts';
 import { misreadUnitsIn } from '../../platform/tables/unit-check.ts';
-import { importPresets, removePreset } from '../../trade/datasets/import-presets.ts';
+import { importPresets, loadPresetFile, removePreset, savePresetFile } from '../../trade/datasets/import-presets.ts';
 import { furthestState, type StoredDataset } from '../../trade/operations/datasets.ts';
 import type { DatasetWork } from '../../trade/rules/datasets/dataset-record.ts';
 import { type Lineage, lineageDocument, offerPartFinder, underSources } from '../../trade/rules/datasets/lineage.ts';
@@ -43,6 +43,9 @@ export function storedHandlers(folders: HomeFolders, documents: Documents, datas
       return all;
     },
     'preset.list': async () => [...(await importPresets(documents))],
+    'preset.load': async ({ path }: RequestOf<'preset.load'>) => ({ name: await loadPresetFile(documents, path) }),
+    'preset.save': ({ name, path, keepsExisting }: RequestOf<'preset.save'>) =>
+      savePresetFile(documents, name, path, keepsExisting).then(() => ({ path })),
     async 'preset.remove'({ name }: RequestOf<'preset.remove'>) {
       await removePreset(documents, name);
       return {};

@@ -1,11 +1,19 @@
-/** Stores import presets. A preset holds the user's import settings, for reuse on files with the same columns. */
+/** Stores presets, and exchanges them as files. A preset holds the user's import settings, for reuse on files with the same columns. */
 
+import { createReadStream } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { buffer } from 'node:stream/consumers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
-import { say } from '../../base/sentence.ts';
+import { tryParseJson } from '../../base/json.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { decodeText } from '../../base/typed-text.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { type Preset, withAcceptedCodes, withSeriesRules } from '../../dataset/import/preset.ts';
+import { line } from '../../platform/operations/shapes.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
+import { notReadable } from '../../platform/system/text-file.ts';
+import { notWritten } from '../../platform/tables/copy-to-new-file.ts';
 
 const presetName = z.string().min(1).max(200);
 
@@ -18,6 +26,10 @@ export const presetSchema = z.strictObject({
   accepted: z.array(z.string()).exactOptional(),
 }) satisfies z.ZodType<Preset>;
 const presetsDocument = singleDocument('import-presets', z.strictObject({ version: z.literal(1), presets: z.array(presetSchema) }));
+const fileHead = { format: 'vouchsafe-preset', version: 1 } as const;
+const presetFile = presetSchema.extend({ format: z.literal(fileHead.format), version: z.literal(1), name: line(200).trim().min(1) });
+/** A longer file is cut, and then refused as invalid JSON. */
+const FILE_BYTES_MAX = 1 << 20;
 
 export function isPresetName(text: string): boolean {
   return presetName.safeParse(text).success;
@@ -50,6 +62,28 @@ export function savePreset(documents: Documents, preset: Preset): Promise<void> 
 export async function removePreset(documents: Documents, name: string): Promise<void> {
   requirePreset(await importPresets(documents), name);
   await replacePreset(documents, name, []);
+}
+
+/** @throws AppError `PRESET_UNKNOWN`, `FILE_EXISTS`, `FILE_NOT_WRITABLE` */
+export async function savePresetFile(documents: Documents, name: string, path: string, keepsExisting = false): Promise<void> {
+  const text = JSON.stringify({ ...fileHead, ...requirePreset(await importPresets(documents), name) }, null, 2);
+  await writeFile(path, `${text}\n`, { flag: keepsExisting ? 'wx' : 'w' }).catch((cause) => Promise.reject(notWritten(path, cause)));
+}
+
+/** Returns the name. No preset is replaced, because a source may use it. @throws AppError `FILE_NOT_READABLE`, `PRESET_FILE_REFUSED` */
+export async function loadPresetFile(documents: Documents, path: string): Promise<string> {
+  const stream = createReadStream(path, { end: FILE_BYTES_MAX - 1 });
+  const bytes = await buffer(stream).catch((cause) => Promise.reject(notReadable(path, say`the preset`, cause)));
+  const read = presetFile.safeParse(tryParseJson(decodeText(bytes)));
+  const refusal = (what: Sentence, remedy: Sentence) =>
+    new AppError('PRESET_FILE_REFUSED', { what, consequence: 'Nothing was done.', remedy });
+  if (!read.success)
+    throw refusal(say`The file is not a valid preset.`, say`Ask for the file again. If a newer Vouchsafe has saved it, update Vouchsafe.`);
+  const { format: _, version: __, ...preset } = read.data;
+  if ((await storedPresets(documents)).some(({ name }) => name === preset.name))
+    throw refusal(say`You already have a preset "${preset.name}".`, say`Remove that preset first, or change the name in the file.`);
+  await savePreset(documents, preset);
+  return preset.name;
 }
 
 async function replacePreset(documents: Documents, name: string, added: readonly Preset[]): Promise<void> {

@@ -350,6 +350,14 @@ export const datasetOperations = {
   }),
   'preset.list': vault.query(nothing, z.array(presetView)),
   'preset.remove': vault.action(z.strictObject({ name: z.string() }), done),
+  'preset.save': vault.action(
+    z.strictObject({ name: z.string(), path, keepsExisting: z.boolean().optional() }),
+    z.strictObject({ path: path.nullable() }),
+    { saveAs: 'preset.json', windowRequest: (request) => request.pick({ name: true }) },
+  ),
+  'preset.load': vault.action(z.strictObject({ path }), presetView.pick({ name: true }), {
+    windowRequest: () => z.strictObject({ file: fileToken }),
+  }),
   'watch.get': vault.query(nothing, watchedFolderView),
   'watch.begin': vault.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
   'watch.change': vault.action(z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax) }), watchedFolderView),
