@@ -347,6 +347,10 @@ export const contract = {
   /** Returns the names in a list of companies. */
   'file.readInvitees': data.query(z.strictObject({ file: fileToken }), z.array(statedName)),
   'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView),
+  'file.lines': data.query(
+    z.strictObject({ file: fileToken, answers: importOptionsSchema }),
+    z.array(z.strictObject({ line: z.int(), text: line(200) })),
+  ),
   'file.inspect': data.task(
     z.strictObject({ file: fileToken, more: moreFiles, answers: importOptionsSchema.exactOptional() }),
     inspectionView,

@@ -245,6 +245,8 @@ export interface RowSource {
   readonly questions?: readonly Question[];
   /** Set if the file is text, and so has an encoding. */
   readonly isText?: true;
+  /** The start of a text file, as it is written. */
+  readonly beginning?: string;
   /** Set if lines near the start have NUL bytes, which a power cut leaves behind. */
   readonly hasNuls?: boolean;
   /** Set only for workbooks. */

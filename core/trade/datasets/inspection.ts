@@ -108,6 +108,7 @@ function layoutView({ source, plan: { layout, time, series, zone, qualities } }:
     // JSON and Parquet files have no lines, and their `header` has no `titles` (lines above the data). If several files are imported
     // as one table, `header` does have `titles`: the title lines of the first file apply to all files.
     hasLines: source.header === undefined || source.header.titles !== undefined,
+    lines: { headerLine: layout.headerLine, unitsLine: layout.unitsLine, dataLine: layout.dataLine },
     zone: zone?.name ?? null,
     names: layout.names
       .slice(0, Math.min(COLUMNS_MAX, ...(source.keys ?? [])))

@@ -31,6 +31,8 @@ export const contentView = z.strictObject({
     tables: z.array(z.strictObject({ top: z.int(), bottom: z.int(), rows: z.int() })),
     /** Whether the user can select a range of lines. False for JSON and Parquet. */
     hasLines: z.boolean(),
+    /** The lines that are read as the header, the units and the first row. */
+    lines: z.record(z.enum(['headerLine', 'unitsLine', 'dataLine']), z.int().nullable()),
     /** The time zone. It comes from a line above the file's table, or the user has entered it. */
     zone: line(100).nullable(),
     names: z.array(line(titleLengthMax)),

@@ -10,7 +10,7 @@ import { morePaths, path } from '../../../core/platform/operations/shapes.ts';
 import { viewerOperations } from '../../../core/platform/operations/viewer.ts';
 import { loadPoseidon } from '../../../core/platform/proving/poseidon.ts';
 import { hexOfLength } from '../../../core/platform/rules/membership/enrolment.ts';
-import { inspectTable } from '../../../core/platform/tables/import/inspect.ts';
+import { firstLines, inspectTable } from '../../../core/platform/tables/import/inspect.ts';
 import { readInvitees } from '../../../core/platform/tables/import/invitee-list.ts';
 import { PATIENCE_MS, viewerMethods } from '../../../core/platform/tables/viewer/viewer.ts';
 import { FileWorker } from '../../../core/program/table-worker/files.ts';
@@ -18,6 +18,7 @@ import { OpenViewers } from '../../../core/program/table-worker/open-viewers.ts'
 import { ProgressPace } from '../../../core/program/table-worker/pace.ts';
 import { PendingReadingProofs } from '../../../core/program/table-worker/readings-left.ts';
 import { exportFile } from '../../../core/program/table-worker/table-work.ts';
+import { clipped } from '../../../core/trade/datasets/column-view.ts';
 import { inspectionOf } from '../../../core/trade/datasets/inspection.ts';
 import { sampleTrials } from '../../../core/trade/owner/samples.ts';
 import { contract } from '../../ipc-contract.ts';
@@ -33,6 +34,7 @@ const viewShape = z.strictObject({ folder, method: z.enum(viewerMethods), reques
  */
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
+  'file.lines': contract['file.lines'].request.omit({ file: true }).extend({ path }),
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
   'file.readInvitees': z.strictObject({ path }),
   'evidence.verify': z.strictObject({
@@ -62,6 +64,10 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
         await inspectTable([path, ...more], { signal: context.signal, onProgress: progressForStep('read', context).report }, answers),
         context.signal,
       );
+    },
+    'file.lines': async (value: unknown) => {
+      const { path, answers } = windowShapes['file.lines'].parse(value);
+      return (await firstLines(path, answers)).map(({ line, text }) => ({ line, text: clipped(text.replaceAll('\t', ' ⇥ ')) }));
     },
     'file.try': (value: unknown) => {
       const { path, words } = windowShapes['file.try'].parse(value);

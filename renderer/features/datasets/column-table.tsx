@@ -8,6 +8,7 @@ import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDecimal, localIsoTime } from '../../model/figures.ts';
 import {
+  Badge,
   Button,
   formatCount,
   Hint,
@@ -54,6 +55,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
   const found = columns.flatMap((column, index) =>
     problems[index] !== null || matches(search, labels[index], choices[index]?.title) ? [{ column, columnIndex: index }] : [],
   );
+  const lacksUnit = columns.some(({ type, unit }, at) => type === 'number' && choices[at]?.isRecorded && !(choices[at].unit ?? unit));
   const wanted = Math.min(shown, found.length);
   useEffect(() => {
     if (drawn < wanted) startTransition(() => setDrawn(drawn + drawnAtOnce));
@@ -94,6 +96,7 @@ export const ColumnTable = memo(function ColumnTable({ inspection: { columns, la
           </tbody>
         </table>
       </WideTable>
+      {lacksUnit && <Text tone="quiet">{t('unit.none-help')}</Text>}
       {found.length === 0 && <Text tone="quiet">{t('columns.not-found')}</Text>}
       {found.length > shown && (
         <Button kind="secondary" onPress={() => setShown(shown + 100)}>
@@ -148,7 +151,8 @@ const ColumnRow = memo(function ColumnRow({ columnIndex, onChange, onKind, ...na
   const { isRecorded, unit } = choice;
   // Braces mark a unit that the user chose not to convert.
   const shown = unit ?? found.replace(/\{(.*)\}$/su, '$1');
-  const help = type === 'number' && isRecorded ? unitHelp(t, name, (unit ?? found).trim(), fileUnit) : '';
+  const spelling = (unit ?? found).trim();
+  const help = type === 'number' && isRecorded ? unitHelp(t, name, spelling, fileUnit) : '';
   return (
     <tr data-recorded={isRecorded}>
       <NameCell {...named} onChange={(changed) => onChange(columnIndex, changed)} />
@@ -167,6 +171,7 @@ const ColumnRow = memo(function ColumnRow({ columnIndex, onChange, onKind, ...na
               isDisabled={!isRecorded}
               onChange={(typed) => onChange(columnIndex, { ...choice, unit: typed })}
             />
+            {isRecorded && spelling === '' && <Badge tone="warning">{t('unit.none')}</Badge>}
           </td>
           <td className={styles.chart}>{sketch.length > 0 && <Sparkline ranges={sketch} />}</td>
           <td className={styles.end}>

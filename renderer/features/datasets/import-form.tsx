@@ -16,6 +16,7 @@ import { Disclosure } from '../my-requests/disclosure.tsx';
 import { useOwnLabel } from '../names/own-label.ts';
 import { type ColumnChoice, chosenNames, isRowTime, nameProblems, withChoices } from './column-choices.ts';
 import { ColumnTable, type OnKind } from './column-table.tsx';
+import { FileLines } from './file-lines.tsx';
 import { FilePreview } from './file-preview.tsx';
 import { useFormEntries } from './form-entries.ts';
 import { HowItWasRead, MainChoices, Questions, type ReadingProps } from './how-it-was-read.tsx';
@@ -27,32 +28,28 @@ import { UpdatePreview, useUpdatePreview } from './update-preview.tsx';
 
 /** How many warnings about losses are visible before the user expands the list. */
 const LOSSES_SHOWN = 2;
+const audiences = [
+  { prefix: 'privacy', facts: ['values', 'file', 'columns'], Icon: EyeOff },
+  { prefix: 'public', facts: ['record', 'size', 'proof'], Icon: Eye },
+];
 
 /** Explains which information stays on this computer and which becomes public. */
 function WhoSeesWhat() {
   const t = useTexts('datasets');
   return (
     <div className={styles.pair}>
-      <Section title={t('privacy.title')}>
-        <ul className={styles.facts}>
-          {['values', 'file', 'columns'].map((fact) => (
-            <li key={fact}>
-              <EyeOff />
-              <span>{t(`privacy.${fact}`)}</span>
-            </li>
-          ))}
-        </ul>
-      </Section>
-      <Section title={t('public.title')}>
-        <ul className={styles.facts}>
-          {['record', 'size', 'proof'].map((fact) => (
-            <li key={fact}>
-              <Eye />
-              <span>{t(`public.${fact}`)}</span>
-            </li>
-          ))}
-        </ul>
-      </Section>
+      {audiences.map(({ prefix, facts, Icon }) => (
+        <Section key={prefix} title={t(`${prefix}.title`)}>
+          <ul className={styles.facts}>
+            {facts.map((fact) => (
+              <li key={fact}>
+                <Icon />
+                <span>{t(`${prefix}.${fact}`)}</span>
+              </li>
+            ))}
+          </ul>
+        </Section>
+      ))}
     </div>
   );
 }
@@ -63,6 +60,7 @@ export interface KnownOfFile {
   /** The preset (saved import settings) that is applied to this file. */
   readonly preset: Preset | undefined;
   readonly presets: readonly Preset[];
+  readonly onUse: (preset: Preset) => void;
 }
 
 interface FormProps extends GroupProps {
@@ -111,11 +109,18 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
       .then(onDone, () => undefined); // TaskProgress shows the error
   const table = <ColumnTable inspection={inspection} choices={choices} onChange={setChoices} onKind={onKind} />;
   const howRead = <HowItWasRead inspection={inspection} {...reading} />;
+  const previews = (
+    <div className={styles.pair}>
+      {inspection.layout.hasLines && <FileLines file={content.file} found={inspection.layout.lines} {...reading} />}
+      <FilePreview preview={inspection.preview} />
+    </div>
+  );
+  const presets = <KeepAsPreset keeping={keeping} onChange={(keeping) => enter({ keeping })} onUse={known.onUse} />;
   const tabs = [
     { id: 'columns', label: t('columns.title'), count: recorded.length, content: table },
-    { id: 'preview', label: t('preview.title'), content: <FilePreview preview={inspection.preview} /> },
+    { id: 'preview', label: t('preview.title'), content: previews },
     { id: 'reading', label: t('reading.title'), content: howRead },
-    { id: 'preset', label: t('preset.title'), content: <KeepAsPreset keeping={keeping} onChange={(keeping) => enter({ keeping })} /> },
+    { id: 'preset', label: t('preset.title'), content: presets },
     { id: 'privacy', label: t('privacy.tab'), content: <WhoSeesWhat /> },
   ].filter(({ id }) => id !== 'preset' || update === undefined);
   // While the file is read again, the number of rows is unknown.

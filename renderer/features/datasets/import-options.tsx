@@ -1,11 +1,12 @@
 /** Fields that change how a file is read. After each change, the file is parsed again. */
 import { useState } from 'react';
 import { dateOrders, encodings, type ImportOptions, importOptionsSchema } from '../../../core/dataset/import/options.ts';
+import { readNumber } from '../../../core/dataset/typed/numbers.ts';
 import { readStart } from '../../../core/dataset/typed/times.ts';
 import type { InspectionView } from '../../../electron/views.ts';
-import { useTexts } from '../../app/texts.ts';
-import { Form, Select, type SelectOption, Stack, TextField, useDistinctNames } from '../../ui/index.ts';
-import styles from './how-it-was-read.module.css';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Checkbox, Form, Select, type SelectOption, Stack, TextField, useDistinctNames } from '../../ui/index.ts';
+import styles from './import-form.module.css';
 
 /** A change to the import options. Setting an option to undefined restores automatic detection. */
 export type Changed = { readonly [Name in keyof ImportOptions]?: ImportOptions[Name] | undefined };
@@ -15,6 +16,8 @@ export interface OptionsProps {
   readonly onChange: (change: Changed) => void;
 }
 
+type FieldProps = OptionsProps & { readonly name: keyof ImportOptions };
+type Choice = SelectOption & { readonly value?: string | number };
 type Layout = InspectionView['layout'];
 
 const asFound = 'as-found';
@@ -22,11 +25,8 @@ const none = 'none';
 const delimiters = { comma: ',', semicolon: ';', tab: '\t', bar: '|', spaces: ' ' };
 const columnId = (index: number) => `(column ${index + 1})`;
 
-/** Parses the typed start time. If the time is ambiguous or does not exist, returns null, which then fails the option's validation. */
-function startOf(text: string, importOptions: ImportOptions): string | null {
-  const read = readStart(text, importOptions);
-  return read.ok ? read.value : null;
-}
+/** A refused input becomes an empty text, which then fails the option's validation. */
+const valueOrEmpty = (read: ReturnType<typeof readNumber>) => (read.ok ? read.value : '');
 
 /**
  * `layout` is null if the file could not be read.
@@ -38,12 +38,13 @@ export function ImportOptionFields({
   ...optionsProps
 }: OptionsProps & { readonly layout: Layout | null; readonly asked: readonly string[] }) {
   const t = useTexts('datasets');
+  const mark = useLanguage() === 'de' ? ',' : '.';
   const isText = layout === null || layout.sheets.length === 0;
   const hasLines = layout?.hasLines ?? true;
   const labels = useDistinctNames()(layout?.names.map((name, index) => ({ name, number: index + 1 })) ?? []);
   const columns = labels.map((label, index) => ({ id: columnId(index), label }));
   return (
-    <div className={styles.changes}>
+    <div className={styles.fields}>
       {layout === null && <Typed name="sheet" {...optionsProps} />}
       {isText && <Chosen name="encoding" options={encodings.map((id) => ({ id, label: id.toUpperCase() }))} {...optionsProps} />}
       {isText && hasLines && (
@@ -58,12 +59,23 @@ export function ImportOptionFields({
           <Typed name="range" {...optionsProps} />
           <Typed name="headerLine" parse={Number} {...optionsProps} />
           <Typed name="unitsLine" parse={Number} {...optionsProps} />
+          <Typed name="dataLine" parse={Number} {...optionsProps} />
+          <Typed name="shiftNames" parse={Number} {...optionsProps} />
         </>
       )}
+      <Checkbox isSelected={optionsProps.answers.skipDamaged === true} onChange={(skipDamaged) => optionsProps.onChange({ skipDamaged })}>
+        {t('option.skipDamaged')}
+      </Checkbox>
+      <Typed name="timePattern" {...optionsProps} />
+      <Typed name="start" parse={(text) => valueOrEmpty(readStart(text, optionsProps.answers))} {...optionsProps} />
+      <Typed
+        name="interval"
+        parse={(text) => text.replace(/^[\d.,]+/, (number) => valueOrEmpty(readNumber(number, mark)))}
+        {...optionsProps}
+      />
       {layout !== null && (
         <>
           <Columns name="time" found={layout.time} options={columns} {...optionsProps} />
-          <Typed name="start" parse={(text) => startOf(text, optionsProps.answers)} {...optionsProps} />
           {!asked.includes('dateOrder') && (
             <Chosen name="dateOrder" options={dateOrders.map((id) => ({ id, label: t(`reading.${id}`) }))} {...optionsProps} />
           )}
@@ -88,15 +100,7 @@ export function ImportOptionFields({
  * A dropdown for one import option.
  * When the user selects an item, the option is set to the item's `value`, or to its `id` if it has no value.
  */
-export function Chosen({
-  name,
-  options,
-  answers,
-  onChange,
-}: OptionsProps & {
-  readonly name: keyof ImportOptions;
-  readonly options: readonly (SelectOption & { readonly value?: string | number })[];
-}) {
+export function Chosen({ name, options, answers, onChange }: FieldProps & { readonly options: readonly Choice[] }) {
   const t = useTexts('datasets');
   const option = answers[name];
   return (
@@ -114,12 +118,7 @@ export function Chosen({
 }
 
 /** A text field for one import option. The value applies when the user presses Enter or leaves the field. */
-function Typed({
-  name,
-  parse = String,
-  answers,
-  onChange,
-}: OptionsProps & { readonly name: keyof ImportOptions; readonly parse?: (text: string) => unknown }) {
+function Typed({ name, parse = String, answers, onChange }: FieldProps & { readonly parse?: (text: string) => unknown }) {
   const t = useTexts('datasets');
   const known = [answers[name] ?? []].flat().join('; ');
   const [draft, setDraft] = useState<string | null>(null);

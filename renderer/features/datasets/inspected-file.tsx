@@ -7,11 +7,12 @@ import { call, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Stack, TaskProgress } from '../../ui/index.ts';
 import type { OnKind } from './column-table.tsx';
+import { FileLines } from './file-lines.tsx';
 import { HowItWasRead } from './how-it-was-read.tsx';
 import { fileTokens, type GroupProps } from './import-batch.ts';
 import { ImportForm } from './import-form.tsx';
 import type { Changed } from './import-options.tsx';
-import { PresetNotice, SettingsNotice } from './presets.tsx';
+import { PresetList, PresetNotice } from './presets.tsx';
 import { firstChoices, importOptionsOf, type ReadingChoices, withChange, withChoice, withNewQuestions } from './reading-choices.ts';
 
 /** Inspects the files on mount, and again each time the import options change. */
@@ -75,21 +76,24 @@ export function InspectedFile(props: GroupProps) {
     onChange: (changed: Changed) => choose(withChange(choices, changed)),
   };
   const suggested = update?.settings ?? choices.preset ?? presetFor(presets.data ?? [], found?.inspection.header ?? []);
-  const OfferedSettings = update?.settings === undefined ? PresetNotice : SettingsNotice;
   const apply = (preset?: Preset) => choose(firstChoices(preset, group.zone));
   return (
     <Stack gap={4}>
       {inspect.running ? <TaskProgress task={inspect} title={t('import.inspecting', { file: group.files[0].name })} /> : null}
       {inspect.error === null ? null : <ErrorPanel error={inspect.error} onRetry={retry} />}
       {suggested !== undefined && (
-        <OfferedSettings
-          preset={suggested}
+        <PresetNotice
+          name={suggested === update?.settings ? undefined : suggested.name}
           isUsed={choices.preset !== undefined}
           onUse={(isUsed) => apply(isUsed ? suggested : undefined)}
         />
       )}
       {found === undefined && (inspect.error !== null || Object.keys(choices.changed).length > 0) && (
-        <HowItWasRead inspection={null} {...reading} />
+        <>
+          <HowItWasRead inspection={null} {...reading} />
+          <PresetList onUse={apply} />
+          <FileLines file={group.files[0].token} {...reading} />
+        </>
       )}
       {found !== undefined && (
         <ImportForm
@@ -98,7 +102,7 @@ export function InspectedFile(props: GroupProps) {
           {...props}
           inspection={found.inspection}
           reading={reading}
-          known={{ answers: importOptionsOf(choices), preset: found.choices.preset, presets: presets.data ?? [] }}
+          known={{ answers: importOptionsOf(choices), preset: found.choices.preset, presets: presets.data ?? [], onUse: apply }}
           isStale={found.choices !== choices}
           onKind={onKind}
         />

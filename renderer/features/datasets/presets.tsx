@@ -3,9 +3,25 @@
  * A preset stores the import settings of a file, for reuse with later files that have the same columns.
  */
 import type { Preset } from '../../../core/dataset/import/preset.ts';
-import { useAction, useCall } from '../../api/client.ts';
+import { call, useAction, useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Button, Checkbox, ErrorPanel, Hint, Notice, Query, Row, Section, Stack, Text, TextField } from '../../ui/index.ts';
+import {
+  Button,
+  Checkbox,
+  ErrorPanel,
+  FileChoice,
+  Hint,
+  Menu,
+  Notice,
+  Query,
+  Row,
+  Section,
+  Stack,
+  Text,
+  TextField,
+  toast,
+  toastError,
+} from '../../ui/index.ts';
 import styles from './watched-folder.module.css';
 
 /** Suggests a preset name: the file name without its extension and without any trailing number or date. */
@@ -19,54 +35,29 @@ export function newPresetName(file: string, header: readonly string[], known: re
 }
 
 interface NoticeProps {
-  readonly preset: Preset;
+  /** The preset's name. Undefined for the settings of the version before. */
+  readonly name: string | undefined;
   readonly isUsed: boolean;
   readonly onUse: (isUsed: boolean) => void;
 }
 
-/** Says whether the file of a new version is read with the settings of the version before. */
-export function SettingsNotice({ isUsed, onUse }: NoticeProps) {
+/** Suggests the settings of an earlier file with the same columns, or says that they are in use. */
+export function PresetNotice({ name, isUsed, onUse }: NoticeProps) {
   const t = useTexts('datasets');
+  const [on, off] = name === undefined ? ['update.settings-on', 'update.settings-off'] : ['preset.use', 'preset.afresh'];
   const toggle = (
-    <Button size="small" onPress={() => onUse(!isUsed)}>
-      {t(isUsed ? 'update.settings-off' : 'update.settings-on')}
+    <Button size="small" kind={isUsed || name === undefined ? 'secondary' : 'primary'} onPress={() => onUse(!isUsed)}>
+      {t(isUsed ? off : on)}
     </Button>
   );
-  return (
+  return name === undefined ? (
     <Notice kind="neutral" action={toggle}>
       {t(isUsed ? 'update.settings-used' : 'update.settings-unused')}
     </Notice>
-  );
-}
-
-/**
- * A notice that suggests a preset. The preset was saved for an earlier file with the same columns as the current file.
- * Once the user applies the preset, the notice says that the preset is in use.
- */
-export function PresetNotice({ preset: { name }, isUsed, onUse }: NoticeProps) {
-  const t = useTexts('datasets');
-  const remove = useAction('preset.remove');
-  return (
-    <Stack gap={2}>
-      <Notice
-        title={t(isUsed ? 'preset.used' : 'preset.suggested', { name })}
-        action={
-          <Row wrap>
-            <Button size="small" {...(isUsed ? {} : { kind: 'primary' })} onPress={() => onUse(!isUsed)}>
-              {t(isUsed ? 'preset.afresh' : 'preset.use')}
-            </Button>
-            {isUsed ? null : (
-              <Button size="small" kind="quiet" busy={remove.running} onPress={() => remove.start({ name })}>
-                {t('preset.remove')}
-              </Button>
-            )}
-          </Row>
-        }
-      >
-        {t('preset.same-columns')}
-      </Notice>
-      <ErrorPanel error={remove.error} compact />
-    </Stack>
+  ) : (
+    <Notice title={t(isUsed ? 'preset.used' : 'preset.suggested', { name })} action={toggle}>
+      {t('preset.same-columns')}
+    </Notice>
   );
 }
 
@@ -75,14 +66,14 @@ export interface PresetChoice {
   readonly name: string;
 }
 
-/** Lets the user save the import settings as a preset. */
-export function KeepAsPreset({
-  keeping,
-  onChange,
-}: {
+interface KeepProps {
   readonly keeping: PresetChoice;
   readonly onChange: (keeping: PresetChoice) => void;
-}) {
+  readonly onUse: (preset: Preset) => void;
+}
+
+/** Lets the user save the import settings as a preset, or use another preset. */
+export function KeepAsPreset({ keeping, onChange, onUse }: KeepProps) {
   const t = useTexts('datasets');
   return (
     <Stack gap={3}>
@@ -99,45 +90,49 @@ export function KeepAsPreset({
           {...(keeping.name.trim() === '' ? { problem: t('preset.name-empty') } : {})}
         />
       )}
+      <PresetList onUse={onUse} />
     </Stack>
   );
 }
 
-/** Lists all presets, each with a remove button. */
-export function PresetList() {
+/** Lists all presets, and lets the user exchange them as files. `onUse` reads the file at hand with a preset. */
+export function PresetList({ onUse }: Partial<Pick<KeepProps, 'onUse'>>) {
   const t = useTexts('datasets');
   const presets = useCall('preset.list', {});
   const remove = useAction('preset.remove');
+  const save = (name: string) => call('preset.save', { name }).then(({ path }) => path && toast({ text: t('preset.saved') }), toastError);
+  const load = useAction('preset.load');
+  const item = (preset: Preset) => (
+    <li key={preset.name}>
+      <Row justify="between" gap={4}>
+        <div>
+          <strong>{preset.name}</strong>
+          <Hint>
+            {preset.header.slice(0, 10).join(', ')}
+            {preset.header.length > 10 ? ' …' : ''}
+          </Hint>
+        </div>
+        <Menu
+          label={t('preset.actions', { name: preset.name })}
+          items={[
+            ...(onUse ? [{ id: 'use', label: t('preset.apply'), onAction: () => onUse(preset) }] : []),
+            { id: 'save', label: t('preset.save'), onAction: () => void save(preset.name) },
+            { id: 'remove', label: t('preset.remove'), onAction: () => remove.start({ name: preset.name }) },
+          ]}
+        />
+      </Row>
+    </li>
+  );
   return (
     <Section title={t('preset.all')} lead={t('preset.all-lead')}>
       <Stack gap={3}>
-        <ErrorPanel error={remove.error} compact />
+        <ErrorPanel error={remove.error ?? load.error} compact />
         <Query result={presets}>
           {(all) =>
-            all.length === 0 ? (
-              <Text tone="quiet">{t('preset.none')}</Text>
-            ) : (
-              <ul className={styles.files}>
-                {all.toReversed().map(({ name, header }) => (
-                  <li key={name}>
-                    <Row justify="between" gap={4}>
-                      <div>
-                        <strong>{name}</strong>
-                        <Hint>
-                          {header.slice(0, 10).join(', ')}
-                          {header.length > 10 ? ' …' : ''}
-                        </Hint>
-                      </div>
-                      <Button size="small" label={t('preset.remove-of', { name })} onPress={() => remove.start({ name })}>
-                        {t('remove.confirm')}
-                      </Button>
-                    </Row>
-                  </li>
-                ))}
-              </ul>
-            )
+            all.length === 0 ? <Text tone="quiet">{t('preset.none')}</Text> : <ul className={styles.files}>{all.toReversed().map(item)}</ul>
           }
         </Query>
+        <FileChoice kind="template" label={t('preset.load')} file={undefined} onChange={({ token }) => load.start({ file: token })} />
       </Stack>
     </Section>
   );

@@ -58,7 +58,8 @@ function optionsAsked({ choices }: OpenQuestion): readonly string[] {
 function withoutStale(choices: ReadingChoices, changed: readonly string[]): ReadingChoices {
   const moved = tableLocationOptions.findIndex((name) => changed.includes(name));
   const ofSensors = ['kinds', 'units', 'names', 'outliers'];
-  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'split', 'quality', ...ofSensors];
+  const ofLines = moved < tableLocationOptions.indexOf('headerLine') ? ['unitsLine', 'dataLine'] : [];
+  const ofColumns = [...ofLines, 'time', 'start', 'interval', 'sensor', 'value', 'split', 'quality', ...ofSensors];
   const renames = ['sensor', 'split', 'overlap'].some((name) => changed.includes(name));
   const stale = moved >= 0 ? [...tableLocationOptions.slice(moved + 1), ...ofColumns] : renames ? ofSensors : [];
   const namesNoStale = (question: OpenQuestion) => question.choices.every(({ answer }) => stale.every((name) => !(name in answer)));
@@ -68,11 +69,12 @@ function withoutStale(choices: ReadingChoices, changed: readonly string[]): Read
   return withChanged(choices, questions, Object.fromEntries(stale.map((name) => [name, undefined])));
 }
 
-/** Applies a change of a field. The field replaces any question about the same option. */
+/** Applies a change of a field. The field replaces any question about the same option, or about the times that it gives. */
 export function withChange(choices: ReadingChoices, change: Changed): ReadingChoices {
   const options = optionsOf(change);
   const fresh = withoutStale(choices, options);
-  const others = fresh.questions.filter((question) => !optionsAsked(question).some((option) => options.includes(option)));
+  const replaced = 'timePattern' in change || 'interval' in change ? [...options, 'time', 'dateOrder', 'clock'] : options;
+  const others = fresh.questions.filter((question) => !optionsAsked(question).some((option) => replaced.includes(option)));
   return withChanged(fresh, others, change);
 }
 

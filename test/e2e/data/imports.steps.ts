@@ -132,7 +132,7 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   expect(dataset).toMatchObject({ rows: 1, columns: [{ type: 'time' }, { name: 'north', unit: 'm3/h' }, { name: 'south', type: 'text' }] });
   await openImport();
   await drop(window, dropData, path);
-  await window.getByRole('button', { name: 'Remove the preset' }).click();
+  await ask(window, 'preset.remove', { name: 'plant' });
 });
 
 test("a folder's files are imported in turn, and files with the same columns reuse the settings", async () => {
@@ -172,7 +172,7 @@ test("a folder's files are imported in turn, and files with the same columns reu
 
   await drop(window, dropData, join(folder, 'tanks', 'tank 2.csv'));
   await window.getByText('Read this file like “Tanks”?').waitFor();
-  await window.getByRole('button', { name: 'Remove the preset' }).click();
+  await ask(window, 'preset.remove', { name: 'Tanks' });
   await window.getByText('Read this file like “Tanks”?').waitFor({ state: 'detached' });
   expect((await ask(window, 'preset.list', {})).map(({ name }) => name)).not.toContain('Tanks');
 });

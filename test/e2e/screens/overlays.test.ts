@@ -152,7 +152,7 @@ test("the buyer's steps of a trade", async () => {
 });
 
 test('each tab of the import form', async () => {
-  const screen = await show('/datasets/import');
+  const screen = await show('/datasets/import', { responses: { 'file.lines': [{ line: 1, text: 'time,temperature' }] } });
   await screen.press('Use the sample data');
   for (const tab of ['Columns', 'Preview', 'How the file was read', 'Preset', 'Who sees what']) {
     await screen.tab(tab);

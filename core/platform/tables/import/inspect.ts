@@ -27,6 +27,8 @@ import { isJson, jsonRows } from './json-file.ts';
 import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
 
+const LINES_SHOWN = 50;
+
 interface InspectOptions extends TransferOptions {
   /** Set if all columns are to be imported. A header that exceeds a dataset's limits is then refused before the rows are read. */
   readonly recordsAll?: boolean;
@@ -65,6 +67,14 @@ export async function readHeader(inputs: Inputs, importOptions?: ImportOptions, 
     if (importOptions === undefined || !isAppError(error)) throw error;
     return read(importOptions);
   }
+}
+
+/** Returns the first lines of a text as they are written, or the first rows of a workbook. Throws like {@link inspectTable}. */
+export function firstLines(inputs: Inputs, importOptions: ImportOptions): Promise<{ line: number; text: string }[]> {
+  return withSources(inputs, {}, importOptions, async ([{ source }]) => {
+    const lines = source.beginning?.split(/\r\n?|\n/, LINES_SHOWN).map((text, index) => ({ line: index + 1, text }));
+    return lines ?? source.first.slice(0, LINES_SHOWN).map(({ line, cells }) => ({ line, text: cells.join(' | ') }));
+  });
 }
 
 /** Returns the spellings of each column's or sensor's unit, by name. Reads only the first rows. Throws like {@link inspectTable}. */
@@ -183,5 +193,11 @@ async function openRows(file: SourceFile & InputFile, importOptions: ImportOptio
   // NUL bytes after the last line are only padding.
   const nul = text.beginning.replace(/\n\0+\n?$/, '').indexOf('\0');
   if (nul >= 0 && source.header !== undefined) throw nulBytes(text.beginning.slice(0, nul).split('\n').length);
-  return { ...source, isText: true, hasNuls: nul >= 0, questions: [...text.questions, ...(source.questions ?? [])] };
+  return {
+    ...source,
+    isText: true,
+    beginning: text.beginning,
+    hasNuls: nul >= 0,
+    questions: [...text.questions, ...(source.questions ?? [])],
+  };
 }
