@@ -13,12 +13,12 @@ import { provingFiles } from '../circuits/readings-example.ts';
 import { vouchsafeProcess } from '../kit/commands/command-line.ts';
 import { duckdb } from './duckdb.ts';
 import { figure } from './figures.ts';
-import { type Market, type Member, startMarket } from './trade/market.ts';
+import { type Market, type Member, passphrase, startMarket } from './trade/market.ts';
 import { type Measured, measure, together } from './trade/meter.ts';
 import { timeOfRow, writePlantFile } from './trade/plant-file.ts';
 
-/** The demo needs no running network and comes last, so idle services do not disturb it. */
-const rows = { large, part, import: importing, tenfold, demo };
+/** The import and the demo need no running network and come last, so idle services do not disturb them. */
+const rows = { large, part, tenfold, import: importing, demo };
 const { values } = parseArgs({
   options: { only: { type: 'string', default: Object.keys(rows).join() }, scale: { type: 'string', default: '1' } },
 });
@@ -31,6 +31,7 @@ if (!(scale >= 0.001) || only.some((name) => !Object.hasOwn(rows, name))) {
 
 const scaled = (count: number) => Math.ceil(count * scale);
 const LARGE_ROWS = scaled(1_500_000);
+const IMPORT_RUNS = 3;
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-trade-'));
 let network: Promise<Market> | undefined;
@@ -95,19 +96,42 @@ async function part(): Promise<void> {
   figure('Those readings for a second buyer', result(second.text, '5 s'));
 }
 
+/** Runs the bundled command, as a user does. The home has no network, because an import needs none. */
 async function importing(): Promise<void> {
-  const what = `Importing ${count(LARGE_ROWS)} rows of 15 columns, over DuckDB's reading`;
+  await stopNetwork();
   const file = plantFile(LARGE_ROWS, 15);
   const database = await duckdb();
-  heading(what);
-  const ours = await step('dataset import', importLarge());
-  if ('missing' in database) return console.log(database.missing);
-  const read = () => run(...database.command(`CREATE TABLE plant AS FROM read_csv('${file}'); SELECT count(*) FROM plant`));
-  const theirs = await step('DuckDB', measure(read));
-  assert.match(theirs.result.stdout, new RegExp(`${LARGE_ROWS} rows`));
-  const ratio = `${(ours.wall / theirs.wall).toFixed(2)} times as long as DuckDB`;
-  result(`${ratio}; ${ours.largest.megabytes} MB`, '5 times; 500 MB');
-  figure('Importing 1.5 million rows of 15 columns', ratio, 'DuckDB reads the file into a table');
+  const home = join(folder, 'importer');
+  const cli = async (...args: string[]) => {
+    const { code, output, errors } = await vouchsafeProcess([...args, '--home', home, '--json'], { passphrase });
+    assert.equal(code, 0, errors);
+    return JSON.parse(output);
+  };
+  await cli('init');
+  heading(`Importing ${count(LARGE_ROWS)} rows of 15 columns, over DuckDB's reading`);
+  const ours: Measured[] = [];
+  const theirs: Measured[] = [];
+  for (let round = 0; round < IMPORT_RUNS; round++) {
+    const imported = await step(
+      'dataset import',
+      measure(() => cli('dataset', 'import', file)),
+    );
+    assert.equal(imported.result.rows, LARGE_ROWS);
+    ours.push(imported);
+    if ('missing' in database) return console.log(database.missing);
+    const query = `CREATE TABLE plant AS FROM read_csv('${file}'); SELECT count(*) FROM plant`;
+    const read = await step(
+      'DuckDB',
+      measure(() => run(...database.command(query))),
+    );
+    assert.match(read.result.stdout, new RegExp(`${LARGE_ROWS} rows`));
+    theirs.push(read);
+  }
+  const median = (runs: Measured[]) => runs.map(({ wall }) => wall).toSorted((left, right) => left - right)[IMPORT_RUNS >> 1] as number;
+  const memory = Math.max(...ours.map(({ megabytes }) => megabytes));
+  const text = `${seconds(median(ours))}, ${(median(ours) / median(theirs)).toFixed(2)} times as long as DuckDB; all processes ${memory} MB`;
+  const peer = `DuckDB reads the file into a table in ${seconds(median(theirs))}`;
+  figure('Importing 1.5 million rows of 15 columns', result(text, '3.3 times; 600 MB'), peer);
 }
 
 async function demo(): Promise<void> {

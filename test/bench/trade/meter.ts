@@ -12,23 +12,29 @@ export interface Measured<Result = unknown> {
   readonly processor: number;
   /** The peak memory of the largest process, services included. */
   readonly largest: { readonly megabytes: number; readonly name: string };
+  /** The sum of the peak memories of all processes that the step started. */
+  readonly megabytes: number;
 }
 
 export async function measure<Result>(step: () => Promise<Result>): Promise<Measured<Result>> {
   // Resets Linux's peak memory counter.
-  for (const id of descendants('self')) unlessEnded(() => writeFileSync(`/proc/${id}/clear_refs`, '5'));
+  const services = descendants('self');
+  for (const id of services) unlessEnded(() => writeFileSync(`/proc/${id}/clear_refs`, '5'));
   let largest = { megabytes: 0, name: '' };
+  const peaks = new Map<string, number>();
   const poll = () => {
     for (const id of descendants('self')) {
       const megabytes = Math.round((Number(/^VmHWM:\s+(\d+)/m.exec(procFile(`${id}/status`))?.[1]) * 1024) / 1e6);
       if (megabytes > largest.megabytes) largest = { megabytes, name: nameOf(id) };
+      if (megabytes > 0 && !services.includes(id)) peaks.set(id, megabytes);
     }
   };
   const polling = setInterval(poll, POLL_MS);
   const begun = performance.now();
   const before = processorSeconds();
   const result = await step().finally(() => clearInterval(polling));
-  return { result, wall: (performance.now() - begun) / 1000, processor: processorSeconds() - before, largest };
+  const megabytes = [...peaks.values()].reduce((sum, peak) => sum + peak, 0);
+  return { result, wall: (performance.now() - begun) / 1000, processor: processorSeconds() - before, largest, megabytes };
 }
 
 /** Adds up steps that ran one after the other. */
@@ -38,6 +44,7 @@ export function together(steps: readonly Measured[]): Measured {
     wall: sum.wall + step.wall,
     processor: sum.processor + step.processor,
     largest: step.largest.megabytes > sum.largest.megabytes ? step.largest : sum.largest,
+    megabytes: Math.max(sum.megabytes, step.megabytes),
   }));
 }
 
