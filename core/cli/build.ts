@@ -1,8 +1,8 @@
 /**
  * The build script that bundles the command line, because loading hundreds of modules one by one would take a third of a short command's
  * time. Most child processes also start from the bundle, which saves them time and memory: a node's services, the prover, the keeper of the
- * key share, and the connections to machines. Worker threads and the job that makes proving keys run from source. `core/cli/main.ts` also
- * runs without this bundle, with exact stack traces.
+ * key share, and the connections to machines. So does the import's worker thread. Other threads and the job that makes proving keys run
+ * from source. `core/cli/main.ts` also runs without this bundle, with exact stack traces.
  */
 
 import { readdirSync, realpathSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,6 +23,7 @@ const childPrograms = [
   'core/platform/proving/prover-process.ts',
   'core/features/sources/connectors/source-process.ts',
   'core/network/authority/keeper/keeper-process.ts',
+  'core/platform/tables/import/scan-thread.ts',
 ];
 
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */

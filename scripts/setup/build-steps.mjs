@@ -18,6 +18,7 @@ const childPrograms = [
   'core/platform/proving/prover-process.ts',
   'core/features/sources/connectors/source-process.ts',
   'core/network/authority/keeper/keeper-process.ts',
+  'core/platform/tables/import/scan-thread.ts',
 ];
 
 const keysFolder = path.relative(projectRoot, path.join(cacheFolder(), 'keys'));

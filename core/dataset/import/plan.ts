@@ -8,6 +8,7 @@ import type { LocalizedText, Sentence } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
 import type { Level } from '../fields/placeholders.ts';
 import type { QualityField, Verdict } from '../fields/quality.ts';
+import type { CleanBlock } from './formats/clean-block.ts';
 import type { RowSink } from './formats/records.ts';
 import type { ImportOptions } from './options.ts';
 import type { ClockRepair } from './time/clock-repair.ts';
@@ -268,7 +269,23 @@ export interface RowSource {
   /** Samples from the start and the end of the file. */
   readonly first: readonly Row[];
   readonly last: readonly Row[];
-  rows(sink: RowSink): Promise<void>;
+  /** A source may offer runs of rows to `blocks` instead of `sink`. A source that changes the rows of another must not pass `blocks` on. */
+  rows(sink: RowSink, blocks?: BlockSink): Promise<void>;
+}
+
+/** How the rows of a table are written. It is plain data, because the scanner runs in another thread. */
+export interface BlockFormat {
+  readonly delimiter: string;
+  /** The file's decimal mark, and that of each column. */
+  readonly mark: DecimalMark;
+  readonly marks: readonly DecimalMark[];
+  readonly time: TimePlan;
+}
+
+export interface BlockSink {
+  readonly format: BlockFormat;
+  /** Receives a block and its first line number, and must not keep the block. If it returns false, the lines arrive as rows instead. */
+  readonly take: (block: CleanBlock, line: number) => boolean;
 }
 
 export interface NamedSource {

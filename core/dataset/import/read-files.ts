@@ -7,6 +7,7 @@
 import { isAppError } from '../../base/app-error.ts';
 import { classOf } from './columns/cell-class.ts';
 import { corrected } from './corrections.ts';
+import type { RowSink } from './formats/records.ts';
 import { sideBySideRows, sidesOf, timesDiffer } from './layout/side-by-side.ts';
 import { type FoundTable, TableFinder } from './layout/table-finder.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
@@ -131,13 +132,14 @@ async function readFile(source: RowSource, importOptions: ImportOptions, withScr
   if (importOptions.table !== undefined || source.header !== undefined)
     return readTable(await chosenTables(source, await tablesIn(source), importOptions), importOptions, withScratch);
   let tables: readonly FoundTable[] | undefined;
-  const rows: RowSource['rows'] = async (sink) => {
-    if (tables !== undefined) return source.rows(sink);
+  const rows: RowSource['rows'] = async (sink, blocks) => {
+    if (tables !== undefined) return source.rows(sink, blocks);
     const finder = new TableFinder();
-    await source.rows((cells, line) => {
+    const addRow: RowSink = (cells, line) => {
       finder.add(cells, line);
       sink(cells, line);
-    });
+    };
+    await source.rows(addRow, blocks && { ...blocks, take: (block, line) => finder.addBlock(block, line, blocks) });
     tables = finder.tables;
   };
   try {

@@ -44,7 +44,7 @@ import type { ColumnReading, ColumnRecipe, Pass, Reading, Recipe, SeriesSummary,
 import { noBurst } from './refusals.ts';
 import { codeQuestions, gapCount, gapDecisions } from './rows/gap-reports.ts';
 import { RowSorter } from './rows/row-sorter.ts';
-import { eachFileRow, type RowVisitor } from './rows/rows.ts';
+import { type BlockVisitor, eachFileRow, type RowVisitor } from './rows/rows.ts';
 import { memoryScratch, type Scratch, type WithScratch } from './rows/scratch.ts';
 import { repairDecisions } from './time/backward-steps.ts';
 import { burstQuestions, burstsOf } from './time/bursts.ts';
@@ -144,15 +144,27 @@ async function readRows(
   let rows = 0;
   const addSensors = seriesColumns && sensorCollector(seriesColumns, series, summaryOf);
   const labels = new LabelSurvey(plan);
-  const notes = await eachFileRow(source, plan, (cells, line, time) => {
+  const addTime = (time: TimeReader): void => {
+    times.add(time.seconds, time.nanos);
+    if (time.offset !== lastOffset) offsets.add(time.offset);
+    lastOffset = time.offset;
+  };
+  const addBlock: BlockVisitor = (block, line, timeOf) => {
+    rows += block.rows;
+    for (const [column, summary] of columns.entries()) if (!timeColumns.has(column)) summary.addBlock(block, column, line);
+    for (let row = 0; row < block.rows; row++) {
+      const time = timeOf(row);
+      addTime(time);
+      labels.add(block, time, row);
+    }
+  };
+  const addRow: RowVisitor = (cells, line, time) => {
     rows++;
     for (let column = 0; column < columns.length; column++)
       if (time === null || !timeColumns.has(column)) (columns[column] as ColumnSummary).add(cells[column] ?? '', line);
     if (time !== null) {
-      times.add(time.seconds, time.nanos);
+      addTime(time);
       labels.add(cells, time);
-      if (time.offset !== lastOffset) offsets.add(time.offset);
-      lastOffset = time.offset;
     } else times.skip();
     for (const { position, reader } of dateReaders) {
       const found = reader.readOther(cells, plan.zone);
@@ -160,7 +172,8 @@ async function readRows(
       else if (found === 'other') dates.set(position, null);
     }
     addSensors?.(cells, line, time);
-  });
+  };
+  const notes = await eachFileRow(source, plan, addRow, addBlock);
   const constants = new Set(constantIds(plan, columns));
   // Drop the series that are empty, because not every machine has every column, and those that only repeat a constant id.
   const unused =

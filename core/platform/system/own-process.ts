@@ -17,6 +17,7 @@ const programs = {
   ceremony: '../proving/ceremony/ceremony-process.ts',
   keeper: '../../network/authority/keeper/keeper-process.ts',
   source: '../../features/sources/connectors/source-process.ts',
+  'scan-thread': '../tables/import/scan-thread.ts',
 } as const;
 type OwnProgram = keyof typeof programs;
 
@@ -54,7 +55,7 @@ export function startProgramsFrom(folder: string): void {
 }
 
 /** Returns the program's script in the bundle, or its source file if the bundle does not contain that program. */
-function findScript(program: OwnProgram): string {
+export function findScript(program: OwnProgram): string {
   const source = fileURLToPath(new URL(programs[program], import.meta.url));
   if (bundleFolder === undefined) return source;
   const bundled = join(bundleFolder, basename(source).replace(/\.ts$/, '.js'));
@@ -62,7 +63,7 @@ function findScript(program: OwnProgram): string {
 }
 
 export function startOwnProcess(
-  program: OwnProgram,
+  program: Exclude<OwnProgram, 'scan-thread'>,
   args: readonly string[],
   stdio: StdioOptions,
   serialization: SerializationType = 'json',

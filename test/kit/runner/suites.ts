@@ -57,7 +57,7 @@ const expensive = [
   'test/unit/core/platform/rules/workflows/outbox.test.ts',
   'test/unit/core/platform/system/{full-disk-linux,node-curves}.test.ts',
   'test/unit/core/platform/tables/{export/joined,folder-sealing,import/bad-input,import/guesses,import/hundred-ways}.test.ts',
-  'test/unit/core/platform/tables/{import/import-limits,import/inspect,import/plant-files,import/times-and-units}.test.ts',
+  'test/unit/core/platform/tables/{import/import-limits,import/inspect,import/plant-files,import/scanned-text,import/times-and-units}.test.ts',
   'test/unit/core/platform/tables/viewer/viewer.test.ts',
   'test/unit/core/program/backup/backup.test.ts',
   'test/unit/core/program/member/job-steps.test.ts',

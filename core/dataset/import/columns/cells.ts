@@ -63,9 +63,13 @@ export class ColumnCells {
   /** Returns this numeric column's value in `row`, as a fixed-point integer. Most are safe integers, which are much quicker than bigints. */
   integer(row: readonly string[]): number | bigint {
     if (this.#dates !== null) return this.#dates.readOther(row, this.#plan.zone) === 'time' ? this.#store(decimalOf(this.#dates)) : EMPTY;
+    const cell = row[this.#index] ?? '';
     const reader = this.#reader;
-    if (!reader.read(row[this.#index] ?? '') && !reader.read(this.#text(row))) return this.#uncommon(this.#text(row));
-    const { digits, decimals } = reader;
+    return reader.read(cell) || reader.read(cell.trim()) ? this.plain(reader.digits, reader.decimals) : this.#uncommon(cell.trim());
+  }
+
+  /** Works like {@link integer}, for the number digits / 10^decimals. */
+  plain(digits: number, decimals: number): number | bigint {
     if (this.#hasMissingNumbers && this.#isMissing(digits / (POWERS[decimals] as number))) return this.#leaveOut();
     const integer = this.#decimals >= decimals ? digits * (POWERS[this.#decimals - decimals] as number) : Number.POSITIVE_INFINITY;
     return Math.abs(integer) <= Number.MAX_SAFE_INTEGER ? integer : this.#store({ digits: BigInt(digits), exponent: -decimals });
@@ -108,10 +112,6 @@ export class ColumnCells {
     if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
     return { kind: 'number', title, ...storedUnit(this.recipe, unit ?? '', this.#decimals), rounded: this.#isRounded };
-  }
-
-  #text(row: readonly string[]): string {
-    return (row[this.#index] ?? '').trim();
   }
 
   #store(value: Decimal): bigint {

@@ -11,7 +11,6 @@ const NUMBER_LIKE = /^[-+(]?[\d.,'’ \u00a0\u202f]+(?:[eE][-+]?\d+)?\D{0,12}$/u
 /** Matches an ambiguous number such as `1,234`, whose point or comma may be a decimal mark or a thousands separator. */
 const AMBIGUOUS_NUMBER = /^[-+(]?([1-9]\d{0,2})[.,]\d{3}(?![\d.,]|[eE][-+]?\d)/;
 const NINE = 0x39;
-const ZERO = 0x30;
 /** This many cells are enough to decide a column's mark, even among many whole numbers. */
 const ENOUGH_CELLS = 10;
 const readers = { '.': new NumberReader('.'), ',': new NumberReader(',') };
@@ -19,6 +18,7 @@ const readers = { '.': new NumberReader('.'), ',': new NumberReader(',') };
 type Marks = Pick<Plan, 'mark' | 'columnMarks' | 'openNumber'>;
 
 const otherThan = (mark: DecimalMark): DecimalMark => (mark === '.' ? ',' : '.');
+const isOpen = (decimals: number, size: number): boolean => decimals === 3 && size >= 1 && size < 1000;
 
 /** What the cells of one column show about its decimal mark. The order of the cells changes only the examples. */
 export class Notation {
@@ -47,16 +47,21 @@ export class Notation {
     this.mark = mark;
   }
 
-  /** Adds a cell that `NumberReader` has read with this column's mark. */
-  addPlain(text: string, decimals: number, value: number): void {
+  /** Adds a plain number with this column's mark. If `text` is left out, it must have no leading zero, and must not be needed. */
+  addPlain(decimals: number, value: number, text = ''): void {
     this.cells++;
     const size = Math.abs(value);
-    if (decimals === 3 && size >= 1 && size < 1000 && text.charCodeAt(0) !== ZERO) {
+    if (isOpen(decimals, size) && !text.startsWith('0')) {
       this.#addOpen(text, this.mark, Math.floor(size));
       return;
     }
     if (decimals > 0) this.own++;
     if (size > this.greatest && size < 1000) this.greatest = size;
+  }
+
+  /** Whether a plain number would become the example of an ambiguous cell. */
+  needsText(decimals: number, value: number): boolean {
+    return isOpen(decimals, Math.abs(value)) && this.open[this.mark] === undefined;
   }
 
   /** @param isNumber whether the cell is a number with this column's mark */

@@ -4,6 +4,7 @@
  * One pass therefore records when each label occurs, and a second collects rows from the times at which several labels overlap.
  */
 
+import { CleanBlock } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import type { Plan } from '../plan.ts';
@@ -68,11 +69,13 @@ export class LabelSurvey {
     }));
   }
 
-  add(cells: Cells, time: Moment): void {
+  /** Adds a row, which is given as its cells, or as a block and the row's index in it. */
+  add(cells: Cells | CleanBlock, time: Moment, row = 0): void {
     const seconds = secondsOf(time);
     for (const watched of this.#watched) {
-      const cell = cells[watched.column] ?? '';
-      if (cell !== watched.cell) this.#change(watched, cell, cells, seconds);
+      const cell = cells instanceof CleanBlock ? cells.cell(row, watched.column) : (cells[watched.column] ?? '');
+      if (cell !== watched.cell && this.#change(watched, cell, seconds))
+        watched.firsts.push((cells instanceof CleanBlock ? cells.cells(row) : cells).map((each) => ownText(each.trim())));
       const { span } = watched;
       span.rows++;
       if (seconds > span.last) span.last = seconds;
@@ -111,15 +114,16 @@ export class LabelSurvey {
     return windows.map(({ rows }) => earliestOf(rows).map(({ cells }) => cells));
   }
 
-  #change(watched: CandidateColumn, cell: string, cells: Cells, seconds: number): void {
+  /** Returns whether the row belongs into `firsts`. */
+  #change(watched: CandidateColumn, cell: string, seconds: number): boolean {
     const label = cell.trim();
     watched.cell = cell;
     watched.changes++;
     watched.span = watched.spans.get(label) ?? { first: seconds, last: seconds, rows: 0 };
-    if (watched.span.rows > 0 || label === '') return;
+    if (watched.span.rows > 0 || label === '') return false;
     watched.spans.set(ownText(label), watched.span);
-    if (!watched.sampled.has(label) && watched.firsts.length < FIRSTS_MAX) watched.firsts.push(cells.map((each) => ownText(each.trim())));
     if (watched.spans.size > LABELS_MAX || isMeasured(label)) this.#watched = this.#watched.filter((other) => other !== watched);
+    return !watched.sampled.has(label) && watched.firsts.length < FIRSTS_MAX;
   }
 
   #isOpen({ column, spans, changes }: CandidateColumn, { order, repeated, count }: TimeSummary): boolean {

@@ -10,7 +10,7 @@ const ZERO = 0x30;
 const PLUS = 0x2b;
 const MINUS = 0x2d;
 /** A JavaScript number holds integers of up to 15 digits exactly. */
-const DIGITS_MAX = 15;
+export const DIGITS_MAX = 15;
 
 /** Looking a power of ten up is many times quicker than `**`. */
 export const POWERS = Float64Array.from({ length: 64 }, (_, power) => 10 ** power);

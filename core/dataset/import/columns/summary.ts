@@ -5,6 +5,7 @@
  */
 import { compareDecimals, type Decimal, type DecimalMark } from '../../decimal.ts';
 import { isNear, OVERFLOW, SENTINELS } from '../../fields/placeholders.ts';
+import { type CleanBlock, NOT_PLAIN } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import { isMissingMark } from './cell-class.ts';
 import { Notation } from './decimal-marks.ts';
@@ -87,9 +88,27 @@ export class ColumnSummary {
     }
     const { digits, decimals } = reader;
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
-    const value = digits / (POWERS[decimals] as number);
+    this.#addPlain(digits, decimals, digits / (POWERS[decimals] as number), text);
+  }
+
+  /** Adds this column's cells of a block that begins in `line`. */
+  addBlock(block: CleanBlock, column: number, line: number): void {
+    const { rows, width, memory } = block;
+    for (let row = 0, index = column; row < rows; row++, index += width) {
+      const digits = memory.digits[index] as number;
+      const decimals = memory.decimals[index] as number;
+      const value = decimals === NOT_PLAIN ? 0 : digits / (POWERS[decimals] as number);
+      if (decimals === NOT_PLAIN || this.notation.needsText(decimals, value)) this.add(block.cell(row, column), line + row);
+      else {
+        this.#row++;
+        this.#addPlain(digits, decimals, value);
+      }
+    }
+  }
+
+  #addPlain(digits: number, decimals: number, value: number, text?: string): void {
     if (digits === 0) this.zeros++;
-    this.notation.addPlain(text, decimals, value);
+    this.notation.addPlain(decimals, value, text);
     if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
     else if (this.isOutlier?.(value)) this.missing++;
     else {

@@ -3,6 +3,7 @@
  * It splits streamed text into rows of cells, and supports any delimiter, quoted cells, and columns aligned with spaces.
  */
 import { rowTooLong, unclosedQuote } from '../refusals.ts';
+import { type CleanBlock, QUOTE } from './clean-block.ts';
 
 /** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
@@ -11,10 +12,9 @@ export type RowSink = (cells: readonly string[], line: number) => void;
 export const ALIGNED = ' ';
 /** The maximum length of a row, in characters. This is enough for 20,000 columns. */
 const ROW_LENGTH_MAX = 4_000_000;
-const QUOTE = 0x22;
 const NEWLINE = 0x0a;
-/** The longest text for the fast path. It is enough for one piece of a file and the unfinished row before it. */
-const PLAIN_LENGTH_MAX = 1 << 16;
+/** The longest text for `#splitPlain`. It is enough for one piece of a file and the unfinished row before it. */
+const PLAIN_LENGTH_MAX = 1 << 17;
 const encoder = new TextEncoder();
 
 /**
@@ -40,6 +40,17 @@ export class RecordSplitter {
     this.#isLineBound = isLineBound;
     this.#delimiter = delimiter;
     this.#sink = sink;
+  }
+
+  /** Works like {@link push} for the text around a block, but offers the block's own lines to `take`. */
+  pushBlock(block: CleanBlock, take: (block: CleanBlock, line: number) => boolean): void {
+    const { text } = block;
+    const begin = text.indexOf('\n') + 1;
+    this.push(text.slice(0, begin));
+    // If text is left over, the block lies within a quoted cell.
+    const isTaken = this.#rest === '' && take(block, this.#line);
+    if (isTaken) this.#line += block.rows;
+    this.push(text.slice(isTaken ? text.lastIndexOf('\n') + 1 : begin));
   }
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */

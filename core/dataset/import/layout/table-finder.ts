@@ -4,8 +4,9 @@
  */
 
 import { classOf, timeName } from '../columns/cell-class.ts';
+import type { CleanBlock } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
-import type { Row, TableLines } from '../plan.ts';
+import type { BlockSink, Row, TableLines } from '../plan.ts';
 import { tooManyTables } from '../refusals.ts';
 import { TimeScanner } from '../time/times.ts';
 import { isTotal } from './layout.ts';
@@ -80,6 +81,22 @@ export class TableFinder {
     if (this.#beginsWithDigit && isWord(first)) return;
     table.lastRow = cells;
     table.lastLine = line;
+  }
+
+  /** Offers a block to `blocks` if its rows only continue the current table. Returns whether the block was taken. */
+  addBlock(block: CleanBlock, line: number, blocks: BlockSink): boolean {
+    if (this.#gap !== null || this.#line !== line - 1) return false;
+    for (let row = 0; row < block.rows; row++) {
+      const first = block.cell(row, 0);
+      if (first === this.#firstName || (this.#beginsWithDigit && isWord(first))) return false;
+    }
+    if (!blocks.take(block, line)) return false;
+    const last = block.rows - 1;
+    const table = this.#found.at(-1);
+    if (table !== undefined) table.rows += last;
+    this.#line += last;
+    this.add(block.cells(last), line + last);
+    return true;
   }
 
   #inspect(gap: Gap, row: Row): void {

@@ -10,11 +10,12 @@ import { type Column, EMPTY, type Table } from '../../table/table.ts';
 import { ColumnCells, TimeCells } from '../columns/cells.ts';
 import { sensorOf } from '../columns/series.ts';
 import { nameOf } from '../decisions.ts';
+import { NOT_PLAIN } from '../formats/clean-block.ts';
 import type { Reading, Recipe } from '../recipe.ts';
 import { tooManyColumns, tooManyRows } from '../refusals.ts';
 import type { Moment } from '../time/times.ts';
 import { RowSorter } from './row-sorter.ts';
-import { eachRow } from './rows.ts';
+import { type BlockVisitor, eachRow, type RowVisitor } from './rows.ts';
 import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
 
 export interface TableChoices {
@@ -77,7 +78,7 @@ export async function fillTable(
   const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
   const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, columnIndexes[index] as number] as const]));
   const shared = new SharedRows();
-  await eachRowInOrder(recipe, destination.scratch, (cells, moment) => {
+  const writeRow: RowSorter['add'] = (cells, moment) => {
     const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
     const row = isLongFormat ? shared.rowFor(moment, sensor, blocks.rows) : blocks.rows;
     blocks.reach(row, isLongFormat ? shared.first : row);
@@ -89,7 +90,30 @@ export async function fillTable(
       if (found !== undefined) write(...found, cells, row);
     } else
       for (let index = 0; index < columns.length; index++) write(columns[index] as ColumnCells, columnIndexes[index] as number, cells, row);
-  });
+  };
+  const writeBlock: BlockVisitor = (block, _line, timeOf) => {
+    const { digits, decimals } = block.memory;
+    const cells = new Array<string>(block.width).fill('');
+    for (let blockRow = 0; blockRow < block.rows; blockRow++) {
+      const row = blocks.rows;
+      blocks.reach(row, row);
+      const moment = timeOf(blockRow);
+      if (time?.kind === 'number') blocks.setInteger(timeIndex, time.integer(moment));
+      for (let index = 0; index < columns.length; index++) {
+        const column = columns[index] as ColumnCells;
+        const columnIndex = columnIndexes[index] as number;
+        const { position } = column.recipe;
+        const at = blockRow * block.width + position;
+        const before = column.outliers;
+        const isPlain = column.kind === 'number' && decimals[at] !== NOT_PLAIN;
+        if (!isPlain) cells[position] = block.cell(blockRow, position);
+        if (column.kind === 'text') blocks.setText(columnIndex, column.text(cells));
+        else blocks.setInteger(columnIndex, isPlain ? column.plain(digits[at] as number, decimals[at] as number) : column.integer(cells));
+        if (column.outliers > before) addOutlier(outliers, columnIndex, row, true);
+      }
+    }
+  };
+  await eachRowInOrder(recipe, destination.scratch, writeRow, writeBlock);
   blocks.end();
   return { columns: all.map((column) => column.describe()), rows: blocks.rows, outliers: [...outliers.values()] };
 }
@@ -118,9 +142,10 @@ function addOutlier(outliers: Map<number, ColumnOutliers>, position: number, row
   outliers.set(position, { position, cells: cells + 1, isExact, firstRow, lastRow: row });
 }
 
-async function eachRowInOrder({ source, plan, times }: Recipe, scratch: Scratch, visit: RowSorter['add']): Promise<void> {
-  const sorter = times.isInOrder ? null : new RowSorter(scratch);
-  await eachRow(source, plan, (cells, _line, time) => (sorter === null ? visit(cells, time) : sorter.add(cells, time)));
+async function eachRowInOrder(recipe: Recipe, scratch: Scratch, visit: RowSorter['add'], visitBlock?: BlockVisitor): Promise<void> {
+  const sorter = recipe.times.isInOrder ? null : new RowSorter(scratch);
+  const visitRow: RowVisitor = (cells, _line, time) => (sorter === null ? visit(cells, time) : sorter.add(cells, time));
+  await eachRow(recipe.source, recipe.plan, visitRow, sorter === null ? visitBlock : undefined);
   await sorter?.drain(visit);
 }
 

@@ -4,16 +4,17 @@
  */
 
 import { looksLikeTime } from '../columns/cell-class.ts';
-import { marksOf, notationsOf } from '../columns/decimal-marks.ts';
+import { markOf, marksOf, notationsOf } from '../columns/decimal-marks.ts';
 import { durationsOf } from '../columns/durations.ts';
 import { withRoles } from '../columns/roles.ts';
 import { labelIn, sensorFinder } from '../columns/series.ts';
+import type { CleanBlock } from '../formats/clean-block.ts';
 import { ALIGNED, type RowSink } from '../formats/records.ts';
 import { isTotal, layoutOf, namedLayout } from '../layout/layout.ts';
 import { sumTest } from '../layout/sum-row.ts';
 import { zoneInTitles } from '../layout/titles.ts';
 import type { ImportOptions } from '../options.ts';
-import type { Plan, Row, RowNotes, RowSource, TimePlan } from '../plan.ts';
+import type { BlockFormat, BlockSink, Plan, Row, RowNotes, RowSource, TimePlan } from '../plan.ts';
 import { noRows, otherWidth, secondTable } from '../refusals.ts';
 import { createClockRepairer, fractionIn } from '../time/clock-repair.ts';
 import { datesBeside, findOtherTimeColumns, inZone, timePlanOf } from '../time/columns.ts';
@@ -27,10 +28,13 @@ import { Gaps } from './gaps.ts';
 
 /** Receives each data row and its time. The time is null if the row has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
+/** Receives many rows at once, with the same effect as the `RowVisitor`. It must call `timeOf` once for each row, in order. */
+export type BlockVisitor = (block: CleanBlock, line: number, timeOf: (row: number) => TimeReader) => void;
 
 /** If a row does not look like data, it may belong to a footer, so it waits in a buffer. The buffer holds at most this many rows. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
+const BLOCK_DELIMITERS = [',', ';', '\t', '|'];
 const noNotes = {
   footers: [],
   shortRows: 0,
@@ -94,8 +98,8 @@ export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
  * If the table is split by sensor or machine, each visit carries one value, and `sensorOf` returns its sensor.
  * @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file
  */
-export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
-  if (plan.series?.values === undefined) return eachFileRow(source, plan, visit);
+export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor, visitBlock?: BlockVisitor): Promise<RowNotes> {
+  if (plan.series?.values === undefined) return eachFileRow(source, plan, visit, visitBlock);
   const { values } = plan.series;
   const sensorsIn = sensorFinder(plan.series);
   return eachFileRow(source, plan, (cells, line, time) => {
@@ -113,7 +117,7 @@ export function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promi
 }
 
 /** Like {@link eachRow}, but each row keeps the columns of the file. */
-export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVisitor): Promise<RowNotes> {
+export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVisitor, visitBlock?: BlockVisitor): Promise<RowNotes> {
   const { layout, mark, time, zone, series, realTimes } = plan;
   const gaps = new Gaps(plan);
   const visit = filtered(plan, gaps, visitor);
@@ -180,7 +184,7 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   };
   const isSum = sumTest(plan);
   const isNoData = (cells: readonly string[]) => isTotal(cells) || isComment(cells) || isHeader(cells, layout) || isSum(cells);
-  await eachFilledRow(source, plan, notes, (cells, line) => {
+  const addRow: RowSink = (cells, line) => {
     const found = reader?.read(cells) ?? 'empty';
     if (found === 'other' || cells.length !== layout.width || (found === 'empty' && isNoData(cells))) {
       held.push({ cells, line });
@@ -192,11 +196,34 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
       reader?.read(cells);
     }
     emit(cells, line, found === 'time');
-  });
+  };
+  const take: BlockSink['take'] = (block, line) => {
+    if (line < layout.dataLine || held.length > 0 || isOrderAmbiguous || reader === null) return false;
+    const { times } = block.memory;
+    rows += block.rows;
+    visitBlock?.(block, line, (row) => {
+      reader.seconds = times[3 * row] as number;
+      reader.nanos = times[3 * row + 1] as number;
+      reader.offset = Number.isNaN(times[3 * row + 2]) ? null : (times[3 * row + 2] as number);
+      if (reader.offset === null && clock !== null) reader.settle(clock.offsetOf(reader.seconds, ''));
+      return reader;
+    });
+    return true;
+  };
+  const format = visitBlock && blockFormatOf(plan, source.delimiter);
+  await eachFilledRow(source, plan, notes, addRow, format && { format, take });
   const footers = held.splice(footersStart(held, plan, reader, rows === 0 || notes.shortRows > 0 || plan.rivals.length > 0));
   flushHeldRows();
   if (rows === 0) throw noRows();
   return { ...notes, footers, hasSpans: reader?.hasSpans ?? false };
+}
+
+/** Returns undefined if the table must be read row by row, because its plan needs more than each cell by itself and the row's time. */
+function blockFormatOf(plan: Plan, delimiter: string): BlockFormat | undefined {
+  const { layout, mark, time, series, dates, qualities, repair, burst, realTimes } = plan;
+  if (time === null || !BLOCK_DELIMITERS.includes(delimiter) || dates.length + qualities.length > 0) return undefined;
+  if ((series ?? repair ?? burst ?? realTimes ?? time.offsetColumn) !== undefined) return undefined;
+  return { delimiter, mark, marks: Array.from({ length: layout.width }, (_, column) => markOf(plan, column)), time };
 }
 
 function filtered({ qualities, burst, series }: Plan, gaps: Gaps, visit: RowVisitor): RowVisitor {
@@ -238,10 +265,10 @@ function footersStart(held: readonly Row[], { layout: { width }, time }: Plan, r
 }
 
 /** Passes the non-empty rows below the header to `sink`. A row with a time of day but no date gets the last date from the rows above. */
-function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink): Promise<void> {
+function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink, blocks?: BlockSink): Promise<void> {
   const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
   let lastDate = '';
-  return source.rows((cells, line) => {
+  const addRow: RowSink = (cells, line) => {
     if (line < layout.dataLine) return;
     if (cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) {
       if (source.header !== undefined) notes.emptyRecords++;
@@ -252,7 +279,13 @@ function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNote
     if (!isBlank(own)) lastDate = own;
     else if (lastDate !== '') notes.undated++;
     sink(own === lastDate ? cells : cells.with(date.column, lastDate), line);
-  });
+  };
+  const take: BlockSink['take'] = (block, line) => {
+    if (!blocks?.take(block, line)) return false;
+    if (date !== undefined) lastDate = block.cell(block.rows - 1, date.column);
+    return true;
+  };
+  return source.rows(addRow, blocks && { ...blocks, take });
 }
 
 function requireWidth(cells: readonly string[], line: number, width: number, delimiter: string): void {

@@ -19,11 +19,14 @@ import { KeyedFile } from '../../system/keyed-file.ts';
 import { codePageOf, type Encoding, encodingName } from './code-pages.ts';
 import { piecesOf } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
+import { SCANNED_LENGTH, scannedText } from './scanned-text.ts';
 
 /** The number of bytes that we read from the start of the file as a sample. We detect the table's format from this sample. */
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
+/** For a smaller file, starting a thread takes longer than it saves. */
+const SCANNED_BYTES_MIN = 8 * 1024 * 1024;
 
 /** This delimiter never occurs in text, so each line becomes one cell. */
 const WHOLE_LINES = '\0';
@@ -96,7 +99,7 @@ async function* textFromSample({ file, beginning }: TextFile): AsyncGenerator<st
   }
 }
 
-async function* streamedText({ file, size, encoding, isGuessed }: TextFile): AsyncGenerator<string> {
+async function* streamedText({ file, size, encoding, isGuessed }: TextFile, chunkBytes = CHUNK_BYTES): AsyncGenerator<string> {
   const decoder = new TextDecoder(encoding, { fatal: isGuessed });
   const decode = (chunk?: Uint8Array): string => {
     try {
@@ -110,8 +113,8 @@ async function* streamedText({ file, size, encoding, isGuessed }: TextFile): Asy
   // The decoder has then seen the start of the file, and holds no partial character.
   let wasAscii = false;
   for await (const piece of file.unpack?.() ?? KeyedFile.transientPieces(file))
-    for (let at = 0; at < piece.length; at += CHUNK_BYTES) {
-      const chunk = Buffer.from(piece.buffer, piece.byteOffset + at, Math.min(CHUNK_BYTES, piece.length - at));
+    for (let at = 0; at < piece.length; at += chunkBytes) {
+      const chunk = Buffer.from(piece.buffer, piece.byteOffset + at, Math.min(chunkBytes, piece.length - at));
       done += chunk.length;
       file.onRead(done, size);
       const isPlain = encoding === 'utf-8' && isAscii(chunk);
@@ -151,19 +154,25 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
   const isWrapped = first.some(({ cells }) => cells.some((cell) => wrapped.test(cell)));
   const unwrapCells = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
+  const mayHaveBlocks = file.size >= SCANNED_BYTES_MIN && !isWrapped && repair === null;
   const source: RowSource = {
     delimiter,
     ...(delimiter === ALIGNED ? { alignedLines: file.beginning.split(/\r\n?|\n/, SAMPLE_ROWS) } : {}),
     decisions: encodingDecisions(file),
     first: first.map(({ cells, line }) => ({ cells: unwrapCells(cells), line })),
     last: rowsOf(file.end, delimiter).map(({ cells, line }) => ({ cells: unwrapCells(cells), line })),
-    rows: async (sink) => {
+    rows: async (sink, blocks) => {
       const splitter = new RecordSplitter(
         delimiter,
         isWrapped || repair ? (cells, line) => sink(unwrapCells(repair?.(cells) ?? cells), line) : sink,
         skipDamaged,
       );
-      for await (const piece of textOf(file)) splitter.push(piece);
+      if (blocks !== undefined && mayHaveBlocks)
+        for await (const piece of scannedText(streamedText(file, SCANNED_LENGTH), blocks.format)) {
+          if (typeof piece === 'string') splitter.push(piece);
+          else splitter.pushBlock(piece, blocks.take);
+        }
+      else for await (const piece of textOf(file)) splitter.push(piece);
       splitter.end();
     },
   };
