@@ -295,6 +295,14 @@ test('doubtful times raise questions, and the user can choose a zone that is not
   await window.getByRole('button', { name: /UTC\+03:00/ }).waitFor();
 });
 
+test('a large file with times is read with the worker thread', async () => {
+  const path = await rows('timed.csv', 400_000, 'time,reading\n', (row) => `${new Date(1e12 + 1000 * row).toISOString()},${row % 1000}\n`);
+  await openImport();
+  await drop(running.window, dropData, path);
+  await running.window.getByRole('button', { name: 'Import 400,000 rows' }).waitFor();
+  rmSync(path);
+});
+
 describe('a file of ten million rows', () => {
   let path: string;
   beforeAll(async () => {
