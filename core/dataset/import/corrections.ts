@@ -25,7 +25,7 @@ export async function corrected(source: RowSource, options: ImportOptions): Prom
   if (options.interval === undefined) return withFactors(whole, options);
   const untimed = { ...options, time: [] };
   const scaled = withFactors(whole, untimed);
-  return withSampleTimes(await chosenTables(scaled, await tablesIn(scaled), untimed), options);
+  return withSampleTimes(await chosenTables(scaled, await tablesIn(scaled, untimed), untimed), options);
 }
 
 /** The pattern applies to the column, or the pair of a date and a time of day, that it fits most often. */
@@ -73,7 +73,7 @@ async function damageTest(source: RowSource, options: ImportOptions): Promise<Ro
   const { dataLine, sample, width, names } = layoutIn(source, options);
   const usual = sample.toSorted((left, right) => left.length - right.length)[sample.length >> 1] ?? [];
   const time = usual.findIndex((cell) => classOf(cell) === 'time');
-  const found = await tablesIn(source);
+  const found = await tablesIn(source, options);
   const tables =
     found.length < 2
       ? [{ top: 0, dataLine, least: usual.length, most: width, time }]

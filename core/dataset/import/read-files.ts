@@ -43,7 +43,7 @@ export async function readFiles(
   for (const { name, source } of files) {
     const part = {
       name,
-      source: await withFileNameInErrors(name, async () => chosenTables(source, await tablesIn(source), importOptions)),
+      source: await withFileNameInErrors(name, async () => chosenTables(source, await tablesIn(source, importOptions), importOptions)),
     };
     parts.push(part);
     plans.push(ownPlan(part, importOptions));
@@ -130,7 +130,7 @@ async function arrangeSideBySideFiles(parts: readonly NamedSource[], importOptio
  */
 async function readFile(source: RowSource, importOptions: ImportOptions, withScratch: WithScratch): Promise<Reading> {
   if (importOptions.table !== undefined || source.header !== undefined)
-    return readTable(await chosenTables(source, await tablesIn(source), importOptions), importOptions, withScratch);
+    return readTable(await chosenTables(source, await tablesIn(source, importOptions), importOptions), importOptions, withScratch);
   let tables: readonly FoundTable[] | undefined;
   const rows: RowSource['rows'] = async (sink, blocks) => {
     if (tables !== undefined) return source.rows(sink, blocks);
@@ -147,7 +147,7 @@ async function readFile(source: RowSource, importOptions: ImportOptions, withScr
     if (tables === undefined || tables.length < 2) return reading;
   } catch (error) {
     if (!isAppError(error)) throw error;
-    tables ??= await tablesIn(source);
+    tables ??= await tablesIn(source, importOptions);
     if (tables.length < 2) throw error;
   }
   return readTable(await chosenTables(source, tables, importOptions), importOptions, withScratch);

@@ -10,6 +10,8 @@ export const checkKinds = [
   'shifted-names',
   'unused-header',
   'unused-columns',
+  'skipped-rows',
+  'invalid-times',
   'repeated-times',
   'small-steps',
   'missed-unit',

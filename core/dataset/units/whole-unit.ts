@@ -117,7 +117,9 @@ export function possibleUnitIn(name: string, others: string): string | undefined
   const words = name
     .slice(0, NAME_LENGTH_MAX)
     .normalize('NFKC')
-    .split(/[\s_,;:=|[\](){}<>]+|\.(?!\d)|-(?!\d$)|(?<=\p{Ll}{3})(?=\p{Lu}|[°%])/u)
+    .replace(/(?<![a-z])mps(?![a-z])/i, 'm/s')
+    .replace(/\/std\b/i, '/h')
+    .split(/[\s_,;:=|[\](){}<>]+|\.(?!\d)|-(?!\d$)|(?<=\p{Ll}{3})(?=\p{Lu}|[°%])|(?<=\p{L}\d?)(?=pp[mb]\b)/u)
     .filter(Boolean);
   for (let end = words.length; end > 0; end--)
     for (const part of [3, 2, 1].map((count) => words.slice(Math.max(0, end - count), end))) {

@@ -4,6 +4,7 @@
  * It uses the sample and the statistics of the last pass, and never reads the file again.
  */
 import { say } from '../../../base/sentence.ts';
+import { classOf } from '../columns/cell-class.ts';
 import { markIn } from '../columns/quality.ts';
 import { BOOKKEEPING } from '../columns/roles.ts';
 import { labelIn } from '../columns/series.ts';
@@ -28,7 +29,9 @@ export function checkResult(recipe: Recipe, pass: Pass, options: ImportOptions):
     ...(plan.layout.questions ?? []).filter(({ topic }) => topic[1] !== 'wider' || pass.notes.shortRows >= pass.rows),
     ...(plan.layout.hasNames || options.headerLine !== undefined || source.header ? [] : unusedHeaderQuestions(plan.layout)),
     ...unusedColumnQuestions(recipe, options),
+    ...skippedRowQuestions(plan, options),
     ...missedTimes,
+    ...untimedRowQuestions(plan, pass, options),
     // Times repeat anyway while their time of day is missing.
     ...(missedTimes.length === 0 ? repeatedTimeQuestions(recipe, pass, options) : []),
     ...backwardStepQuestions(source, plan, pass, options),
@@ -49,6 +52,23 @@ function unusedColumnQuestions({ plan, columns }: Recipe, options: ImportOptions
   const about = say`These columns seem to hold readings too: ${names.join(', ')}. Which columns should each sensor get?`;
   const all = { sensor: [], split: series.keys.map((column) => optionName(layout, column)) };
   return [ask(['unused-columns', ...names], about, [say`only "${nameOf(layout, series.value)}"`, say`all columns`], [{}, all])];
+}
+
+/** Asks if the lines that were skipped as titles hold readings, as happens when a later header moves the time column. */
+function skippedRowQuestions({ layout }: Plan, { headerLine, dataLine }: ImportOptions): Question[] {
+  const isReading = (classes: string[]) => classes[0] !== 'text' && classes.includes('time') && classes.includes('number');
+  const rows = layout.titles.filter(({ cells }) => isReading(cells.map(classOf)));
+  if (rows.length < 2 || (headerLine ?? dataLine) !== undefined) return [];
+  const about = say`Lines ${rows[0]?.line ?? 0} to ${rows.at(-1)?.line ?? 0} seem to hold readings, but stand above the table. How should they be read?`;
+  return [ask(['skipped-rows'], about, [say`skip these lines`, say`all tables, joined by their times`], [{}, { table: 'all' }])];
+}
+
+/** Asks about rows without a time that are too short, such as remarks, or whose time is written in an unknown way. */
+function untimedRowQuestions({ time }: Plan, { rows, times, notes }: Pass, options: ImportOptions): Question[] {
+  const count = Math.min(rows - times.count, notes.misdated - notes.redated + notes.shortRows);
+  if (time === null || count < REPEATS_MIN || options.skipDamaged || options.time !== undefined) return [];
+  const about = say`Number of rows without a valid time: ${count}. If their times are only written differently, enter the pattern, such as YYYY-MM-DD HH:mm:ss:SSS. How should these rows be read?`;
+  return [ask(['invalid-times'], about, [say`keep them without a time`, say`skip these lines`], [{}, { skipDamaged: true }])];
 }
 
 /** Asks if a series has the same time again and again, and offers the columns that tell those rows apart. */

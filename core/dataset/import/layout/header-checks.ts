@@ -102,7 +102,8 @@ export function widthQuestions({ sample, hasNames }: Layout, written: readonly s
   const differs = names > cells || sample.every((row) => row.findLastIndex(Boolean) >= assumed.length);
   // A delimiter at the end of each line can hide that the header has one name more or less.
   const fitsShifted = own === filled + 1 ? written[0] !== '' : own !== filled && namesTimes(filled - own);
-  if (!hasNames || !(differs || (!namesTimes(guess) && (guess > 0 || fitsShifted)))) return [];
+  const hasLabel = own === filled && /^[#$%*!]|:$/.test(written[0] ?? '') && mayBeTime(first[0] ?? '') && namesTimes(-1);
+  if (!hasNames || !(differs || (!namesTimes(guess) && (guess > 0 || fitsShifted || hasLabel)))) return [];
   const isPossible = (shift: number) => shift !== guess && Math.abs(shift) < 10 && (namesTimes(shift) || !namesTimes(guess));
   const shifts = [...new Set([0, filled - own, ...[-1, 1].filter(namesTimes)])].filter(isPossible);
   const describe = (header: readonly string[], shift: number) => {
@@ -110,7 +111,7 @@ export function widthQuestions({ sample, hasNames }: Layout, written: readonly s
     return verbatim(pairs.slice(0, CELLS_SHOWN).join(', '));
   };
   const topic: Topic = differs ? ['header-width', names > cells ? 'wider' : 'narrower', String(names), String(cells)] : ['shifted-names'];
-  const about = say`The header has ${own} names, but the rows have ${filled} values. Which name belongs to which value?`;
+  const about = say`The header has ${own - Number(hasLabel)} names, but the rows have ${filled} values. Which name belongs to which value?`;
   const choices = [describe(assumed, 0), ...shifts.map((shift) => describe(written, shift)), say`number the columns`];
   return [ask(topic, about, choices, [{}, ...shifts.map((shiftNames) => ({ shiftNames })), { headerLine: 0 }])];
 }

@@ -53,6 +53,8 @@ export class TableFinder {
   #beginsWithDigit = false;
   #gap: Gap | null = null;
   #line = 0;
+  /** Whether a header directly below the data may name the time in any column. Only the owner's choice to join all tables allows that. */
+  timeMayMove = false;
 
   /** The tables found so far. If the first table has only one row, it is treated as metadata and left out. */
   get tables(): readonly FoundTable[] {
@@ -121,7 +123,9 @@ export class TableFinder {
     // table's first row.
     const isSameSensor = row.cells.every((cell, column) => classOf(cell) !== 'text' || cell === table?.firstRow[column]);
     const overlaps = table !== undefined && isTimed && gap.rows.length > 0 && isSameSensor && isWithin(row.cells, table);
-    const isHeaded = header.length > 0 && (!gap.isSoft || header.some(({ cells }) => cells[0] === '' || timeName.test(cells[0] ?? '')));
+    const namesTime = ({ cells }: Row) =>
+      cells[0] === '' || (this.timeMayMove ? cells : cells.slice(0, 1)).some((cell) => timeName.test(cell));
+    const isHeaded = header.length > 0 && (!gap.isSoft || header.some(namesTime));
     const isOther = lines.some((text) => !this.#headers.includes(text) && !/^#(group|datatype|default),/.test(text));
     if (!overlaps && !(isHeaded && (isOther || titles.some((title) => !table?.titles.includes(title))))) return;
     if (this.#found.length >= TABLES_MAX) throw tooManyTables(TABLES_MAX);

@@ -20,8 +20,9 @@ import { unfoldedRows } from './unfolded-rows.ts';
 const LISTED_MAX = 100;
 
 /** Finds the tables by reading the whole file. Returns an empty list for formats that can hold only one table. */
-export async function tablesIn(source: RowSource): Promise<readonly FoundTable[]> {
+export async function tablesIn(source: RowSource, { table }: ImportOptions): Promise<readonly FoundTable[]> {
   const finder = new TableFinder();
+  finder.timeMayMove = table === 'all';
   if (source.header === undefined) await source.rows((cells, line) => finder.add(cells, line));
   return finder.tables;
 }

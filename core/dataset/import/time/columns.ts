@@ -20,7 +20,7 @@ import { offsetInLegend, offsetInText } from './offsets.ts';
 import { elapsedUnitOf, secondsIn } from './reader.ts';
 import { halfOfDay, tightSpan } from './spellings.ts';
 import { daysSince1970, type Moment, TimeScanner } from './times.ts';
-import { findUnixColumn } from './unix-times.ts';
+import { findUnixColumn, plainDays } from './unix-times.ts';
 import type { Zone } from './zones.ts';
 
 const scanner = new TimeScanner();
@@ -211,7 +211,7 @@ function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string
   const chosen = chosenNames.map((name) => columnNamed(layout, name));
   const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
   const renamed = standardNames.map((nameList) => layout.names.map((_, position) => nameList.split(' ')[chosen.indexOf(position)] ?? ''));
-  for (const columns of [only, only.map((column) => column.filter(mayBeTime))])
+  for (const columns of [only, only.map((column) => column.filter(mayBeTime)), only.map((column) => column.map(plainDays))])
     for (const names of [layout.names, ...renamed]) {
       const plan = find({ ...layout, names, hasNames: true }, columns);
       if (plan?.parts.length === chosen.length) return plan;

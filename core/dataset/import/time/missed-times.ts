@@ -18,7 +18,7 @@ import { timeNamePenalty } from './candidates.ts';
 import { isElapsed, mayBeTime, timePlanOf } from './columns.ts';
 import { TimeReader } from './reader.ts';
 import { isoTime } from './times.ts';
-import { isCounter, isPlausibleTime, orderedNumbers } from './unix-times.ts';
+import { isCounter, isPlausibleTime, orderedNumbers, plainDays } from './unix-times.ts';
 
 /** The maximum number of candidate columns to examine. Each candidate costs a detection over all columns, or a test in every row. */
 const SUSPECTS_MAX = 5;
@@ -114,15 +114,19 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
     return offer(['no-time', name, 'timeless'], about, columns);
   }
   const unread = candidates[0] ?? counted.find((column) => isLikelyTime(layout, column) && orderedNumbers(layout, column).length > 0);
-  if (unread === undefined) return [];
-  const name = nameOf(layout, unread);
-  const example = cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '';
+  const name = unread === undefined ? '' : nameOf(layout, unread);
+  const start = layout.titles.map(({ cells }) => cells.join(' ').trim()).find((text) => /(start|begin).*\d:\d\d/i.test(text));
+  const example = unread === undefined ? start : (cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '');
+  if (example === undefined || (unread === undefined && (time !== null || layout.names.some((each) => timeName.test(each))))) return [];
   const timeless = say`import the rows without times`;
   if (time === null) {
-    const about = candidates.includes(unread)
-      ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, enter their pattern, such as YYYY-MM-DD HH:mm:ss. How should the file be read?`
-      : say`"${name}" seems to count time from an unknown start. To get times, enter the start time. How should the file be read?`;
-    return [ask(['no-time', name, 'timeless'], about, [timeless], [{}])];
+    const lacksDate = unread === undefined || /^\d\d?(:\d\d){1,2}$/.test(example);
+    const aboutDate = say`The file has the time "${example}", but the rows have no date. To get times, enter the start time and the sampling interval. How should the file be read?`;
+    const about =
+      candidates[0] === unread
+        ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, enter their pattern, such as YYYY-MM-DD HH:mm:ss. How should the file be read?`
+        : say`"${name}" seems to count time from an unknown start. To get times, enter the start time. How should the file be read?`;
+    return [ask(['no-time', name, 'timeless'], lacksDate ? aboutDate : about, [timeless], [{}])];
   }
   const about = say`"${example}" in the column "${name}" cannot be read as a time of day. To get it, enter the pattern of the times, such as HH:mm:ss. How should the file be read?`;
   return [ask(['no-time', name], about, [say`put every row at midnight`, timeless], [optionFor(own), { time: [] }])];
@@ -130,7 +134,7 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
 
 /** Whether the numbers of a column may count days or seconds. A name such as `DayNumber` rules that out only for whole numbers. */
 function mayCountTime(layout: Layout, column: number): boolean {
-  const isLarge = layout.sample.slice(0, 3).some((cells) => Number.parseFloat(cells[column] ?? '') > 30_000);
+  const isLarge = layout.sample.slice(0, 3).some((cells) => Number.parseFloat(plainDays(cells[column] ?? '')) > 30_000);
   const mayCount = isNamed(layout, column) || (isLarge && (hasLongFraction(layout, column) || !isCounter(layout, column)));
   return mayCount && (isLikelyTime(layout, column) || orderedNumbers(layout, column).length > 0);
 }

@@ -10,6 +10,7 @@ import type { TimePart, TimePlan } from '../plan.ts';
 import { offsetInCell } from './offsets.ts';
 import { halfOfDay, tightSpan } from './spellings.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
+import { plainDays } from './unix-times.ts';
 import type { Zone } from './zones.ts';
 
 /** The upper limit for times, in seconds since 1970. This is roughly the year 5000. */
@@ -177,7 +178,7 @@ export class TimeReader {
   }
 
   #addFractional(cell: string, part: 'days since 1900' | 'fraction of the day' | 'second'): boolean {
-    const value = Number(cell.replace(',', '.'));
+    const value = Number(plainDays(cell));
     // Spreadsheets count days from 30 December 1899, and their times are accurate to about a millisecond.
     const [seconds, steps] = part === 'second' ? [value, 1e9] : [(value - (part === 'days since 1900' ? 25_569 : 0)) * 86_400, 1000];
     const rounded = Math.round(seconds * steps);

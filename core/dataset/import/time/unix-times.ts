@@ -35,10 +35,15 @@ export function isCounter({ names, units }: Layout, column: number): boolean {
   return counterName.test((names[column] ?? '').replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')) || !timeUnit.test(units[column] ?? '');
 }
 
+/** Gives a number a decimal point, and removes the thousands separator from a count of days such as `46.126,25`. */
+export function plainDays(cell: string): string {
+  return cell.replace(/^(\d\d)[.,'\s](?=\d{3}[.,]\d+$)/, '$1').replace(',', '.');
+}
+
 /** Returns the different numbers of a column, or none unless they rise or fall as times do. */
 export function orderedNumbers({ sample }: Layout, column: number): number[] {
   const cells = sample.map((row) => row[column] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell));
-  const numbers = [...new Set(cells)].map((cell) => Number(cell.replace(',', '.')));
+  const numbers = [...new Set(cells)].map((cell) => Number(plainDays(cell)));
   const steps = numbers.length - 1;
   const rising = numbers.filter((number, index) => number > (numbers[index - 1] ?? number)).length;
   return steps < 2 || numbers.some(Number.isNaN) || Math.max(rising, steps - rising) < 0.9 * steps ? [] : numbers;

@@ -66,6 +66,24 @@ test('asks about milliseconds without leading zeros, and changes the times only 
   expect((await answered(path, 'milliseconds')).time).toMatchObject({ first: '2026-04-14T08:00:00.005000Z', order: 'ascending' });
 });
 
+test('asks about remarks between the rows, and skips them after the answer', async () => {
+  const path = write('Time,Heat,Flow', (row) => [...(row % 2 ? ['Zero'] : []), `${at(row)},${row},2`]);
+  expect((await read(path)).rows).toBe(12);
+  expect((await answered(path, 'skip these lines')).rows).toBe(8);
+});
+
+test('asks about times that it cannot read, and reads them with a pattern', async () => {
+  const path = write('Time,Heat', (row) => `2026-04-14 8:0:${Math.floor(row / 10)}:${5 + (row % 10) * 100},${row}`, 40);
+  expect((await read(path)).questions.map(({ topic }) => topic[0])).toContain('invalid-times');
+  expect((await read(path, { timePattern: 'YYYY-MM-DD HH:mm:ss:SSS' })).time?.first).toBe('2026-04-14T08:00:00.005000Z');
+});
+
+test('says how to get times if the rows have only a time of day', async () => {
+  const path = write('Time,Heat', (row) => `08:00:0${row},${row}`);
+  expect((await read(path)).questions.map(({ about }) => english(about)).join()).toContain('sampling interval');
+  expect((await read(path, { start: '2026-04-14 08:00:00', interval: '1 s' })).time?.last).toBe('2026-04-14T08:00:07Z');
+});
+
 test('refuses COMTRADE by name, under any file name', async () => {
   await expect(read(sample('comtrade.cff'))).rejects.toThrow('COMTRADE');
   await expect(read(write('Yard,R1,1999\n4,4A,0D', (row) => `${row},IL1,,,A,0.05,0`))).rejects.toThrow('COMTRADE');
@@ -81,6 +99,22 @@ test.each<[string, string, (row: number) => string | string[], string[], string 
     'a Peak 0.5..7.5',
   ],
   ['a label before the names', '#Columns,Time,P', (row) => `${at(row)},${row},`, ['Time = 2026'], 'P 0..7'],
+  ['a label before as many names as cells', '#Columns,Time,P', (row) => `${at(row)},${row},0`, ['Time = 2026'], 'P 0..7'],
+  [
+    'rows above a header that moves the time',
+    'Time,P',
+    (row) => (row < 3 ? `${at(row)},${row}` : row === 3 ? 'P,Time' : `${row},${at(row)}`),
+    ['all tables'],
+    'P 0..7',
+  ],
+  ['day numbers with a thousands separator', 'Stamp;P', (row) => `46.126,${3125 + row * 625};${row},5`, ['yes'], /^P 0.5..7.5$/],
+  [
+    'other spellings of units',
+    'Time,Wind_mps,Flow l/Std,CO2ppm',
+    (row) => `${at(row)},1,2,3`,
+    ['m/s', 'l/h', 'ppm'],
+    'Wind_mps 1..1 m/s, Flow l/Std 2..2 l/h, CO2ppm 3..3 ppm',
+  ],
   ['a header that was not found', 'X;A;B;Start;Step\nSeq;mV;kW;0;0,001', (row) => `${row};2,5;3`, ['line 1', 'mV, kW'], 'A 2.5..2.5 mV'],
   ['units in titles', 'Unit: kW\nP: bar\nTime,P,Q', (row) => `${at(row)},${row},5`, ['bar', 'kW'], 'P 0..7 bar, Q 5..5 kW'],
   [
@@ -99,6 +133,7 @@ test.each<[string, string, (row: number) => string | string[], string[]]>([
   ['small steps back', 'Time,Heat', (row) => `${at(row % 4 === 3 ? row - 2 : row).replace(/00$/, `0${row % 4}`)},1`, ['small-steps']],
   ['days from an unknown start', 'MJD,Heat', (row) => `${(61144 + row / 96).toFixed(5)},1`, ['no-time']],
   ['elapsed times without a start', 'Time (s),Heat', (row) => `${row},1`, ['no-time']],
+  ['a start time above rows without times', 'Start Time 21:35:00\nHeat,Flow', () => '1,2', ['no-time']],
   ['one repeated row', 'Time,Heat', (row) => `${at(row === 3 ? 2 : row)},1`, []],
   ['rows of one time that fill different columns', 'Time,Heat,Flow', (row) => [`${at(row)},${row}.5,`, `${at(row)},,${row}.2`], []],
   ['a column that describes another', 'Time,Snow (cm),Snow (cm) grade', (row) => `${at(row)},${row},8`, []],
