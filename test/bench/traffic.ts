@@ -42,7 +42,8 @@ const untilNextMinute = () => delay(thisMinuteMs() + MINUTE_MS + 1000 - Date.now
 
 /** Shows that the NAT works as described: a byte that follows a longer silence is dropped. */
 async function requireForgetting(site: Site): Promise<void> {
-  const server = createServer((socket) => socket.on('error', () => socket.destroy()));
+  // The NAT also drops the connection's end, so its socket would keep this program running.
+  const server = createServer((socket) => socket.unref().on('error', () => socket.destroy()));
   await once(server.listen(0, switchAddress).unref(), 'listening');
   const script = `exec 3>/dev/tcp/${switchAddress}/${(server.address() as AddressInfo).port}; sleep ${FORGET_SECONDS + 2}; echo >&3`;
   const [launcher = '', ...args] = site.launcher;
