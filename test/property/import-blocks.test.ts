@@ -6,7 +6,9 @@ import { blockScanner } from '../../core/dataset/import/formats/block-scanner.ts
 import { blockMemory, CleanBlock } from '../../core/dataset/import/formats/clean-block.ts';
 import { RecordSplitter } from '../../core/dataset/import/formats/records.ts';
 import type { ImportOptions } from '../../core/dataset/import/options.ts';
-import type { RowSource } from '../../core/dataset/import/plan.ts';
+import type { RowSource, TimePlan } from '../../core/dataset/import/plan.ts';
+import { planOf } from '../../core/dataset/import/rows/rows.ts';
+import { TimeReader } from '../../core/dataset/import/time/reader.ts';
 import { importResult } from '../kit/tables/import-result.ts';
 import { textSource } from '../kit/tables/text-source.ts';
 
@@ -138,4 +140,35 @@ test('clean blocks give the same table, notes, questions and refusals as single 
     { numRuns: runs },
   );
   expect(fastFiles).toBeGreaterThan(runs / 4);
+});
+
+const belowSixty = fc.nat(59).map((value) => String(value).padStart(2, '0'));
+const digitPair = fc.oneof({ arbitrary: belowSixty, weight: 9 }, fc.constantFrom('60', '61', '5', '5:', '0/', '005'));
+const hours = fc.constantFrom('2026-01-31T23', '2026-01-31 23', '2026-01-31T24', '2026-01-31T03', '2025-01-31T23', '2026-02-31T23');
+const endings = fc.constantFrom('', 'Z', '+01:00', '+01:30', '-05:00', '.5', '.25Z', ' PM');
+const timesOfHour = fc
+  .tuple(hours, endings, fc.array(fc.tuple(digitPair, digitPair, fc.option(hours, { freq: 2 }), fc.option(endings, { freq: 2 }))))
+  .map(([hour, ending, rows]) =>
+    rows.flatMap(([minute, second, otherHour, otherEnding]) => [
+      `${hour}:${second}:${minute}${ending}`,
+      `${otherHour ?? hour}:${minute}:${second}${otherEnding ?? ending}`,
+    ]),
+  );
+
+test('a block has the times that its cells have alone, also if only their minutes and seconds differ', () => {
+  const time = planOf(textSource('time,flow\n2026-01-01T00:00:00Z,1\n2026-01-01T00:00:01Z,2\n'), {}).time as TimePlan;
+  const memory = blockMemory(2000);
+  fc.assert(
+    fc.property(timesOfHour, fc.constantFrom('', '"'), fc.constantFrom('\n', '\r\n'), (cells, quote, newline) => {
+      const reader = new TimeReader(time, '.');
+      const alone = cells.map((cell) =>
+        reader.read([cell]) === 'time' ? [reader.seconds, reader.nanos, reader.offset ?? Number.NaN] : null,
+      );
+      const text = `\n${cells.map((cell) => `${quote}${cell}${quote}${newline}`).join('')}`;
+      memory.bytes.set(Buffer.from(text, 'latin1'));
+      const rows = blockScanner({ delimiter: ',', mark: '.', marks: ['.'], time })(text, memory);
+      expect([...memory.times.subarray(0, 3 * rows)]).toEqual(alone.includes(null) || reader.hasSpans ? [] : alone.flat());
+    }),
+    { numRuns: 3000 },
+  );
 });

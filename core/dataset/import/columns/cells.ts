@@ -6,6 +6,7 @@
 
 import { type Decimal, toFixedPoint } from '../../decimal.ts';
 import { type Column, EMPTY } from '../../table/table.ts';
+import { type CleanBlock, NOT_PLAIN } from '../formats/clean-block.ts';
 import { ownText } from '../formats/records.ts';
 import type { Plan } from '../plan.ts';
 import type { ColumnRecipe } from '../recipe.ts';
@@ -73,6 +74,23 @@ export class ColumnCells {
     if (this.#hasMissingNumbers && this.#isMissing(digits / (POWERS[decimals] as number))) return this.#leaveOut();
     const integer = this.#decimals >= decimals ? digits * (POWERS[this.#decimals - decimals] as number) : Number.POSITIVE_INFINITY;
     return Math.abs(integer) <= Number.MAX_SAFE_INTEGER ? integer : this.#store({ digits: BigInt(digits), exponent: -decimals });
+  }
+
+  /**
+   * Works like {@link plain} for a block's rows from `from` on, until `halves` is full of 32-bit halves, the lower one first.
+   * Returns false if a cell needs more than scaling. The caller must then convert all these cells one by one.
+   */
+  copyPlain({ memory, width }: CleanBlock, from: number, halves: Int32Array): boolean {
+    if (this.kind === 'text' || this.#hasMissingNumbers) return false;
+    const { digits, decimals } = memory;
+    for (let half = 0, at = from * width + this.recipe.position; half < halves.length; half += 2, at += width) {
+      const places = decimals[at] as number;
+      const integer = (digits[at] as number) * (POWERS[this.#decimals - places] ?? Number.NaN);
+      if (places === NOT_PLAIN || !Number.isSafeInteger(integer)) return false;
+      halves[half] = integer;
+      halves[half + 1] = Math.floor(integer / 2 ** 32);
+    }
+    return true;
   }
 
   #uncommon(text: string): bigint {

@@ -9,6 +9,10 @@ const SPACE = 0x20;
 const MINUS = 0x2d;
 const ZERO = 0x30;
 const NINE = 0x39;
+const ISO_TIME = /^\d{4}-\d\d-\d\d[T ](?:[01]\d|2[0-3]):\d\d:\d\d(?:Z|[+-]\d\d:\d\d)?$/;
+/** Where the minutes and the seconds begin in such a time. */
+const MINUTES_AT = 14;
+const SECONDS_AT = 17;
 
 /**
  * Returns a function that parses the lines between the first and the last line feed of a piece, whose bytes are already in `memory`.
@@ -19,19 +23,46 @@ export function blockScanner(format: BlockFormat): (text: string, memory: BlockM
   const marks = Int32Array.from(format.marks, (mark) => (mark === format.delimiter ? -1 : mark.charCodeAt(0)));
   const reader = new TimeReader(format.time, format.mark);
   const cells = new Array<string>(width).fill('');
+  const { parts, hasTightSpans } = format.time;
+  const dateColumn = parts.length === 1 && parts[0]?.part === 'date' && !hasTightSpans ? parts[0].column : -1;
   return (text, memory) => {
     const rows = scanCells(memory, text.indexOf('\n'), text.lastIndexOf('\n'), format.delimiter.charCodeAt(0), marks) / width;
     const block = new CleanBlock(text, memory, rows, width);
+    // The index of the cell that the reader holds, if it is an ISO time. Other times of the same hour need not be parsed.
+    let known = -1;
     for (let row = 0; row < rows; row++) {
-      for (const { column } of format.time.parts) cells[column] = block.cell(row, column);
-      if (reader.read(cells) !== 'time') return 0;
-      memory.times[3 * row] = reader.seconds;
+      const index = row * width + dateColumn;
+      const shift = known < 0 ? Number.NaN : secondsBetween(memory, known, index);
+      if (Number.isNaN(shift)) {
+        for (const { column } of parts) cells[column] = block.cell(row, column);
+        if (reader.read(cells) !== 'time') return 0;
+        known = dateColumn >= 0 && ISO_TIME.test(cells[dateColumn] as string) ? index : -1;
+      }
+      memory.times[3 * row] = reader.seconds + (shift || 0);
       memory.times[3 * row + 1] = reader.nanos;
       memory.times[3 * row + 2] = reader.offset ?? Number.NaN;
     }
     // The user is told about spans and ambiguous zones, and only the reading of rows notes them.
     return reader.hasSpans || reader.ambiguousZones.size > 0 ? 0 : rows;
   };
+}
+
+/** Returns the seconds from the ISO time in cell `known` to cell `index`, or NaN unless only their minutes and seconds differ. */
+function secondsBetween({ bytes, starts }: BlockMemory, known: number, index: number): number {
+  const from = starts[known] as number;
+  const to = starts[index] as number;
+  // The comparison includes the character that ends the cell, so the lengths must be equal too.
+  for (let at = (starts[known + 1] as number) - from - 1; at >= 0; at--)
+    if (bytes[from + at] !== bytes[to + at] && (at < MINUTES_AT || at === SECONDS_AT - 1 || at > SECONDS_AT + 1)) return Number.NaN;
+  const minutes = belowSixty(bytes, to + MINUTES_AT) - belowSixty(bytes, from + MINUTES_AT);
+  return 60 * minutes + belowSixty(bytes, to + SECONDS_AT) - belowSixty(bytes, from + SECONDS_AT);
+}
+
+/** Reads two digits from 00 to 59. Returns NaN for anything else. */
+function belowSixty(bytes: Uint8Array, at: number): number {
+  const tens = (bytes[at] as number) - ZERO;
+  const ones = (bytes[at + 1] as number) - ZERO;
+  return tens >= 0 && tens <= 5 && ones >= 0 && ones <= 9 ? 10 * tens + ones : Number.NaN;
 }
 
 /** Returns the number of cells, or 0 if a line has another width, a control character, or quotes that do not just enclose a cell. */

@@ -94,12 +94,18 @@ export async function fillTable(
   const writeBlock: BlockVisitor = (block, _line, timeOf) => {
     const { digits, decimals } = block.memory;
     const cells = new Array<string>(block.width).fill('');
+    let remaining: number[] = [];
     for (let blockRow = 0; blockRow < block.rows; blockRow++) {
       const row = blocks.rows;
       blocks.reach(row, row);
+      // Columns of plain numbers are copied ahead, until the clean block or the table's block ends.
+      if (blockRow === 0 || row % BLOCK_ROWS === 0)
+        remaining = columns.flatMap((column, index) =>
+          column.copyPlain(block, blockRow, blocks.halvesAhead(columnIndexes[index] as number, block.rows - blockRow)) ? [] : [index],
+        );
       const moment = timeOf(blockRow);
       if (time?.kind === 'number') blocks.setInteger(timeIndex, time.integer(moment));
-      for (let index = 0; index < columns.length; index++) {
+      for (const index of remaining) {
         const column = columns[index] as ColumnCells;
         const columnIndex = columnIndexes[index] as number;
         const { position } = column.recipe;
@@ -222,6 +228,11 @@ class OpenBlocks {
       halves[2 * this.#at] = value;
       halves[2 * this.#at + 1] = Math.floor(value / 2 ** 32);
     }
+  }
+
+  /** Returns a column's memory for `rows` rows from the current one, or for fewer if the block ends first. */
+  halvesAhead(column: number, rows: number): Int32Array {
+    return (this.#block.halves[column] as Int32Array).subarray(2 * this.#at, 2 * (this.#at + rows));
   }
 
   setText(column: number, text: string): void {
