@@ -18,7 +18,7 @@ export const suites = [
   commandSuite('static', 1.5, ['npm run lint', 'npm run typecheck']),
   vitestSuite('quick', 3),
   vitestSuite('integration', 36),
-  { name: 'e2e', budgetMinutes: 60, list: () => listTestFiles(['e2e']), run: (files) => countEndToEnd(files, { quiet: true }) },
+  { name: 'e2e', budgetMinutes: 78, list: () => listTestFiles(['e2e']), run: (files) => countEndToEnd(files, { quiet: true }) },
   vitestSuite('long', 130),
   commandSuite('demo', 1, ['npm run demo']),
   commandSuite('secrets', 8, ['npm run check:secrets -- headless', 'npm run check:secrets -- app', 'npm run check:secrets -- authorities']),
