@@ -28,6 +28,7 @@ const networked = [
 const trade = ['test/integration/trades/story-proofs.test.ts'];
 /** These tests take too much processor time for `npm test`. The limit for a file is about one second on a fast core. */
 const expensive = [
+  'test/assurance/reduction.test.ts',
   'test/circuits/*.test.ts',
   'test/contracts/forge.test.ts',
   'test/integration/feeds/feed-to-table.test.ts',
