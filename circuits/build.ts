@@ -109,7 +109,7 @@ function install(circuit: CircuitEntry, sources: string, files: Files): Promise<
   });
 }
 
-async function inWorkFolder<Result>(name: string, work: (folder: string) => Promise<Result>): Promise<Result> {
+export async function inWorkFolder<Result>(name: string, work: (folder: string) => Promise<Result>): Promise<Result> {
   const folder = circuitFolder(`.${name}.${process.pid}.partial`);
   removeLeftovers(path.dirname(folder));
   mkdirSync(folder, { recursive: true });
@@ -137,7 +137,7 @@ function isRunning(processId: number): boolean {
 }
 
 /** Runs circom in a child process, because the compiler exits its process when it is done. */
-function runCompiler(compilerArguments: readonly string[]): Promise<void> {
+export function runCompiler(compilerArguments: readonly string[]): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, [compiler, ...compilerArguments], {
       cwd: projectRoot,
@@ -162,7 +162,7 @@ function runCompiler(compilerArguments: readonly string[]): Promise<void> {
 }
 
 /** Generates a circom file that gives the circuits the same constants as core/dataset/table/constants.ts. */
-function constantsSource(): string {
+export function constantsSource(): string {
   const shared = {
     TAG_ROOT: table.TAG_ROOT,
     TAG_LEAF: table.TAG_LEAF,
@@ -195,7 +195,7 @@ export function sourcesHash(circuit: CircuitEntry): string {
  * Lists the given template file and all of the project's template files that it includes, directly or indirectly.
  * A change to any other template file does not cause this circuit to be compiled again.
  */
-function templatesOf(first: string): readonly string[] {
+export function templatesOf(first: string): readonly string[] {
   const found = new Set([first]);
   for (const file of found) {
     const source = readFileSync(path.join(projectRoot, templatesFolder, file), 'utf8');
