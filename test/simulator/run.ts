@@ -30,6 +30,8 @@ export interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   readonly orders?: readonly (readonly (readonly number[])[])[];
   /** Whether an honest member loses durable records. */
   readonly forgets: boolean;
+  /** Receives the network before the run begins. */
+  readonly onWorld?: (world: World) => void;
 }
 
 /** All transactions must be final within two virtual minutes after the faults end. That is four times the longest view timeout. */
@@ -122,6 +124,7 @@ class Run {
     const { faultTicks, byzantine, members, deadGroups, selfishLeaders, keys, orders } = this.#options;
     const world = new World({ ...this.#options, ...(this.#onTrace === undefined ? {} : { onTrace: this.#onTrace }) });
     this.#world = world;
+    this.#options.onWorld?.(world);
     const { coverage, random } = world;
     if (byzantine.length > 0) coverage.byzantineSeeds++;
     if (byzantine.length >= members && members > 1) coverage.wholeGroupsByzantine++;

@@ -1,0 +1,131 @@
+/*
+ * The rules by which one honest voter votes and locks at one height. See docs/spec/consensus.md, "The model".
+ * In view-change.pml and recovery.pml, a voter is a whole safe group. In trace.pml, it is one validator of the simulator.
+ * Each name that begins with FAULT_ plants a bug, to show that the search can fail.
+ */
+
+/* Blocks are numbered from 1. */
+#define NO_BLOCK 0
+#define ANY_BLOCK 255
+
+#define unsafeMax(groups) (((groups) - 1) / 3)
+#ifdef FAULT_PAPER_QUORUM
+#define quorum(groups) (2 * unsafeMax(groups) + 1)
+#else
+#define quorum(groups) (((groups) + unsafeMax(groups)) / 2 + 1)
+#endif
+
+/* What a VIEW-CHANGE reports about this height. */
+typedef Report {
+  bool isFinal;
+  byte lockBlock;
+  byte lockView
+}
+
+typedef Voter {
+  byte view;
+  byte allowed;      /* the block that may get a PREPARE vote in this view, or NO_BLOCK, or ANY_BLOCK */
+  bool hasPrepared;  /* in this view */
+  Report known
+}
+
+inline setReport(target, final, block, inView) {
+  target.isFinal = final;
+  target.lockBlock = block;
+  target.lockView = inView
+}
+
+inline raiseView(voter, next) {
+  if
+  :: next > voter.view -> voter.view = next; voter.allowed = NO_BLOCK; voter.hasPrepared = false
+  :: else
+  fi
+}
+
+/* PREPARE: one vote in a view, for a block that the view allows. */
+
+#ifdef FAULT_VOTES_TWICE
+#define isSlotFree(voter) true
+#else
+#define isSlotFree(voter) !voter.hasPrepared
+#endif
+#define mayPrepare(voter, block) (!voter.known.isFinal && isSlotFree(voter) && (voter.allowed == ANY_BLOCK || voter.allowed == block))
+
+inline prepare(voter) {
+  voter.hasPrepared = true
+}
+
+/* COMMIT, for a PREPARE certificate: never in a lower view, and once in a view. The certificate becomes the lock (rule V2). */
+
+#ifdef FAULT_VOTES_IN_LOWER_VIEW
+#define isCurrent(voter, inView) true
+#else
+#define isCurrent(voter, inView) (inView >= voter.view)
+#endif
+#define isAboveLock(report, inView) (report.lockBlock == NO_BLOCK || inView > report.lockView)
+#define mayCommit(voter, inView) (!voter.known.isFinal && isCurrent(voter, inView) && isAboveLock(voter.known, inView))
+
+inline commit(voter, inView, block) {
+  raiseView(voter, inView);
+#ifndef FAULT_NO_LOCK
+  setReport(voter.known, false, block, inView)
+#endif
+}
+
+/* A COMMIT certificate makes the block final, and clears the lock. */
+
+inline finalize(voter) {
+  setReport(voter.known, true, NO_BLOCK, 0)
+}
+
+/* VIEW-CHANGE: only for a higher view. It reports the final block or the lock. */
+
+#define mayLeave(voter, next) (next > voter.view)
+
+inline leave(voter, next, report) {
+  raiseView(voter, next);
+#ifdef FAULT_HIDES_FINAL
+  setReport(report, false, voter.known.lockBlock, voter.known.lockView)
+#else
+  setReport(report, voter.known.isFinal, voter.known.lockBlock, voter.known.lockView)
+#endif
+}
+
+/* NEW-VIEW: a final block allows no vote at this height. Otherwise the highest lock decides, and without a lock any block is allowed. */
+
+inline summarize(summary, final, block, inView) {
+  if
+  :: final -> summary.isFinal = true
+  :: !final && block != NO_BLOCK && isAboveLock(summary, inView) -> summary.lockBlock = block; summary.lockView = inView
+  :: else
+  fi
+}
+
+#define allowedBy(summary) (summary.isFinal -> NO_BLOCK : (summary.lockBlock == NO_BLOCK -> ANY_BLOCK : summary.lockBlock))
+#define mayEnter(voter, next) (next >= voter.view)
+
+inline enter(voter, next, block) {
+  raiseView(voter, next);
+  voter.allowed = block;
+#ifdef FAULT_NEW_VIEW_CLEARS_LOCK
+  setReport(voter.known, voter.known.isFinal, NO_BLOCK, 0)
+#endif
+}
+
+/* After vote recovery, a voter takes the highest lock of the replies, and signs only above the highest view in which it may have voted. */
+
+inline adoptLock(voter, block, inView) {
+#ifdef FAULT_RECOVERS_NO_LOCK
+  skip
+#else
+  summarize(voter.known, false, block, inView)
+#endif
+}
+
+inline rejoin(voter, highestView) {
+#ifdef FAULT_REJOINS_IN_OLD_VIEW
+  skip
+#else
+  raiseView(voter, highestView + 1)
+#endif
+}
