@@ -45,11 +45,11 @@ jobs:
       - name: Install the programs that the long tests call
         if: matrix.name == 'long'
         run: |
-          sudo apt-get install -y --no-install-recommends systemd-container fish zsh prometheus jq influxdb influxdb-client nftables nginx-light caddy pebble sqlite3
+          sudo apt-get install -y --no-install-recommends systemd-container fish zsh prometheus jq influxdb influxdb-client nftables nginx-light caddy pebble sqlite3 spin
           # The tests start their own servers.
           sudo systemctl stop prometheus influxdb nginx caddy
           create() { "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"; }
-          create "$RUNNER_TEMP/tools" micromamba actionlint shellcheck docker-compose mosquitto python=3.12 asyncua pecos
+          create "$RUNNER_TEMP/tools" micromamba actionlint shellcheck docker-compose mosquitto python=3.12 asyncua pecos z3-solver=4.16
           create ./build/bucket-servers minio-server seaweedfs
           for n in 22 24; do create "./build/node-$n" "nodejs=$n"; done
           create ./build/node-newest nodejs

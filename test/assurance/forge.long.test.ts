@@ -15,7 +15,7 @@ function runForge(args: string[], variables: Record<string, string> = {}) {
 test('the linter finds only comparisons of deadlines with the time of the block', () => {
   const { status, stderr } = runForge(['lint']);
   const findings = [...stderr.matchAll(/^\w+\[([\w-]+)\].*\n.* contracts\/(\S+\.sol):/gm)].map(([, rule, file]) => `${file} ${rule}`);
-  // Validators refuse a block with a wrong time (docs/spec/clocks.md), and the deadlines last for hours or days.
+  // Validators refuse a new block whose time is far from their clocks, and the deadlines last for hours or days.
   expect(findings.filter((finding) => !finding.startsWith('test/')).sort()).toEqual([
     'Authorities.sol block-timestamp',
     ...Array(3).fill('EntityRegistry.sol block-timestamp'),

@@ -1,6 +1,6 @@
 /**
  * Lets solc's SMTChecker prove that the market pays out each deposit and price in full, and only once. See market-copy.ts.
- * It needs the program `z3`, from version 4.16 on.
+ * It needs the program `z3`. Version 4.16 takes seconds, and version 4.8 is much slower.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
