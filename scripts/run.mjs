@@ -90,6 +90,8 @@ const commands = {
   pictures: script(allSteps, './pictures.mjs', 'makePictures'),
   // `packageApp` checks Electron's version first, and then runs the build steps itself.
   package: script([], './package/package-app.mjs', 'packageApp'),
+  'check:installer': script([], './check-installer/main.mjs', 'checkInstallers'),
+  rebuild: script(['contracts'], './package/rebuild-app.mjs', 'rebuildApp'),
   postpack: { isCommandLine: true, run: completeArchive },
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };

@@ -122,6 +122,7 @@ jobs:
             build/package/*.exe
             build/package/*.dmg
             build/package/*.zip
+            build/package/*.cdx.json
             build/package/*.blockmap
             build/package/latest*.yml
 

@@ -1,21 +1,23 @@
 /**
  * Collects the contracts, circuits and DEVELOPMENT keys for a package, and writes their SHA-256 hashes to a manifest. The manifest goes
- * into app.asar.
+ * into app.asar. A rebuild gives a folder as the argument, which holds the finished keys of the installer that it repeats.
  */
 
 import { createHash } from 'node:crypto';
-import { createReadStream, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createReadStream, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { copyFile, link, readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildCircuits, circuitFolder } from '../../circuits/build.ts';
+import { buildCircuits, circuitFolder, readDescription } from '../../circuits/build.ts';
 import { releasedCircuits } from '../../circuits/catalogue.ts';
 import { developmentKeys } from '../../circuits/development-keys.ts';
 import { type ArtifactManifest, manifestName, packagedFolderName } from '../../core/platform/proving/built-artifacts.ts';
 import { circuitArtifactNames } from '../../core/platform/proving/circuit-artifacts.ts';
+import { parseVerifyingKey, type VerifyingKey } from '../../core/proofs/verifying-key.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = path.join(root, 'build', packagedFolderName);
+const givenKeys = process.argv[2];
 const files: Record<string, { sha256: string; bytes: number }> = {};
 
 /** Links or copies a file into `folder`, and adds it to the manifest. */
@@ -33,19 +35,32 @@ async function list(name: string): Promise<void> {
   files[name] = { sha256: `0x${hash.digest('hex')}`, bytes: statSync(target).size };
 }
 
-rmSync(folder, { recursive: true, force: true });
-const contracts = path.join(root, 'build', 'contracts');
-for (const file of (await readdir(contracts)).filter((name) => /^[A-Z]\w*\.json$/.test(name)))
-  await collect(path.join(contracts, file), `contracts/${file}`);
-for (const circuit of releasedCircuits) {
-  const names = circuitArtifactNames(circuit);
-  const { provingKeyPath, verifyingKey, sha256, r1cs } = await developmentKeys(circuit);
-  await collect(path.join(circuitFolder(circuit), 'circuit.wasm'), names.witnessCalculator);
-  await collect(provingKeyPath, names.provingKey);
-  if (files[names.provingKey]?.sha256 !== `0x${sha256}`)
+/** Collects a circuit's proving key, and returns its verifying key. */
+async function collectKey(circuit: string): Promise<VerifyingKey> {
+  const { provingKey, keys } = circuitArtifactNames(circuit);
+  if (givenKeys !== undefined) {
+    await collect(path.join(givenKeys, path.basename(provingKey)), provingKey);
+    return parseVerifyingKey(JSON.parse(readFileSync(path.join(givenKeys, path.basename(keys)), 'utf8')).verifyingKey);
+  }
+  const { provingKeyPath, verifyingKey, sha256 } = await developmentKeys(circuit);
+  await collect(provingKeyPath, provingKey);
+  if (files[provingKey]?.sha256 !== `0x${sha256}`)
     throw new Error(
       `the cached proving key of ${circuit} has the wrong hash: remove ${provingKeyPath} and the JSON file that records its hash`,
     );
+  return verifyingKey;
+}
+
+rmSync(folder, { recursive: true, force: true });
+const contracts = path.join(root, 'build', 'contracts');
+for (const file of (await readdir(contracts)).sort().filter((name) => /^[A-Z]\w*\.json$/.test(name)))
+  await collect(path.join(contracts, file), `contracts/${file}`);
+for (const circuit of releasedCircuits) {
+  const names = circuitArtifactNames(circuit);
+  await buildCircuits([circuit]);
+  await collect(path.join(circuitFolder(circuit), 'circuit.wasm'), names.witnessCalculator);
+  const verifyingKey = await collectKey(circuit);
+  const r1cs = readDescription(circuit)?.r1cs;
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
 }

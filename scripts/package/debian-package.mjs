@@ -2,6 +2,7 @@
 /**
  * Builds a .deb file with dpkg-deb. By default, electron-builder would download the packaging tool fpm for this job.
  * The variable CUSTOM_FPM_PATH makes electron-builder run this script instead. The script therefore accepts fpm's options.
+ * If VOUCHSAFE_UNPACKED_DEB names a folder, the script writes the package's files there instead, which needs no dpkg-deb.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from 'node:fs';
@@ -45,7 +46,8 @@ async function build({ options, files }) {
   if (one('-t') !== 'deb') throw new Error(`this script builds only deb packages; remove the target ${one('-t')}`);
   const work = mkdtempSync(path.join(os.tmpdir(), 'debian-package-'));
   try {
-    const root = path.join(work, 'root');
+    const unpacked = process.env.VOUCHSAFE_UNPACKED_DEB;
+    const root = unpacked ?? path.join(work, 'root');
     let kibibytes = 0;
     for (const { from, to } of files) {
       const target = path.join(root, to);
@@ -85,6 +87,7 @@ async function build({ options, files }) {
     }
     // The current user's umask may have made the files unreadable for other users.
     execFileSync('chmod', ['-R', 'u+rwX,go+rX,go-w', root]);
+    if (unpacked !== undefined) return;
     const output = one('--package');
     // Use the lowest compression level. Proving keys are the largest part of the package, and a higher level would not make them smaller.
     execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z1', '--build', root, output], { stdio: 'inherit' });

@@ -1,62 +1,47 @@
 /**
  * `npm run package` runs electron-builder, verifies the fuses and app.asar, and prints sizes and hashes (docs/releasing.md).
  * The command stops if the installed Electron is an unofficial copy or is out of support.
- * With `--check`, the command accepts such an Electron, but then adds `-trial` to the package's version.
+ * With `--trial` or `--check`, the command accepts such an Electron, but then adds `-trial` to the package's version.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { installElectron, installedVersion, namedVersion } from '../setup/electron-runtime.mjs';
 import { SetUpError } from '../setup/failure.mjs';
-import { buildFolder, projectRoot } from '../setup/places.mjs';
+import { projectRoot } from '../setup/places.mjs';
 import { prepare } from '../setup/prepare.mjs';
-import { run, runElectronNode } from '../setup/processes.mjs';
-import { step } from '../setup/progress.mjs';
+import { runElectronNode } from '../setup/processes.mjs';
 import { whileAlone } from '../setup/set-up-lock.mjs';
+import { buildApp, ended, failed, localEnvironment, localTargets, outputFolder, packFolder } from './build-app.mjs';
 import { compareLibraries, findMissingImports } from './library-check.mjs';
-import { makeLinuxFiles } from './linux-files.mjs';
 import { whyNoRelease } from './release-runtime.mjs';
 import { prepareSigning } from './signing.mjs';
 
-const outputFolder = path.join(buildFolder, 'package');
-/** The extensions of the files that a release publishes: the packages that users download, and the metadata for updates. */
-const published = /\.(?:AppImage|deb|rpm|exe|dmg|zip|tar\.gz|blockmap|yml)$/;
+/** The extensions of the files that a release publishes: the packages that users download, their lists, and the metadata for updates. */
+const published = /\.(?:AppImage|deb|rpm|exe|dmg|zip|tar\.gz|cdx\.json|blockmap|yml)$/;
 
-/** Targets that can be built without downloading anything. */
-const localTargets = { linux: ['dir', 'deb'], darwin: ['dir'], win32: ['dir'] };
+/** electron-builder gives the installers these names. */
+const systemNames = { linux: 'linux', darwin: 'mac', win32: 'win' };
 
 export async function packageApp(args) {
   const check = args.includes('--check');
+  const allowsTrial = check || args.includes('--trial');
   const asked = args.includes('--targets') ? args[args.indexOf('--targets') + 1]?.split(',') : undefined;
-  const targets = asked ?? localTargets[process.platform] ?? ['dir'];
+  const targets = asked ?? localTargets;
   const signing = prepareSigning(process.env, process.platform);
   // If the installed Electron is not the version in package.json, retry the official download. GitHub may be reachable now.
-  if (!check && installedVersion() !== namedVersion()) await whileAlone(installElectron);
+  if (!allowsTrial && installedVersion() !== namedVersion()) await whileAlone(installElectron);
   const today = new Date().toISOString().slice(0, 10);
   const refusal = whyNoRelease({ named: namedVersion(), installed: installedVersion(), today });
-  if (refusal !== undefined && !check) throw noRelease(refusal);
+  if (refusal !== undefined && !allowsTrial) throw noRelease(refusal);
   const version = `${projectVersion()}${refusal === undefined ? '' : '-trial'}`;
   await prepare({ steps: ['contracts', 'circuits', 'quality'] });
-  await rm(outputFolder, { recursive: true, force: true });
 
-  await ended('building the desktop app', () => runElectronNode(['electron/build.ts', '--package']));
-  await ended("bundling the app's services", () => runElectronNode(['electron/build-services.ts', '--package']));
-  await ended('collecting circuits, keys and contracts', () => runElectronNode(['scripts/package/collect-artifacts.ts']));
-  if (process.platform === 'linux') makeLinuxFiles();
-  await ended(`packaging for ${process.platform}: ${targets.join(', ')}`, async () => {
-    const { code } = await run(
-      process.execPath,
-      ['node_modules/electron-builder/cli.js', ...builderWords(targets, version), ...signing.args],
-      {
-        env: builderEnvironment(asked !== undefined),
-      },
-    );
-    return code;
-  });
-  const unpacked = readdirSync(outputFolder).find((name) => name.endsWith('-unpacked') || name.startsWith('mac'));
-  if (unpacked === undefined) throw failed('electron-builder produced no unpacked app');
+  const { VOUCHSAFE_HOMEPAGE: homepage, VOUCHSAFE_MAINTAINER: maintainer } = process.env;
+  // A release uses full compression. A local build uses fast compression and downloads nothing.
+  const environment = asked === undefined ? localEnvironment : {};
+  const unpacked = await buildApp({ targets, version, homepage, maintainer, builderArgs: signing.args, environment });
   const app = packagedApp(path.join(outputFolder, unpacked));
   await requireFuses(app.executable);
   await requireArchive(app);
@@ -65,21 +50,10 @@ export async function packageApp(args) {
     await ended('signing the update', () =>
       runElectronNode(['scripts/package/sign-update.ts', outputFolder], { env: signing.updateSigning }),
     );
-  if (process.platform === 'linux' && asked === undefined) {
-    const archive = path.join(outputFolder, `vouchsafe-${version}-linux-${process.arch}.tar.gz`);
-    await ended('packing the unpacked app', async () => {
-      const top = `vouchsafe-${version}`;
-      const names = {
-        [`${unpacked}/vouchsafe$`]: `${top}/vouchsafe-app`,
-        [unpacked]: top,
-        'scripts/.*/start-unpacked': `${top}/vouchsafe`,
-        scripts: top,
-      };
-      const renames = Object.entries(names).map(([from, to]) => `--transform=s,^${from},${to},`);
-      const files = ['scripts/package/linux/start-unpacked', 'scripts/check-sandbox.sh', '-C', outputFolder, unpacked];
-      return (await run('tar', [...renames, '--owner=0', '--group=0', '-cf', archive, '-I', 'gzip -1', ...files])).code;
-    });
-  }
+  const name = `vouchsafe-${version}-${systemNames[process.platform]}-${process.arch}`;
+  if (process.platform === 'linux' && asked === undefined) await packFolder(unpacked, version, `${name}.tar.gz`, ['-I', 'gzip -1']);
+  const { writePackageList } = await import('./package-list.mjs');
+  writePackageList(path.join(outputFolder, `${name}.cdx.json`), { archive: path.join(app.resources, 'app.asar'), version });
   await printTable();
   if (signing.isUnsigned) console.log('\nUNSIGNED: the system warns before this package starts, and it does not update itself.');
   if (refusal !== undefined) console.log(`\nTRIAL: do not distribute this package. ${refusal}`);
@@ -88,30 +62,6 @@ export async function packageApp(args) {
     await checkInstalledApp(outputFolder);
   }
   return 0;
-}
-
-function builderWords(targets, version) {
-  const platform = { linux: '--linux', darwin: '--mac', win32: '--win' }[process.platform];
-  const { VOUCHSAFE_HOMEPAGE: homepage, VOUCHSAFE_MAINTAINER: maintainer } = process.env;
-  return [
-    platform,
-    ...targets,
-    `--${process.arch}`,
-    '--publish=never',
-    `-c.extraMetadata.version=${version}`,
-    `-c.extraMetadata.homepage=${homepage || 'https://vouchsafe.invalid'}`,
-    `-c.linux.maintainer=${maintainer || 'The Vouchsafe authors <vouchsafe@vouchsafe.invalid>'}`,
-  ];
-}
-
-/** Returns electron-builder's environment. A release uses full compression. A local build uses fast compression and downloads nothing. */
-function builderEnvironment(isRelease) {
-  if (isRelease) return process.env;
-  return {
-    ...process.env,
-    ELECTRON_BUILDER_COMPRESSION_LEVEL: '1',
-    CUSTOM_FPM_PATH: path.join(projectRoot, 'scripts', 'package', 'debian-package.mjs'),
-  };
 }
 
 /** Returns the paths inside an unpacked app. */
@@ -203,24 +153,11 @@ function projectVersion() {
   return JSON.parse(readFileSync(path.join(projectRoot, 'package.json'), 'utf8')).version;
 }
 
-async function ended(text, work) {
-  const code = await step(text, work, { silent: false });
-  if (code !== 0) throw failed(`${text} ended with code ${code}`);
-}
-
 function noRelease(refusal) {
   return new SetUpError(
     refusal,
     'Nothing was packaged.',
     'Use a machine that can reach github.com, and set a supported Electron version in package.json (docs/releasing.md).\n' +
-      'To try a package here, marked as a trial: npm run package -- --check',
-  );
-}
-
-function failed(what) {
-  return new SetUpError(
-    `${what[0].toUpperCase()}${what.slice(1)}.`,
-    'No usable package was built.',
-    'Fix the cause, then run the same command again.',
+      'To try a package here, marked as a trial: npm run package -- --trial',
   );
 }

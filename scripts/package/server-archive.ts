@@ -30,7 +30,9 @@ async function addAll(): Promise<void> {
   const exports = { ...manifest.exports, './scheme': scheme };
   const serverManifest = JSON.stringify({ ...manifest, scripts: {}, dependencies, exports }, null, 2);
   for await (const entry of createReadStream(sources).pipe(createGunzip()).pipe(extract())) {
-    const { name, mode } = entry.header;
+    const { name } = entry.header;
+    // npm's modes depend on the user's umask.
+    const mode = (entry.header.mode ?? 0) & 0o100 ? 0o755 : 0o644;
     const content = await buffer(entry);
     add(name, name === 'package/package.json' ? serverManifest : content, mode);
   }

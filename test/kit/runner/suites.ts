@@ -73,7 +73,7 @@ const expensive = [
   'test/unit/core/cli/{command-line,json,released-commands,trust-text}.test.ts',
   'test/unit/core/cli/{homes/fallback-warning,input/home-folder,input/shared-options}.test.ts',
   'test/unit/core/ledger/{budgets,chain-verifier,cost,ledger-copy,mempool,ordering,system-transactions}.test.ts',
-  'test/unit/scripts/{build-steps,check-all-linux,electron-runtime,package-app,platforms,precompiled}.test.ts',
+  'test/unit/scripts/{build-steps,check-all-linux,check-installer-linux,electron-runtime,package-app,platforms,precompiled}.test.ts',
   'test/unit/scripts/{run,set-up-lock,test-report}.test.ts',
   'test/vectors/{dataset,identity-based-re-encryption,preview}.test.ts',
 ];
