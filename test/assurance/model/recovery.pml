@@ -6,7 +6,7 @@
  * The unsafe group replies with view 0, because a higher view only keeps group 0 silent for longer. It may report any certified lock.
  * No group learns that a block is final, because that only ends its votes at this height.
  *
- * The search finds a fork if a group first replies, and then completes a COMMIT certificate with a forgotten vote.
+ * The search finds a fork if a group first replies, and then votes COMMIT for the same block and view as a forgotten COMMIT vote.
  * NO_LATE_COMMIT leaves out that step, and so shows that there is no other fork.
  */
 #define max(left, right) (left > right -> left : right)
@@ -27,9 +27,9 @@ byte highestView;
 #define joins(next) (reachedBy(next) > 0 || (self != 0 && freeView >= next))
 
 #ifdef NO_LATE_COMMIT
-#define isLate(inView) (has(replied, self) && inView < freeView)
+#define isLate(inView, block) (has(replied, self) && inView < freeView && has(commits[slot(inView, block)], 0))
 #else
-#define isLate(inView) false
+#define isLate(inView, block) false
 #endif
 
 inline noteSignature(firstFree) {
@@ -61,7 +61,7 @@ inline reply() {
 
 #define PREPARE(block) d_step { canPrepare(self, block) -> noteSignature(group[self].view + 1); sendPrepare(self, block) }
 #define COMMIT(inView, block) \
-  d_step { canCommit(self, inView, block) && !isLate(inView) -> noteSignature(inView + 1); sendCommit(self, inView, block) }
+  d_step { canCommit(self, inView, block) && !isLate(inView, block) -> noteSignature(inView + 1); sendCommit(self, inView, block) }
 #define LEAVE(next) \
   d_step { mayLeave(group[self], next) && (timesOut(next) || joins(next)) -> noteSignature(next); sendViewChange(self, next) }
 #define ENTER(next, block) d_step { canEnter(self, next, block) -> enter(group[self], next, block) }
