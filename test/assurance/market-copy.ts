@@ -3,9 +3,10 @@
  *
  * The copy watches one arbitrary offer. `kept` is what the market took from balances for that offer, minus what it added to balances.
  * The invariant says that `kept` is the deposit while the offer is open, the deposit and the price while it is sold, and otherwise zero.
- * So each deposit and price is paid out in full, and only once. The proof is an induction over the transactions: each function that
+ * So each deposit and price is credited in full, and only once. The proof is an induction over the transactions: each function that
  * starts with the invariant ends with it. It holds for a new market, because `kept` is zero and there are no offers.
  * The proof assumes that no call comes from the zero address, and that balances stay below 2^200 wei.
+ * The invariant says nothing about the amount that `withdraw` sends, or about the balance that it leaves.
  */
 
 /** The invariant. It adds that a running offer's request exists, because nobody can then publish that request with another price. */

@@ -1,5 +1,5 @@
 /**
- * Lets solc's SMTChecker prove that the market pays out each deposit and price in full, and only once. See market-copy.ts.
+ * Lets solc's SMTChecker prove that the market credits each deposit and price in full, and only once. See market-copy.ts.
  * It needs the program `z3`. Version 4.16 takes seconds, and version 4.8 is much slower.
  */
 import { spawnSync } from 'node:child_process';
@@ -29,9 +29,8 @@ function solve(query: string): { contents: string } {
   return { contents: stdout.startsWith('timeout') ? 'unknown\n' : stdout };
 }
 
-/** Returns the verdict on the invariant for each function of the market. */
-function checkMarket(source: string): Record<string, string> {
-  const content = addAssertions(source);
+/** Returns the verdict on the invariant for each function of a copy of the market. */
+function checkCopy(content: string): Record<string, string> {
   // The engine `bmc` starts each function in an arbitrary state, which is the step of the induction.
   const modelChecker = { engine: 'bmc', solvers: ['smtlib2'], targets: ['assert'], showUnproved: true, showProvedSafe: true };
   const input = JSON.stringify({ language: 'Solidity', sources: { [marketFile]: { content } }, settings: { modelChecker } });
@@ -45,9 +44,16 @@ function checkMarket(source: string): Record<string, string> {
   return results;
 }
 
+const names = ['publish', 'close', 'offer', 'takeBack', 'buy', 'confirm', 'decide', 'settle', 'proveReadings', 'withdraw'];
+const forEachFunction = (verdict: string) => Object.fromEntries(names.map((name) => [name, verdict]));
+
 test('each function of the market keeps the invariant', () => {
-  const names = ['publish', 'close', 'offer', 'takeBack', 'buy', 'confirm', 'decide', 'settle', 'proveReadings', 'withdraw'];
-  expect(checkMarket(read(marketFile))).toEqual(Object.fromEntries(names.map((name) => [name, 'proved'])));
+  expect(checkCopy(addAssertions(read(marketFile)))).toEqual(forEachFunction('proved'));
+});
+
+test('each function can reach its assertion while the watched offer holds money, so no proof is vacuous', () => {
+  const copy = edit(addAssertions(read(marketFile)), [[/assert\(_invariant\(\)\)/g, 'assert(kept == 0)', names.length]]);
+  expect(checkCopy(copy)).toEqual(forEachFunction('violated'));
 });
 
 test('the checker finds four planted faults, each in its own function', () => {
@@ -61,6 +67,6 @@ test('the checker finds four planted faults, each in its own function', () => {
     // An owner who takes an offer back gets a price that nobody has paid.
     [/(_requireCaller\(held.owner\);\n.*)State.Unsold/g, '$1State.Paid', 1],
   ]);
-  const failed = Object.entries(checkMarket(faulty)).filter(([, verdict]) => verdict !== 'proved');
+  const failed = Object.entries(checkCopy(addAssertions(faulty))).filter(([, verdict]) => verdict !== 'proved');
   expect(Object.fromEntries(failed)).toEqual({ publish: 'violated', settle: 'violated', buy: 'violated', takeBack: 'violated' });
 });
