@@ -36,7 +36,7 @@ const notExpressed = [
 
 async function search(...[name, defines]: Parameters<typeof searchModel>): Promise<Search['verdict']> {
   const { verdict, states } = await searchModel(name, defines);
-  console.log(`${name} ${defines.join(' ')}: ${verdict}, ${states} states`);
+  process.stdout.write(`${name} ${defines.join(' ')}: ${verdict}, ${states} states\n`);
   return verdict;
 }
 

@@ -22,7 +22,7 @@ beforeAll(() => {
 
 test('the model accepts every vote, lock and view change of the seeds', () => {
   for (const [seed, events] of traces) expect(replayEvents(events), `seed ${seed}`).toBe(`accepted ${events.length} events`);
-  console.log(`${[...traces.values()].flat().length} events`);
+  process.stdout.write(`${[...traces.values()].flat().length} events\n`);
 });
 
 test('the seeds have every kind of event, and view changes with locks', () => {

@@ -43,8 +43,8 @@ function dropChecks(source: string): string {
     // The checker cannot follow this call. It is the last statement, so a call back into the market is like a later transaction.
     [/^ +Address\.sendValue\(to, amount\);\n {2}}/gm, '  }', 1],
     // This function writes only the progress of proofs.
-    [/^ {2}function proveReadings\(.*\n[^]*?\n {2}}/gm, '  function proveReadings(Readings[] calldata) external {\n  }', 1],
-    [/^ {2}function _(require(Live|Words|Proof|Receipts|Readings)|emitOffered)\([^]*?\n {2}}/gm, '', 6],
+    [/^ {2}function proveReadings\(.*\n[\s\S]*?\n {2}}/gm, '  function proveReadings(Readings[] calldata) external {\n  }', 1],
+    [/^ {2}function _(require(Live|Words|Proof|Receipts|Readings)|emitOffered)\([\s\S]*?\n {2}}/gm, '', 6],
     [/^ +(emit .*|_emitOffered\(offerId, made\);)\n/gm, '', 6],
     // The checker does not stop at a custom error.
     [/revert \w+\(.*\);/g, 'revert();', undefined],
@@ -52,13 +52,13 @@ function dropChecks(source: string): string {
     [/keccak256\(abi\.encode(Packed)?\([^()]*(\(this\)[^()]*)?\)\)/g, 'anyHash', 3],
     // The checker encodes every imported library, and the constructor stores neither an offer nor a balance.
     [/^import {(Address|Bn254|ECDSA|EIP712)}.*\n|, EIP712(?=,)/gm, '', 5],
-    [/^ {2}constructor\([^]*?\n {2}}/gm, '  constructor() {\n    judge = msg.sender;\n  }', 1],
+    [/^ {2}constructor\([\s\S]*?\n {2}}/gm, '  constructor() {\n    judge = msg.sender;\n  }', 1],
   ]);
 }
 
 /** The checker forgets a mapping's content when it is written through a pointer. So the copy names the entry at each use. */
 function inlineStoragePointers(source: string): string {
-  const inlined = source.replace(/^ {2}function [^]*?\n {2}}$/gm, (body) => {
+  const inlined = source.replace(/^ {2}function [\s\S]*?\n {2}}$/gm, (body) => {
     let result = body.replace(/Offer storage held = (_onTime\(.*\));/, '$1;\n    Offer storage held = _offers[offerId];');
     for (;;) {
       const pointer = /^ +\w+ storage (\w+) = (.*);\n/m.exec(result);
@@ -90,7 +90,7 @@ function countPayments(source: string): string {
 }
 
 function assertInvariant(source: string): string {
-  const step = /^( {2}function \w+\([^)]*\) external(?: payable)?(?: returns \(.*\))? {\n)([^]*?)^ {2}}$/gm;
+  const step = /^( {2}function \w+\([^)]*\) external(?: payable)?(?: returns \(.*\))? {\n)([\s\S]*?)^ {2}}$/gm;
   return edit(source, [
     [step, '$1    require(msg.sender != address(0) && _invariant());\n$2    assert(_invariant());\n  }', 10],
     [/^ {2}constructor\(/gm, `${ghosts}\n$&`, 1],
