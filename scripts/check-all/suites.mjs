@@ -19,7 +19,7 @@ export const suites = [
   vitestSuite('quick', 3),
   vitestSuite('integration', 36),
   { name: 'e2e', budgetMinutes: 78, list: () => listTestFiles(['e2e']), run: (files) => countEndToEnd(files, { quiet: true }) },
-  vitestSuite('long', 130),
+  vitestSuite('long', 160),
   commandSuite('demo', 1, ['npm run demo']),
   commandSuite('secrets', 8, ['npm run check:secrets -- headless', 'npm run check:secrets -- app', 'npm run check:secrets -- authorities']),
   commandSuite('package', 4, ['npm run package -- --check']),
