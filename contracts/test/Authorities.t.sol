@@ -139,6 +139,19 @@ contract AuthoritiesTest is Majority {
     vm.assertEq(file, 'file');
   }
 
+  function testEmitsEvents() public {
+    IAuthorities.Call memory made = changeCall(1, THREE, 0, 'file');
+    bytes[] memory signatures = signedBy(THREE, made);
+    (bytes32 digest, address[] memory accounts) = (digestOf(made), accountsOf(THREE));
+    vm.expectEmit(address(authorities));
+    emit IAuthorities.Made(digest, address(authorities));
+    vm.expectEmit(address(authorities));
+    emit IAuthorities.Named('file');
+    vm.expectEmit(address(authorities));
+    emit IAuthorities.Changed(1, accounts);
+    authorities.make(made, signatures);
+  }
+
   function testRefusesSignaturesOfAnAuthorityThatLeft() public {
     makeBy(THREE, changeCall(1, 0xfffe, 0, 0));
     vm.snapshotGasLastCall('Authorities', 'change from 5 to 15 authorities');

@@ -9,6 +9,8 @@ interface Cheatcodes {
 
   function prank(address sender) external;
 
+  function prank(address sender, address origin) external;
+
   function deal(address account, uint256 balance) external;
 
   function warp(uint256 timestamp) external;

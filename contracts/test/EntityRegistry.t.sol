@@ -19,6 +19,15 @@ contract EntityRegistryTest is Scene {
     vm.assertTrue(registry.development());
   }
 
+  function testAnnouncesAnEnrolmentWithAllRolesAndASecretCommitment() public {
+    IEntityRegistry.Enrolment memory enrolment = IEntityRegistry.Enrolment(stranger, 'request key', 'message key', 31, START + 1, 7);
+    bytes memory signature = signEnrolment(enrolment, PKG_KEY);
+    vm.expectEmit(address(registry));
+    emit IEntityRegistry.Enrolled(stranger, 'request key', 'message key', 31, START + 1, 7);
+    registry.enrol(enrolment, signature);
+    vm.assertEq(registry.entity(stranger).secretCommitment, 7);
+  }
+
   function testAPseudonymIsLiveOnlyForItsRolesAndUntilExpiry() public {
     enrol(stranger, 1 | 2);
     vm.assertTrue(registry.isLive(stranger, 1));

@@ -106,6 +106,8 @@ contract Groth16VerifierTest {
     Proof memory proof = Trapdoor.prove(countUp(9), 11);
     vm.expectRevert(IGroth16Verifier.NotSealed.selector);
     open.verify(CIRCUIT, countUp(9), proof);
+    vm.expectEmit(address(open));
+    emit IGroth16Verifier.Sealed();
     open.seal();
     vm.assertTrue(open.verify(CIRCUIT, countUp(9), proof));
   }
@@ -191,6 +193,15 @@ contract Groth16VerifierTest {
     key.ic = new uint256[2][](258);
     vm.expectRevert(abi.encodeWithSelector(IGroth16Verifier.PublicSignalCountInvalid.selector, 258));
     open.register(CIRCUIT, key);
+  }
+
+  function testAcceptsKeysWithOneSignalAndWithTheMostSignals() public {
+    Groth16Verifier open = new Groth16Verifier();
+    open.register('fewest', Trapdoor.keyFor(1));
+    open.register('most', Trapdoor.keyFor(256));
+    open.seal();
+    vm.assertTrue(open.verify('fewest', countUp(1), Trapdoor.prove(countUp(1), 11)));
+    vm.assertTrue(open.verify('most', countUp(256), Trapdoor.prove(countUp(256), 11)));
   }
 
   function testGas() public {

@@ -100,6 +100,7 @@ contract SplitTest is TradeScene, Majority {
     vm.assertEq(registry.entity(NEWCOMER).expiry, START + 730 days);
     vm.expectRevert(abi.encodeWithSelector(IEntityRegistry.EnrolmentTooLong.selector, START + 730 days + 1));
     enrolBy(SOLE, enrolmentOf(NEWCOMER, 3, START + 730 days + 1));
+    enrolBy(SOLE, enrolmentOf(owner, 3, START + 730 days));
   }
 
   function testChangingTheAuthoritiesDoesNotLiftTheExpiryLimit() public {
