@@ -135,5 +135,7 @@ describe('five authorities that create a master secret together', () => {
     const withInfinity = concatBytes(bytes.subarray(0, -96), Uint8Array.of(0xc0), new Uint8Array(95));
     expect(() => decodePublishedShares(engine, withInfinity, 5)).toThrow(DecodeError);
     expect(() => decodeSealingKey(engine, encodeSealingKey(engine, { point: engine.g1, twin: twins.ha }))).toThrow(DecodeError);
+    const matching = encodeSealingKey(engine, { point: engine.g1, twin: engine.g2 });
+    expect(encodeSealingKey(engine, decodeSealingKey(engine, matching))).toEqual(matching);
   });
 });

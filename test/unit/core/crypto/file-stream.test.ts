@@ -6,6 +6,7 @@ import { createCipheriv, createHash, hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { isAppError } from '../../../../core/base/app-error.ts';
+import { AssertionError } from '../../../../core/base/assert.ts';
 import { concatBytes, fromHex, toHex } from '../../../../core/base/bytes.ts';
 import {
   chunkBytesMax,
@@ -19,6 +20,7 @@ import {
   fileHeaderBytes,
   fileRefused,
   isChunkSize,
+  plaintextBytesMax,
 } from '../../../../core/crypto/file-stream.ts';
 import { nodeAead } from '../../../../core/platform/system/node-aead.ts';
 
@@ -145,6 +147,7 @@ describe('the encrypted file', () => {
       'FILE_TRAILING_BYTES',
       'FILE_CHANGED',
     ]);
+    expect([0, 4].map((chunk) => fileRefused('changed', chunk).message.includes('the key belongs to another file'))).toEqual([true, false]);
   });
 
   test('a reused key, a chunk after the last chunk, and a short middle chunk each fail an assertion', () => {
@@ -154,5 +157,21 @@ describe('the encrypted file', () => {
     expect(() => sealer.seal(new Uint8Array(20), new Uint8Array(4), false)).toThrow('full');
     sealer.seal(new Uint8Array(20), new Uint8Array(4), true);
     expect(() => sealer.seal(new Uint8Array(20), new Uint8Array(4), true)).toThrow('last chunk');
+  });
+
+  test('a last chunk may be neither too long, nor empty after other chunks', () => {
+    const sealer = new FileSealer(nodeAead, freshKey(), context, header);
+    const seal = (length: number, last: boolean) => sealer.seal(new Uint8Array(length + 16), new Uint8Array(length), last);
+    seal(chunkBytes, false);
+    for (const length of [0, chunkBytes + 1]) expect(() => seal(length, true)).toThrow('full');
+  });
+
+  test('invalid lengths and chunk sizes each fail an assertion', () => {
+    expect(chunkCount(plaintextBytesMax, chunkBytes)).toBe(2 ** 28);
+    for (const length of [-1, 0.5, plaintextBytesMax + 1]) expect(() => chunkCount(length, chunkBytes)).toThrow(AssertionError);
+    expect(() => chunkCount(1, 5000)).toThrow(AssertionError);
+    expect(() => encodeFileHeader({ chunkBytes: 5000 })).toThrow(AssertionError);
+    expect(() => new FileOpener(nodeAead, new Uint8Array(31), context, header)).toThrow('32 bytes');
+    expect(() => new FileOpener(nodeAead, freshKey(), context, header).open(new Uint8Array(4), new Uint8Array(20), false)).toThrow('full');
   });
 });

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { HDNodeWallet } from 'ethers';
 import { describe, expect, test } from 'vitest';
 import { isAppError } from '../../../../core/base/app-error.ts';
+import { AssertionError } from '../../../../core/base/assert.ts';
 import { fromHex, toHex } from '../../../../core/base/bytes.ts';
 import {
   applicantKey,
@@ -16,6 +17,7 @@ import {
   parsePhrase,
   pseudonymKeys,
   seedOfPhrase,
+  storedSeed,
 } from '../../../../core/crypto/key-derivation.ts';
 
 interface AccountVector {
@@ -75,6 +77,16 @@ describe('keys of the standard test phrase', async () => {
     expect(toHex(key.privateKey)).toBe(toHex(new Uint8Array(hkdfSync('sha256', seed, '', 'vouchsafe:1:applicant-key', 32))));
   });
 
+  test.each(Object.entries({ pseudonymKeys, delegateSeed }))('%s accepts only the whole numbers from 0 to 2^31 - 1', (_, derive) => {
+    expect(derive(seed, 2 ** 31 - 1)).not.toEqual(derive(seed, 0));
+    for (const index of [-1, 0.5, 2 ** 31]) expect(() => derive(seed, index)).toThrow(AssertionError);
+  });
+
+  test('a stored seed must have 64 bytes', () => {
+    expect(storedSeed(seed)).toBe(seed);
+    expect(() => storedSeed(seed.subarray(1))).toThrow(AssertionError);
+  });
+
   test('no two keys of a person are equal', () => {
     const keys = [0, 1, 2].flatMap((index) => {
       const pseudonym = pseudonymKeys(seed, index);
@@ -101,7 +113,9 @@ describe('phrases', () => {
     words[16] = 'abandonn';
     const { code, data, message } = codeOf(words.join(' '));
     expect({ code, data }).toEqual({ code: 'PHRASE_UNKNOWN_WORD', data: { wordNumber: 17 } });
+    expect(message).toMatch(/^Word 17 .* of word 17 /);
     expect(message).not.toContain('abandonn');
+    expect(codeOf(words.with(0, 'abandonn').join(' ')).data).toEqual({ wordNumber: 1 });
   });
 
   test('a wrong checksum is distinguished from an unknown word', () => {

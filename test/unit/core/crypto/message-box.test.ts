@@ -6,6 +6,7 @@
 import { createCipheriv, createHmac, createPrivateKey, createPublicKey, diffieHellman } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { AssertionError } from '../../../../core/base/assert.ts';
 import { concatBytes, fromHex, toBigEndian, toHex, utf8 } from '../../../../core/base/bytes.ts';
 import {
   type BoxLabel,
@@ -92,6 +93,13 @@ describe('message boxes', () => {
     }
   });
 
+  test('a message above the maximum size is neither sealed nor opened', async () => {
+    const plaintext = new Uint8Array(boxPlaintextBytesMax + 1);
+    await expect(sealBox(systemRandom, recipient.publicKey, label, plaintext)).rejects.toThrow(AssertionError);
+    const box = hpkeSeal(bytesOf('ephemeralSeed'), recipient.publicKey, boxInfo(label), new Uint8Array(), plaintext);
+    expect((await openBox(recipient, label, box))?.length).toBeUndefined();
+  });
+
   test('a box does not open if the purpose, the context, the associated data or the key is wrong', async () => {
     const box = await sealBox(systemRandom, recipient.publicKey, label, utf8('secret'), utf8('aad'));
     expect(await openBox(recipient, { ...label, purpose: 'identity-key' }, box, utf8('aad'))).toBeNull();
@@ -122,6 +130,10 @@ describe('message boxes', () => {
       code: 'BOX_NEWER_VERSION',
       data: { version: 2 },
     });
+  });
+
+  test('a private key must have 32 bytes', () => {
+    expect(() => messageKeyFrom(new Uint8Array(31))).toThrow(AssertionError);
   });
 
   test('recipient keys of small order or wrong length are refused', async () => {

@@ -9,7 +9,13 @@ import { describe, expect, test } from 'vitest';
 import { isAppError } from '../../../../core/base/app-error.ts';
 import { concatBytes, fromHex, toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { Encoder } from '../../../../core/base/codec.ts';
-import { type DocumentLock, openDocument, requireAcceptablePassphrase, sealDocument } from '../../../../core/crypto/sealed-document.ts';
+import {
+  type DocumentLock,
+  documentBytesMax,
+  openDocument,
+  requireAcceptablePassphrase,
+  sealDocument,
+} from '../../../../core/crypto/sealed-document.ts';
 import { systemSealing } from '../../../../core/platform/home/argon2id.ts';
 
 const vector = JSON.parse(readFileSync(new URL('../../../vectors/sealed-document.json', import.meta.url), 'utf8')) as {
@@ -75,8 +81,9 @@ describe('sealed documents', () => {
   test('a wrong passphrase or key is distinguished from damage', async () => {
     expect((await failureOf(sealedByPassphrase, { passphrase: 'correct horse battery' })).code).toBe('SEALED_WRONG_PASSPHRASE');
     expect((await failureOf(sealedByKey, { key: new Uint8Array(32) })).code).toBe('SEALED_WRONG_KEY');
-    expect((await failureOf(sealedByKey)).code).toBe('SEALED_OTHER_LOCK');
-    expect((await failureOf(sealedByPassphrase, byKey)).code).toBe('SEALED_OTHER_LOCK');
+    const otherLock = (text: string) => ({ code: 'SEALED_OTHER_LOCK', message: expect.stringContaining(text) });
+    expect(await failureOf(sealedByKey)).toEqual(otherLock('is locked by a stored key'));
+    expect(await failureOf(sealedByPassphrase, byKey)).toEqual(otherLock('is locked with a passphrase'));
   });
 
   test('passphrases are normalized with NFKC', async () => {
@@ -107,7 +114,19 @@ describe('sealed documents', () => {
   });
 
   test('a document with a newer format version gets a specific error', async () => {
-    expect((await failureOf(withHeader(sealedByPassphrase, (header) => header.setUint16(8, 2)))).code).toBe('SEALED_NEWER_VERSION');
+    const newer = withHeader(sealedByPassphrase, (header) => header.setUint16(8, 2));
+    for (const sealed of [newer, newer.subarray(0, 10)]) expect((await failureOf(sealed)).code).toBe('SEALED_NEWER_VERSION');
+  });
+
+  test('a document with format version 0 counts as damaged, even if the passphrase is wrong too', async () => {
+    const sealed = withHeader(sealedByPassphrase, (header) => header.setUint16(8, 0));
+    expect((await failureOf(sealed, { passphrase: 'another passphrase' })).code).toBe('SEALED_DAMAGED');
+  });
+
+  test('a document may have the maximum size, and no more', async () => {
+    const seal = (bytes: number) => sealDocument(systemSealing, name, byKey, 'x'.repeat(bytes - '""'.length));
+    expect((await seal(documentBytesMax)).length).toBeGreaterThan(documentBytesMax);
+    await expect(seal(documentBytesMax + 1).then(({ length }) => length)).rejects.toMatchObject({ code: 'SEALED_TOO_LARGE' });
   });
 
   test('a hostile header cannot demand excessive memory or time', async () => {
@@ -116,6 +135,23 @@ describe('sealed documents', () => {
     const lanes = withHeader(sealedByPassphrase, (header) => header.setUint8(19, 255));
     const none = withHeader(sealedByPassphrase, (header) => header.setUint32(15, 0));
     for (const sealed of [memory, passes, lanes, none]) expect((await failureOf(sealed)).code).toBe('SEALED_COST_REFUSED');
+  });
+
+  test.each([
+    [{ memoryKibibytes: 256 * 1024, passes: 10, lanes: 4 }, 'opened'],
+    [{ memoryKibibytes: 32, passes: 1, lanes: 4 }, 'opened'],
+    [{ memoryKibibytes: 31, passes: 1, lanes: 4 }, 'SEALED_COST_REFUSED'],
+    [{ memoryKibibytes: 64, passes: 1, lanes: 5 }, 'SEALED_COST_REFUSED'],
+    [{ memoryKibibytes: 64, passes: 1, lanes: 0 }, 'SEALED_COST_REFUSED'],
+  ])('the cost %o at the limits gives the result %s', async (limit, expected) => {
+    const ports = { ...systemSealing, passphraseHash: { argon2id: async () => new Uint8Array(32) } };
+    const sealed = await sealDocument(ports, name, { passphrase, cost: limit }, 'opened');
+    expect(await openDocument(ports, name, { passphrase }, sealed).catch(({ code }) => code)).toBe(expected);
+  });
+
+  test('a short key and a value that is not JSON each fail an assertion', async () => {
+    await expect(sealDocument(systemSealing, name, { key: new Uint8Array(31) }, value)).rejects.toThrow('32 bytes');
+    await expect(sealDocument(systemSealing, name, byKey, undefined)).rejects.toThrow('must be a JSON value');
   });
 
   test('no error reveals the passphrase, the key or the content', async () => {
@@ -140,6 +176,8 @@ describe('sealed documents', () => {
   test('a passphrase has from 8 to 1024 characters', () => {
     expect(() => requireAcceptablePassphrase('1234567')).toThrow(expect.objectContaining({ code: 'PASSPHRASE_TOO_SHORT' }));
     expect(() => requireAcceptablePassphrase('x'.repeat(1025))).toThrow(expect.objectContaining({ code: 'PASSPHRASE_TOO_LONG' }));
-    expect(() => requireAcceptablePassphrase('12345678')).not.toThrow();
+    expect(() => requireAcceptablePassphrase('1234567')).toThrow('at least 8');
+    expect(() => requireAcceptablePassphrase('x'.repeat(1025))).toThrow('at most 1');
+    for (const length of [8, 1024]) expect(() => requireAcceptablePassphrase('x'.repeat(length))).not.toThrow();
   });
 });
