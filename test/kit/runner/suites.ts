@@ -66,7 +66,7 @@ const expensive = [
   'test/unit/core/trade/datasets/updates.test.ts',
   'test/unit/core/trade/market/catalogue/read-entries.test.ts',
   'test/unit/core/{trade/owner/policy,program/policies/owner}.test.ts',
-  'test/unit/core/trade/rules/purchase-workflow.test.ts',
+  'test/unit/core/trade/rules/{offer,purchase}-workflow.test.ts',
   'test/unit/core/trade/version-1/{absent-proxies,cell,commitment,csv-import,dataset-files,dataset-payload,requirement,schema}.test.ts',
   'test/unit/core/trade/version-1/workflows.test.ts',
   'test/unit/core/{bucket-credentials,dataset/typed,templates}.test.ts',

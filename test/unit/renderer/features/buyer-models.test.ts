@@ -110,6 +110,8 @@ test('similar prices come from paid requests with the same column name or physic
   ];
   expect(similarPrices(asking('Pressure', 'bar'), past)).toEqual([4n, 30n, 30n]);
   expect(similarPrices(asking('count', ''), past)).toEqual([]);
+  const timed: RequirementDescriptionView = { version: 2, slots: [{ asks: 'time', kind: 'time', claims: [] }], keywords: [] };
+  expect(similarPrices(timed, [{ words: timed, price: '5', paid: 1 }])).toEqual([]);
 });
 
 test('the requested range is converted to the unit of the offered column', () => {

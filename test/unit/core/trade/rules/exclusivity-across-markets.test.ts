@@ -26,3 +26,8 @@ test.each<[string, boolean, string, Partial<DatasetUse>]>([
   const result = await requireFreeElsewhere(trade, request, '0x03').catch(({ code }) => code);
   expect(result ?? 'free').toBe(expected);
 });
+
+test('reads nothing from the chain if the network has only one market', async () => {
+  const trade = { markets: () => markets.slice(1) } as unknown as Markets;
+  await expect(requireFreeElsewhere(trade, { market: '0x02' } as unknown as TradeRequest, '0x03')).resolves.toBeUndefined();
+});

@@ -78,6 +78,30 @@ test('an offer says that nothing is rounded only if the owner states it', () => 
   ]);
 });
 
+test('an offer that lists only some rounded columns counts the others, and no exact column', () => {
+  const stated = { count: 2, time: null, columns: '' };
+  const { rounding, isRounded } = offerNotes(asking(2), columnMappingOf(columns, [1, 3]), stated);
+  expect(rounding.map(english).at(-1)).toContain('more columns are rounded (1)');
+  expect(isRounded).toBe(true);
+});
+
+test.each<[string, boolean, Column, Column, object[]]>([
+  ['no rounding', false, number('', 0, false), number('', 0, false), []],
+  ['a requested column with five decimal places', true, number('', 5, true), number('', 0, false), []],
+  ['another column with five decimal places', true, number('', 0, false), number('', 5, true), []],
+  ['six decimal places', false, number('', 6, true), number('', 6, true), [{ atMost: '1' }, { atLeast: '0.001' }]],
+  ['six decimal places and no bound', false, number('', 6, true), number('', 0, false), [{ fact: 'empty' }]],
+  ['six decimal places and a tiny upper bound', true, number('', 6, true), number('', 0, false), [{ atMost: '0.0001' }]],
+  ['six decimal places and a tiny lower bound', true, number('', 6, true), number('', 0, false), [{ atLeast: '0.0001' }]],
+])('checks whether an offer with %s is coarse: %s', (_, isCoarse, requested, other, claims) => {
+  const requirement = { ...asking(1), slots: asking(1).slots.map((slot) => ({ ...slot, claims })) } as Requirement;
+  const all = [requested, other];
+  expect(offerNotes(requirement, columnMappingOf(all, [0]), roundingOf(all))).toMatchObject({
+    isCoarse,
+    isRounded: requested.rounded || other.rounded,
+  });
+});
+
 test('an offer of 1,024 rounded columns fits into the market, even with the longest titles and units', () => {
   const wide = (title: string, unit: string) => Array.from({ length: 1024 }, () => number(title, -11, true, unit));
   const last = Array.from({ length: 8 }, (_, index) => 1016 + index);

@@ -1,13 +1,17 @@
 /** A buyer must get the data or a refund, even if the PKG is offline and proxies lie, hang or lose their data. */
 
+import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
+import type { ErrorCode } from '../../../../../core/base/error-codes/index.ts';
 import { encodeGrantContext, type GrantContext } from '../../../../../core/crypto/context.ts';
 import { decapsulate } from '../../../../../core/crypto/identity-encryption.ts';
 import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '../../../../../core/crypto/re-encryption.ts';
 import { encodeFragment, encodeGrant } from '../../../../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../../../../core/crypto/scheme-hashes.ts';
+import { FALSE_PREVIEW } from '../../../../../core/dataset/table/preview-shape.ts';
+import type { SaleState } from '../../../../../core/platform/rules/market/market.ts';
 import { describedHash } from '../../../../../core/platform/rules/market/messages.ts';
 import type { SaleProxy } from '../../../../../core/platform/rules/market/ports.ts';
 import { receiverOf, type TradeTools } from '../../../../../core/platform/rules/market/tools.ts';
@@ -18,8 +22,8 @@ import { generateIdentityKey } from '../../../../kit/released/first-identity-key
 import { askOnChain, DAY, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../../kit/services/sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../../kit/services/services-scene.ts';
 
-const unreachable = () =>
-  new AppError('SERVICE_UNREACHABLE', { what: 'The service does not answer.', consequence: 'The step waits.', remedy: 'Repeat it.' });
+const failure = (code: ErrorCode, data = {}) => new AppError(code, { what: 'It failed.', consequence: 'None.', remedy: 'None.' }, { data });
+const unreachable = () => failure('SERVICE_UNREACHABLE');
 
 let world: World;
 beforeEach(async () => {
@@ -27,12 +31,14 @@ beforeEach(async () => {
 });
 afterEach(() => world.end());
 
-type ProxyBehaviour = 'honest' | 'lies' | 'hangs' | 'lost its disk' | 'has deleted';
+type ProxyBehaviour = 'honest' | 'lies' | 'hangs' | 'lost its disk' | 'has deleted' | 'damages the file';
+
+const stateAfter = { buy: 'sold', confirm: 'paid', settle: 'no-verdict' } as const;
 
 /** Creates a sold offer in a market with a threshold of two proxies. The buyer has already downloaded the ciphertext. */
 async function sold(behaviours: readonly ProxyBehaviour[]) {
   const { engine, publicParameters: parameters, masterSecret, chain } = world;
-  const trade = new MemoryTrade();
+  const trade = Object.assign(new MemoryTrade(), { balanceOf: async () => 0n });
   const proxyKeys = behaviours.map(() => freshPseudonym().requestKey.publicKey);
   const market = { ...marketOfOne(), threshold: 2, proxies: behaviours.map(() => ({})) } as unknown as TradeTools['deployment']['market'];
   const deployment = { chainId: network.chainId, dataRecords: network.dataRecords, market };
@@ -51,7 +57,7 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   const key = generateReEncryptionKey(engine, parameters, ownerKey, context, systemRandom);
   const { grant, shares } = shareReEncryptionKey(engine, key, 2, proxyKeys, systemRandom);
   const hash = toHex(grantHash(engine, context, grant));
-  const otherHeader = recordDataset(world, parameters).header;
+  const other = recordDataset(world, parameters);
   const pkgAsked: string[] = [];
   const pkg = { isOffline: false };
   const calls: string[] = [];
@@ -59,16 +65,21 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
   const proxies = behaviours.map((behaviour, position): SaleProxy => {
     const respond = async <Value>(value: () => Value): Promise<Value> => {
       if (behaviour === 'lost its disk') throw unreachable();
-      if (behaviour === 'has deleted') throw new AppError('PROXY_GRANT_UNKNOWN', { what: 'Gone.', consequence: 'None.', remedy: 'None.' });
+      if (behaviour === 'has deleted') throw failure('PROXY_GRANT_UNKNOWN');
       // Simulates the client's timeout.
       if (behaviour === 'hangs') await new Promise((resolve) => setTimeout(resolve, 50)).then(() => Promise.reject(unreachable()));
       return value();
     };
     const share = shares[position];
     if (share === undefined) throw new TypeError('every proxy must have a share');
-    const header = behaviour === 'lies' ? otherHeader : dataset.header;
+    const header = behaviour === 'lies' ? other.header : dataset.header;
     const fragment = () => toHex(encodeFragment(engine, createFragment(engine, parameters, context, grant, share, header, systemRandom)));
     return {
+      getHeader: () => respond(() => (behaviour === 'lies' ? other : dataset).encoded),
+      downloadCiphertext: async () => {
+        if (behaviour === 'damages the file') throw failure('DOWNLOAD_HASH_MISMATCH');
+        calls.push(`download from ${position + 1}`);
+      },
       saleFragment: () => respond(() => ({ fragment: fragment() })),
       saleGrant: () => respond(() => ({ grant: encodeGrant(engine, grant), context: encodeGrantContext(context) })),
     } as unknown as SaleProxy;
@@ -81,9 +92,9 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
     chain,
     trade: Object.assign(trade, { publishedOffer: async () => ({ grantHash: hash, answer: 0n, words: '' }) }),
     outbox: {
-      perform: async (_: string, __: unknown, { method }: { method: string }) => {
+      perform: async (_: string, __: unknown, { method }: { method: keyof typeof stateAfter }) => {
         calls.push(method);
-        setOffer(trade, dataset, asked, method === 'settle' ? 'no-verdict' : 'paid', trade.now);
+        setOffer(trade, dataset, asked, stateAfter[method], trade.now);
       },
     },
     pkg: {
@@ -126,12 +137,14 @@ async function sold(behaviours: readonly ProxyBehaviour[]) {
     context: toHex(dataset.encoded.context),
   };
   const expectedKey = decapsulate(engine, parameters, ownerKey, dataset.header, dataset.context);
-  /** Starts one step earlier, before the payment. */
-  const buy = () => {
-    setOffer(trade, dataset, asked, 'open', trade.now + DAY);
-    return advance(boughtMachine(tools, ports), { ...work, state: 'fetched' });
+  const run = (change: object = {}) => advance(boughtMachine(tools, ports), { ...work, ...change });
+  /** Starts from another step, with the offer in another state. */
+  const runFrom = (state: BoughtWork['state'], offerState: SaleState) => {
+    setOffer(trade, dataset, asked, offerState, trade.now + DAY);
+    return run({ state, ...(state === 'opened' && { key: dataset.record.headerHash }) });
   };
-  return { buy, run: () => advance(boughtMachine(tools, ports), work), trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
+  const buy = () => runFrom('fetched', 'open');
+  return { buy, run, runFrom, tools, ports, proxies, dataset, trade, pkg, pkgAsked, calls, unpacked, expectedKey, faulty };
 }
 
 test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
@@ -179,4 +192,145 @@ test('a sale resumes when the PKG is online again', async () => {
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   pkg.isOffline = false;
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
+});
+
+test('downloads from the first proxy with the recorded files, reports the others, and waits for the decision to buy', async () => {
+  const { runFrom, ports, calls, faulty } = await sold(['lies', 'lost its disk', 'damages the file', 'honest']);
+  Object.assign(ports.decided, { buy: false });
+  expect(await runFrom('found', 'open')).toMatchObject({ state: 'fetched' });
+  expect(calls).toEqual(['download from 4']);
+  expect(faulty.toSorted()).toEqual([1, 3]);
+});
+
+test.each<[readonly ProxyBehaviour[], ErrorCode]>([
+  [['lies', 'lies'], 'HEADER_NOT_RECORDED'],
+  [['lies', 'lost its disk'], 'SERVICE_UNREACHABLE'],
+])('if the proxies behave as %j, the download fails with %s', async (behaviours, code) => {
+  const { runFrom } = await sold(behaviours);
+  await expect(runFrom('found', 'open')).rejects.toMatchObject({ code });
+});
+
+test.each<[string, (other: SaleProxy) => Partial<SaleProxy>]>([
+  ['the fragment of another proxy', ({ saleFragment }) => ({ saleFragment })],
+  ['a malformed grant', () => ({ saleGrant: async () => ({ grant: Uint8Array.of(1), context: Uint8Array.of(1) }) })],
+])('reports a proxy that sends %s, and uses the other proxies', async (_, change) => {
+  const { run, proxies } = await sold(['honest', 'honest', 'honest']);
+  Object.assign(proxies[0] as SaleProxy, change(proxies[1] as SaleProxy));
+  expect(await run()).toMatchObject({ keyDelivery: { by: 'proxies', verified: [2, 3], faulty: [1] } });
+});
+
+test('reports the proxies whose grant differs from the one on the chain', async () => {
+  const { run, tools } = await sold(['honest', 'honest', 'lost its disk']);
+  Object.assign(tools.trade, { publishedOffer: async () => ({ grantHash: '0x00' }) });
+  expect(await run()).toMatchObject({ keyDelivery: { by: 'authorities', faulty: [1, 2] } });
+});
+
+test('does not check fragments that are too few to give the key', async () => {
+  const { run } = await sold(['lies', 'lost its disk']);
+  expect(await run()).toMatchObject({ keyDelivery: { by: 'authorities', faulty: [] } });
+});
+
+test('does not report a node that only keeps copies', async () => {
+  const { runFrom, tools, faulty } = await sold(['lies', 'lies', 'lies']);
+  Object.assign(tools.deployment.market, { proxies: [{}, {}] });
+  await expect(runFrom('found', 'open')).rejects.toMatchObject({ code: 'HEADER_NOT_RECORDED' });
+  expect(faulty).toEqual([1, 2]);
+});
+
+test('blames the owner for a misleading header, even if a proxy is offline, and downloads only an agreed size', async () => {
+  const { runFrom, ports, dataset, calls } = await sold(['lost its disk', 'honest']);
+  Object.assign(dataset.record, { ciphertextSize: 1n });
+  await expect(runFrom('found', 'open')).rejects.toMatchObject({ code: 'HEADER_MISLEADING' });
+  ports.requireAgreedSize = () => {
+    throw failure('OFFER_TOO_LARGE');
+  };
+  await expect(runFrom('found', 'open')).rejects.toMatchObject({ code: 'OFFER_TOO_LARGE' });
+  expect(calls).toEqual([]);
+});
+
+test.each(['found', 'fetched', 'bought', 'opened'] as const)('a purchase that is %s ends if the owner is not paid', async (state) => {
+  const { runFrom, calls, unpacked } = await sold(['honest', 'honest']);
+  expect(await runFrom(state, 'no-verdict')).toMatchObject({ state: 'ended', outcome: 'no-verdict', received: false });
+  expect([calls, unpacked]).toEqual([[], []]);
+});
+
+test.each<[SaleState, string[]]>([
+  ['open', ['buy', 'confirm']],
+  ['sold', ['confirm']],
+  ['paid', []],
+])('if the offer is %s, the buyer sends only %j, and gets the data', async (offerState, expected) => {
+  const { runFrom, calls } = await sold(['honest', 'honest']);
+  expect(await runFrom('fetched', offerState)).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
+  expect(calls).toEqual(expected);
+});
+
+test('does not wait for further proxies once enough of them have the data', async () => {
+  const { buy, proxies } = await sold(['honest', 'honest', 'honest']);
+  const cancelled: unknown[] = [];
+  const saleGrant = async (_: bigint, signal: AbortSignal) => {
+    await setImmediate();
+    cancelled.push(signal.aborted);
+    throw unreachable();
+  };
+  Object.assign(proxies[2] as SaleProxy, { saleGrant });
+  await buy();
+  expect(cancelled).toEqual([true, true]);
+});
+
+test('lists the verified proxies in the order of their numbers, even if the first responds last', async () => {
+  const { run, proxies } = await sold(['honest', 'honest']);
+  const { saleGrant } = proxies[0] as SaleProxy;
+  Object.assign(proxies[0] as SaleProxy, { saleGrant: (offerId: bigint) => setImmediate().then(() => saleGrant(offerId)) });
+  expect(await run()).toMatchObject({ keyDelivery: { verified: [1, 2] } });
+});
+
+test('does not treat a bug during a download as a failure of the proxy', async () => {
+  const { runFrom, proxies } = await sold(['honest', 'honest']);
+  Object.assign(proxies[0] as SaleProxy, { downloadCiphertext: () => Promise.reject(new TypeError('a bug')) });
+  await expect(runFrom('found', 'open')).rejects.toThrow('a bug');
+});
+
+test('pays if one proxy has the data and another may have it', async () => {
+  const { buy, calls } = await sold(['honest', 'lost its disk', 'has deleted']);
+  await buy();
+  expect(calls).toEqual(['buy', 'confirm']);
+});
+
+test.each<[ErrorCode, string, ErrorCode]>([
+  ['CHAIN_TRANSACTION_REJECTED', 'OfferChanged(1)', 'OFFER_CHANGED'],
+  ['CHAIN_TRANSACTION_REJECTED', 'TooLate(1)', 'CHAIN_TRANSACTION_REJECTED'],
+  ['CHAIN_UNREACHABLE', 'OfferChanged(1)', 'CHAIN_UNREACHABLE'],
+])('reports a payment that fails with %s and the reason %s as %s', async (cause, reason, code) => {
+  const { buy, tools } = await sold(['honest', 'honest']);
+  tools.outbox.perform = () => Promise.reject(failure(cause, { reason }));
+  await expect(buy()).rejects.toMatchObject({ code });
+});
+
+test('downloads a missing file again, and waits for the decision to confirm', async () => {
+  const { runFrom, ports, calls } = await sold(['honest', 'honest']);
+  ports.hasCiphertext = () => false;
+  Object.assign(ports.decided, { confirm: false });
+  expect(await runFrom('opened', 'sold')).toMatchObject({ state: 'received' });
+  expect(calls).toEqual(['download from 1']);
+});
+
+test.each([
+  ['the root differs', false],
+  [FALSE_PREVIEW, true],
+  ['the table fails the quality test "flat"', true],
+])('does not confirm if %s (the data is kept: %s)', async (reason, received) => {
+  const { run, runFrom, ports, calls, trade } = await sold(['honest', 'honest']);
+  ports.unpack = async () => reason;
+  const refused = await runFrom('opened', 'sold');
+  expect(refused).toMatchObject({ state: 'refused', reason });
+  trade.now += 2n * DAY;
+  expect(await run(refused)).toMatchObject({ state: 'ended', outcome: 'no-verdict', received });
+  expect(calls).toEqual(['settle']);
+});
+
+test('refuses a purchase whose header opens neither with fragments nor with the key of the dataset', async () => {
+  const { run, tools, calls } = await sold(['lost its disk', 'lost its disk']);
+  tools.pkg.datasetKey = async () => generateIdentityKey(world.engine, world.masterSecret, 'another dataset', systemRandom);
+  expect(await run()).toMatchObject({ state: 'refused', reason: 'the header cannot be decrypted' });
+  expect(calls).toEqual([]);
 });

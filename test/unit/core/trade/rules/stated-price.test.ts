@@ -13,6 +13,10 @@ function check(words: string, terms: typeof plain): Promise<void> {
   );
 }
 
+test('states an exclusive period only if the request has one', () => {
+  expect([statedPrice(plain), statedPrice(exclusive)]).toEqual([{ price: '500' }, { price: '500', exclusiveUntil: '99' }]);
+});
+
 test.each([
   ['the same price', wordsFor(plain), plain],
   ['the same exclusive period', wordsFor(exclusive), exclusive],

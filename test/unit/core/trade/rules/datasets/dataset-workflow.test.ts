@@ -1,0 +1,116 @@
+/** A dataset becomes ready only after enough proxies store it and the chain has its record. */
+import { setImmediate } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { AppError } from '../../../../../../core/base/app-error.ts';
+import type { Hex } from '../../../../../../core/base/bytes.ts';
+import type { ErrorCode } from '../../../../../../core/base/error-codes/index.ts';
+import { setUp } from '../../../../../../core/crypto/identity-encryption.ts';
+import { addressOfPrivateKey } from '../../../../../../core/crypto/key-derivation.ts';
+import { createMclEngine } from '../../../../../../core/crypto/mcl-engine.ts';
+import type { ChainDataRecord } from '../../../../../../core/platform/rules/chain/chain-reader.ts';
+import { unrecordedLifetimeMs } from '../../../../../../core/platform/rules/messages/proxy-messages.ts';
+import type { TransferOptions } from '../../../../../../core/platform/rules/messages/service-ports.ts';
+import { advance } from '../../../../../../core/platform/rules/workflows/workflow.ts';
+import type { DatasetWork, ReadyDataset } from '../../../../../../core/trade/rules/datasets/dataset-record.ts';
+import { contextOfDataset, type DatasetPorts, datasetMachine } from '../../../../../../core/trade/rules/datasets/dataset-workflow.ts';
+import { generateIdentityKey } from '../../../../../kit/released/first-identity-key.ts';
+import { seededRandom } from '../../../../../kit/runner/seeded-random.ts';
+
+const failure = (code: ErrorCode) => new AppError(code, { what: 'It failed.', consequence: 'None.', remedy: 'None.' });
+const bytes = (last: number, length: number): Hex => `0x${String(last).padStart(2 * length, '0')}`;
+const START_MS = 1_800_000_000_000;
+const engine = await createMclEngine();
+const random = seededRandom('dataset workflow');
+const { masterSecret, publicParameters } = setUp(engine, random);
+const privateKey = random.bytes(32);
+const account = { privateKey, address: addressOfPrivateKey(privateKey) };
+const imported = { state: 'imported', datasetId: bytes(1, 32), salt: bytes(2, 32), owner: account.address } as DatasetWork;
+
+/** Creates a network with a threshold of two proxies. `send` stands for the transaction that records the dataset. */
+function publish(online: readonly boolean[], send: () => void = () => undefined, recorded: Partial<ChainDataRecord> = {}) {
+  const clock = { elapsedMs: 0, nowMs: () => START_MS + clock.elapsedMs };
+  const saved: DatasetWork[] = [];
+  const progress: number[] = [];
+  const signals: (AbortSignal | undefined)[] = [];
+  const givenUp: number[] = [];
+  const proxies = online.map((isOnline, position) => ({
+    putHeader: async () => isOnline || setImmediate().then(() => Promise.reject(failure('SERVICE_UNREACHABLE'))),
+    giveUpIfSilent: () => givenUp.push(position),
+    uploadCiphertext: async ({ onProgress, signal }: TransferOptions) => {
+      signals.push(signal);
+      onProgress?.(900, 900);
+    },
+  }));
+  const perform = async () => {
+    send();
+    return { blockNumber: 12 };
+  };
+  const ports = {
+    policy: { ofDataset: async () => ({ describePayload: (payload: unknown) => payload, toEncrypt: (work: unknown) => work }) },
+    documents: { save: async (_: unknown, work: DatasetWork) => saved.push(work) },
+    files: {
+      commit: async () => ({ datasetRoot: 4n, payloadBytes: 800 }),
+      encrypt: async () => ({ sha256: bytes(5, 32), bytes: 900 }),
+      ciphertextPath: () => 'encrypted',
+    },
+    network: { chain: { chainId: 1 }, contracts: { dataRecords: bytes(3, 20) }, threshold: 2 },
+    engine,
+    parameters: publicParameters,
+    chain: { dataRecord: async () => ({ ...saved.at(-1), datasetRoot: 4n, ...recorded }) },
+    outbox: { perform },
+    pkg: { identityKey: async (_: unknown, identity: string) => generateIdentityKey(engine, masterSecret, identity, random) },
+    proxies: () => proxies,
+    keysOf: () => ({ account }),
+    clock,
+    random,
+    transfer: { onProgress: (done: number) => progress.push(done) },
+  } as unknown as DatasetPorts;
+  return { run: () => advance(datasetMachine(ports), imported), saved, progress, signals, givenUp, clock, ports };
+}
+
+function reject(): never {
+  throw failure('CHAIN_TRANSACTION_REJECTED');
+}
+
+test('stores each step, and reports the mean progress of the uploads', async () => {
+  const { run, saved, progress } = publish([true, true, true]);
+  const ready = (await run()) as ReadyDataset;
+  expect(saved.map(({ state }) => state)).toEqual(['committed', 'encrypted', 'uploaded', 'recorded', 'ready']);
+  expect(ready).toMatchObject({ recordedAt: START_MS / 1000, recordedInBlock: 12, ciphertextBytes: 900 });
+  expect(contextOfDataset(ready)).toMatchObject({ datasetRoot: bytes(4, 32), plaintextLength: 800n, chunkSize: 65_536 });
+  expect(progress).toEqual([300, 600, 900]);
+});
+
+test('passes a cancellation on to the uploads', async () => {
+  const { run, ports, signals } = publish([true, true]);
+  Object.assign(ports.transfer, { signal: AbortSignal.abort('cancelled') });
+  await run();
+  expect(signals.map((signal) => signal?.reason)).toEqual(['cancelled', 'cancelled']);
+});
+
+test('needs as many proxies as the threshold, and then gives up on silent ones', async () => {
+  const { run, givenUp } = publish([true, false, true]);
+  expect(await run()).toMatchObject({ state: 'ready' });
+  expect(givenUp).toEqual([1]);
+  await expect(publish([true, false, false]).run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
+});
+
+test('continues if another account has sent the same record first', async () => {
+  expect(await publish([true, true], reject).run()).toMatchObject({ state: 'ready', recordedInBlock: null });
+});
+
+test.each<Partial<ChainDataRecord>>([{ owner: '0x09' }, { datasetRoot: 9n }, { headerHash: '0x09' }, { ciphertextHash: '0x09' }])(
+  'stops if the chain has a different record (%o)',
+  async (recorded) => {
+    await expect(publish([true, true], reject, recorded).run()).rejects.toMatchObject({ code: 'CHAIN_TRANSACTION_REJECTED' });
+  },
+);
+
+test.each([
+  [unrecordedLifetimeMs / 2, 2],
+  [unrecordedLifetimeMs / 2 + 1, 4],
+])('if the dataset is recorded %i ms after its encryption, two proxies get %i uploads', async (elapsedMs, uploads) => {
+  const { run, clock, signals } = publish([true, true], () => Object.assign(clock, { elapsedMs }));
+  await run();
+  expect(signals).toHaveLength(uploads);
+});
