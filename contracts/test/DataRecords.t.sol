@@ -74,6 +74,12 @@ contract DataRecordsTest is Scene {
     records.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, signature);
   }
 
+  /// @dev Recovering a malformed signature gives the zero address.
+  function testRefusesAMalformedSignatureForTheZeroAddress() public {
+    vm.expectRevert(IDataRecords.SignatureInvalid.selector);
+    records.record(DATASET_SALT, address(0), ROOT, headerHash, ciphertextHash, 4096, START, hex'00');
+  }
+
   function testRequiresAnOwnerWithAValidEnrolment() public {
     expectRefused(CONSUMER_KEY, ROOT, abi.encodeWithSelector(IDataRecords.OwnerNotLive.selector, consumer));
     expectRefused(STRANGER_KEY, ROOT, abi.encodeWithSelector(IDataRecords.OwnerNotLive.selector, stranger));

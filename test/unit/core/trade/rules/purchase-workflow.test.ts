@@ -17,7 +17,7 @@ import type { SaleProxy } from '../../../../../core/platform/rules/market/ports.
 import { receiverOf, type TradeTools } from '../../../../../core/platform/rules/market/tools.ts';
 import { advance } from '../../../../../core/platform/rules/workflows/workflow.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
-import { type BoughtPorts, type BoughtWork, boughtMachine } from '../../../../../core/trade/rules/purchase-workflow.ts';
+import { type BoughtPorts, type BoughtWork, boughtMachine, isKept } from '../../../../../core/trade/rules/purchase-workflow.ts';
 import { generateIdentityKey } from '../../../../kit/released/first-identity-key.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../../kit/services/sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../../kit/services/services-scene.ts';
@@ -326,6 +326,10 @@ test.each([
   trade.now += 2n * DAY;
   expect(await run(refused)).toMatchObject({ state: 'ended', outcome: 'no-verdict', received });
   expect(calls).toEqual(['settle']);
+});
+
+test('only a refused purchase counts as kept', () => {
+  expect(isKept({ state: 'received' } as BoughtWork)).toBe(false);
 });
 
 test('refuses a purchase whose header opens neither with fragments nor with the key of the dataset', async () => {
