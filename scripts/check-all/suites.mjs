@@ -19,7 +19,7 @@ export const suites = [
   vitestSuite('quick', 3),
   vitestSuite('integration', 36),
   { name: 'e2e', budgetMinutes: 78, list: () => listTestFiles(['e2e']), run: (files) => countEndToEnd(files, { quiet: true }) },
-  vitestSuite('long', 160),
+  vitestSuite('long', 150),
   commandSuite('demo', 1, ['npm run demo']),
   commandSuite('secrets', 8, ['npm run check:secrets -- headless', 'npm run check:secrets -- app', 'npm run check:secrets -- authorities']),
   commandSuite('package', 4, ['npm run package -- --check']),
