@@ -26,7 +26,7 @@ export const suites = [
   commandSuite('endurance', 150, [
     'npm run soak -- --minutes 10 --seed 2',
     'npm run simulate -- --seeds 2000 --from 1',
-    'npm run simulate -- --members --days 400 --seed 20270103',
+    'npm run simulate -- --members --days 400 --seed 20270104',
     'npm run crash -- --kills 200',
     'BACKUP_TRADES=100000 npm run test:long -- backup-size',
   ]),
