@@ -74,7 +74,7 @@ export const profileView = z.strictObject({
   canStartSampleMachine: z.literal(true).exactOptional(),
 });
 export type ProfileView = z.infer<typeof profileView>;
-/** Whether a profile has not joined a network (docs/spec/standalone.md). */
+/** Whether a profile has not joined a network (docs/spec/app.md#a-home-without-a-network). */
 export const isStandalone = (profile: Pick<ProfileView, 'networkName'> | null | undefined): boolean => profile?.networkName === '';
 /** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';

@@ -1,5 +1,5 @@
 /**
- * Detects jumps of the computer's clock (docs/spec/clocks.md). A clock that jumps ahead could move the chain's time, or make data look old
+ * Detects jumps of the computer's clock (docs/spec/background-work.md). A clock that jumps ahead could move the chain's time, or make data look old
  * enough to delete. The expected time is the last saved reading plus the uptime since then. Jumps add up until the clock is corrected or
  * the user confirms the date.
  */

@@ -1,5 +1,5 @@
 /**
- * Validates the company name that a member asks the network's authorities to confirm for its pseudonym (docs/spec/names.md).
+ * Validates the company name that a member asks the network's authorities to confirm for its pseudonym (docs/spec/membership.md).
  * Other members rely on such a name, so it must not contain invisible characters.
  * This file also detects names that mix alphabets, which could imitate another company's name.
  */

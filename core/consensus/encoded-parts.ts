@@ -1,5 +1,5 @@
 /**
- * The binary formats of votes, certificates, proposals and the other parts of the consensus protocol (docs/spec/formats-consensus.md).
+ * The binary formats of votes, certificates, proposals and the other parts of the consensus protocol (docs/spec/formats-ledger.md).
  * They are used both in messages and in the vote log, the file in which a validator (a member) records what it has signed.
  * Validators never sign these encodings. The signed bytes come from separate functions, such as `voteBytes` in vote.ts.
  */

@@ -1,5 +1,5 @@
 /**
- * Encodes the messages between validators (docs/spec/formats-consensus.md). An envelope is a batch of messages.
+ * Encodes the messages between validators (docs/spec/formats-ledger.md#formats-of-the-consensus). An envelope is a batch of messages.
  * The encoder splits an oversized envelope into several smaller envelopes, called frames. The receiver must read the frames in order.
  */
 import { assert } from '../base/assert.ts';

@@ -1,5 +1,5 @@
 /**
- * The binary encoding of the vote log's records (docs/spec/formats-consensus.md). The vote log is the file from which a validator restores
+ * The binary encoding of the vote log's records (docs/spec/formats-ledger.md). The vote log is the file from which a validator restores
  * its signatures and consensus state after a restart. record.ts explains the kinds of records.
  */
 import { alternatives, decodeAs, encodeAs, fields, optional } from '../base/binary-format.ts';

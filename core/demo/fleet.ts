@@ -1,5 +1,5 @@
 /**
- * The stages of `vouchsafe demo --fleet`, which runs the commands of docs/manual/machine-to-maker.md. A *fleet* collects the readings of
+ * The stages of `vouchsafe demo --fleet`, which runs the commands of docs/manual/fleets.md. A *fleet* collects the readings of
  * many similar machines in one table, whose columns a *template* defines. A machine maker invites two customers, who each have a machine
  * called `press1`. The first press measures in °F and overheats, and the second lacks the optional pressure sensor.
  */

@@ -3,7 +3,7 @@
  * The last final block is called the *head*, and the store always holds exactly the state after the head.
  * The ledger writes every change to disk before acknowledging it.
  * An acknowledged transaction stays in the store's journal of pending transactions until it is final or dropped.
- * Several validators may share one ledger (docs/spec/shared-ledger.md), so the head can move between any two calls.
+ * Several validators may share one ledger (docs/spec/ledger.md#the-shared-ledger), so the head can move between any two calls.
  */
 import { assert } from '../base/assert.ts';
 import { equalBytes, type Hex } from '../base/bytes.ts';

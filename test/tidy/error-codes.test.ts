@@ -47,7 +47,7 @@ test('the reference lists every code', async () => {
 
 This page explains each error code. The error's own message has the details: what happened, what that means for your data, and what to do next. The [glossary](manual/glossary.md) explains terms such as *home* and *pseudonym*. If you have no code, look for the symptom in [Troubleshooting](manual/troubleshooting.md).
 
-Codes stay the same between versions, but messages can change, so [a script](manual/scripts.md) should test \`error.code\`. A service that runs another version of Vouchsafe can send a code that is not listed here. In that case, follow the advice in its message.
+Codes stay the same between versions, but messages can change, so [a script](manual/command-line.md#scripts-and-servers) should test \`error.code\`. A service that runs another version of Vouchsafe can send a code that is not listed here. In that case, follow the advice in its message.
 
 ${contents.join('\n')}
 

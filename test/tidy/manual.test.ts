@@ -28,7 +28,7 @@ function commandsWith(flags: string, command = program, args: readonly string[] 
 }
 
 test('the page on scripts names each command whose `--to` leaves out its day', () => {
-  const [, exceptions = ''] = /The `--to` of (.+?) means the start of that day/.exec(readProjectFile('docs/manual/scripts.md')) ?? [];
+  const [, exceptions = ''] = /The `--to` of (.+?) means the start of that day/.exec(readProjectFile('docs/manual/command-line.md')) ?? [];
   expect([...exceptions.matchAll(/`(.+?)`/g)].map(([, name]) => name)).toEqual(commandsWith('--to <time>'));
 });
 

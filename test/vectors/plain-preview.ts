@@ -1,4 +1,4 @@
-/** A slow implementation of the preview that follows docs/spec/previews.md step by step. It shares no code with core/. */
+/** A slow implementation of the preview that follows docs/spec/trade.md#previews step by step. It shares no code with core/. */
 import { createHmac } from 'node:crypto';
 
 type Cell = bigint | string | null;

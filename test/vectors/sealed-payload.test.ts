@@ -1,4 +1,4 @@
-/** Compares the seal with known answers, and with a plain reading of docs/spec/sealed-shares.md that shares no code with it. */
+/** Compares the seal with known answers, and with a plain reading of docs/spec/shares.md#sealed-shares that shares no code with it. */
 import { createDecipheriv, createHash, createHmac, hkdfSync } from 'node:crypto';
 import { buffer } from 'node:stream/consumers';
 import { verifyMessage } from 'ethers';

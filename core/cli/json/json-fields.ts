@@ -289,7 +289,7 @@ const ownEntry = {
   ownerName: ownerName.optional(),
   ...optional({ buyers: list({ ...listingBuyerView.shape, earned: weiAndCoins, buyerName }), earned: weiAndCoins }),
 };
-const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/scripts.md#amounts).';
+const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/command-line.md#amounts).';
 const withEarnings = `${withPrice} \`earned\` is in wei too.`;
 const order = { ...orderView.shape, ownerName };
 const source = {
@@ -642,7 +642,7 @@ const declarations = {
   'service status': object(systemService, '`expires` is set for a delegate that is running and reaches the network.'),
   'service uninstall': object({ name: text, home: text, wasInstalled: flag, steps: serviceSteps }, '`steps` appears with `--dry-run`.'),
   'service run': service,
-  run: log('Runs until it is stopped, and prints [its log](manual/scripts.md#the-log).'),
+  run: log('Runs until it is stopped, and prints [its log](manual/command-line.md#the-log).'),
 
   'dataset inspect': object(
     { rows, columns: inspectedColumns, time: inspectedTime, series: z.unknown(), ...reading, preset: textOrNull.optional() },
@@ -688,7 +688,7 @@ const declarations = {
       archived: flag.optional(),
       sealed: flag.optional(),
     },
-    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/versions.md) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {
@@ -707,7 +707,7 @@ const declarations = {
   ),
   'dataset history': list(
     { ...timedEvent, ...pick(activityView, 'offerId', 'fields') },
-    '`fields` holds the event as the contract recorded it, with amounts in [wei](manual/scripts.md#amounts).',
+    '`fields` holds the event as the contract recorded it, with amounts in [wei](manual/command-line.md#amounts).',
   ),
   'dataset watch start': watched,
   'dataset watch show': watched,
@@ -840,7 +840,7 @@ const declarations = {
     `If \`listed\` is false, the listing has ended, or the fields show the entry that the dataset would get. ${withEarnings} \`trackRecord\` is null for a dataset, and while the chain does not answer.`,
   ),
   'listing approve': object({ listingId, buyer: text, approved: flag }),
-  'listing deposits': object({ limit: weiAndCoins, locked: weiAndCoins }, '`limit` and `locked` are in [wei](manual/scripts.md#amounts).'),
+  'listing deposits': object({ limit: weiAndCoins, locked: weiAndCoins }, '`limit` and `locked` are in [wei](manual/command-line.md#amounts).'),
   'catalogue sales': object({ owner, ...pastTradesView.shape }),
   'catalogue buy': object(
     { ...purchase, offerId: offerId.nullable(), listingId, price: wei, order: order.state, ownerName },
@@ -934,7 +934,7 @@ const declarations = {
   'fleet list': list(fleetSummaryView.shape),
   'fleet show': object(
     fleetView.shape,
-    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived. `health` and `needsAttention` are about deliveries. `status` says how an invited machine is doing now, and is null unless its customer sends [status messages](spec/status-messages.md).',
+    '`deliveredPercent` counts the due periods of the last 30 days that were delivered, and `coverage` repeats it. `lastDelivery` is the end of the latest period, and `lastArrival` is when the latest delivery arrived. `health` and `needsAttention` are about deliveries. `status` says how an invited machine is doing now, and is null unless its customer sends [status messages](spec/alarms.md#status-messages).',
   ),
   'fleet template': object({ file }),
   'fleet change': fleetView,

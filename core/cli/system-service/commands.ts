@@ -1,4 +1,4 @@
-/** Defines `vouchsafe service ...`, which makes the operating system keep `run` or a node running (docs/spec/system-service.md). */
+/** Defines `vouchsafe service ...`, which makes the operating system keep `run` or a node running (docs/spec/delegates.md). */
 import { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';

@@ -1,6 +1,6 @@
 /**
  * Some machines report a sensor only when its value changes. A *held value* records the time range during which such a value stayed valid.
- * This module merges a sensor's held values with its individual readings (docs/spec/machines.md). If the two disagree, the reading wins.
+ * This module merges a sensor's held values with its individual readings (docs/spec/sources.md). If the two disagree, the reading wins.
  */
 
 import { floorDivide, lesser } from '../table/integers.ts';

@@ -1,5 +1,5 @@
 /**
- * Types for the decoders that turn a machine's messages, such as those of MQTT or OPC UA, into readings (docs/spec/machines.md).
+ * Types for the decoders that turn a machine's messages, such as those of MQTT or OPC UA, into readings (docs/spec/sources.md#machines).
  * A decoder takes a `Message`, applies the owner's `Rule` for it, and passes the readings to a `ChangeSink`.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Some machines report a sensor only when its value changes. This module remembers each sensor's current value, and records the time range
- * in which that value *held*, meaning that it stayed valid (docs/spec/machines.md). Invariant: a range extends only to the next change, or
+ * in which that value *held*, meaning that it stayed valid (docs/spec/sources.md). Invariant: a range extends only to the next change, or
  * to the last *heartbeat*, a confirmation that the connection is alive. So if the process is killed, the data has a gap rather than
  * invented values.
  */

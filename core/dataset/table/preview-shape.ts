@@ -1,5 +1,5 @@
 /**
- * Defines and parses a *preview*, which a buyer sees of a dataset before paying (docs/spec/previews.md).
+ * Defines and parses a *preview*, which a buyer sees of a dataset before paying (docs/spec/trade.md#previews).
  * For its chart, the rows are divided into consecutive *runs*, each with a count, minimum, mean and maximum.
  * It may also contain sample rows. A preview comes from another party, so every field is validated.
  */

@@ -1,5 +1,5 @@
 /**
- * Computes the preview of a table, which a buyer sees before paying (docs/spec/previews.md). The preview has coarse statistics for each
+ * Computes the preview of a table, which a buyer sees before paying (docs/spec/trade.md). The preview has coarse statistics for each
  * *run* of consecutive rows, and optionally some sample rows. The buyer recomputes it from the delivered data, and so does the judge, a
  * service that decides unconfirmed sales. Both must get the same bytes as the owner, or an honest owner loses the deposit that guarantees
  * the offer. So never change what this file computes. A different preview needs a new version.

@@ -1,4 +1,4 @@
-/** Decides, for both the customer and the maker, whether a feed's periods can travel through a channel (docs/spec/key-trades.md). */
+/** Decides, for both the customer and the maker, whether a feed's periods can travel through a channel (docs/spec/channels.md). */
 
 import { newPublicConditions } from '../listings/partners/public-conditions.ts';
 import type { Listing } from '../listings/rules/listing.ts';

@@ -1,4 +1,4 @@
-/** Unpacks and checks the table of a data message, one period that came through a channel (docs/spec/channel-receiving.md). */
+/** Unpacks and checks the table of a data message, one period that came through a channel (docs/spec/channels.md). */
 import { readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FieldHash } from '../../dataset/field.ts';

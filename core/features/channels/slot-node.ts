@@ -1,4 +1,4 @@
-/** One pseudonym's slots at one storage node, with a copy of their list that is kept up to date by its changes (docs/spec/slots.md). */
+/** One pseudonym's slots at one storage node, with a copy of their list that is kept up to date by its changes (docs/spec/channels.md). */
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';

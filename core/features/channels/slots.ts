@@ -1,5 +1,5 @@
 /**
- * Sends and receives the messages of channels through the storage nodes' slots (docs/spec/slots.md).
+ * Sends and receives the messages of channels through the storage nodes' slots (docs/spec/channels.md#slots).
  * A node can lose, withhold or invent a slot, so the caller must authenticate each message, and repeat what is not acknowledged.
  */
 import { isDeepStrictEqual } from 'node:util';

@@ -1,5 +1,5 @@
 /**
- * Sends and reads signed messages, called letters, through a mailbox at the storage nodes (docs/spec/mailboxes.md).
+ * Sends and reads signed messages, called letters, through a mailbox at the storage nodes (docs/spec/invited-fleets.md#mailboxes).
  * One member, the *opener*, creates the mailbox and decides which *guests* may write.
  * Each author has one letter there, and replaces it with one that has a higher serial number. This file stores nothing locally.
  * Nodes can withhold a letter and show an older one, so the caller must remember each author's newest serial.

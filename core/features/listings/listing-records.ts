@@ -40,7 +40,7 @@ export function storedListings(openHome: LocalHome): Promise<StoredListing[]> {
 
 export const newestListing = ({ versions }: StoredListing): Listing => (versions.at(-1) as Version).listing;
 
-/** Whether a share's periods travel only through its channel, and are never sold (docs/spec/key-trades.md). */
+/** Whether a share's periods travel only through its channel, and are never sold (docs/spec/channels.md#key-trades). */
 export const hasChannel = ({ channels }: StoredListing, shareId: Hex): boolean => channels?.[shareId] === 'on';
 
 /** Notes the time of a restored backup in each feed for partners. A feed that is unconfirmed since an earlier restore keeps its time. */

@@ -1,4 +1,4 @@
-/** Lets the platform's tables seal a payload, open it, and check who has signed it (docs/spec/sealed-shares.md). */
+/** Lets the platform's tables seal a payload, open it, and check who has signed it (docs/spec/shares.md#sealed-shares). */
 import type { Seals } from '../../platform/rules/market/sealed-payload.ts';
 import { nodeAead } from '../../platform/system/node-aead.ts';
 import { checkOrigin } from './rules/seals/origin.ts';

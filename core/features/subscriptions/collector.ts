@@ -1,7 +1,7 @@
 /**
  * Brings a subscription's paid data into the buyer's table, a Delta table or CSV file that other programs read. A feed is bought in
  * numbered periods, such as hours. Each *fill* fetches the paid periods that are missing from the home (the member's data folder), compares
- * them with the table, writes the missing ones, and then repairs or compacts the table (docs/spec/deliveries.md). Invariant: a paid period
+ * them with the table, writes the missing ones, and then repairs or compacts the table (docs/spec/subscriptions.md). Invariant: a paid period
  * that has been compared with the table is either in the table, or in `gaps`.
  */
 

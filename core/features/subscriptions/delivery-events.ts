@@ -1,7 +1,7 @@
 /**
  * Sends a `delivery` event to the hosting app or command whenever a bought period of a subscribed feed is ready to use.
  * If a revision replaces an announced period, the event is `revision`, so a script that appends each delivery doubles no rows.
- * `vouchsafe run` writes these events to its log, so that scripts can react to new data (docs/manual/scripts.md).
+ * `vouchsafe run` writes these events to its log, so that scripts can react to new data (docs/manual/command-line.md#scripts-and-servers).
  * Invariant: a period is stored as announced only after its event. A crash can therefore repeat an event, but loses none.
  */
 

@@ -1,7 +1,7 @@
 /**
  * Writes a subscription's deliveries (the bought periods of a feed) into the Delta table or CSV file that the buyer has chosen.
  * Each delivery is written with its provenance: the owner's name, the dataset's root hash and the terms of use.
- * This file also has the lock that serializes access to these tables (docs/spec/deliveries.md).
+ * This file also has the lock that serializes access to these tables (docs/spec/subscriptions.md#deliveries).
  */
 
 import { assert } from '../../base/assert.ts';

@@ -1,7 +1,7 @@
 /**
  * Frees disk space for subscriptions with a `keepDays` limit. Each delivery (one bought period of a feed) is stored in the home (the
  * member's data folder) and also written to the buyer's table. This file deletes the home's copy once it is old enough and the table is
- * known to have it (docs/spec/deliveries.md, "The home's copy"). The record of the purchase stays, so its data is never fetched again.
+ * known to have it (docs/spec/subscriptions.md, "The home's copy"). The record of the purchase stays, so its data is never fetched again.
  */
 
 import { setImmediate } from 'node:timers/promises';

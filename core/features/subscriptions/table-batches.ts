@@ -1,5 +1,5 @@
 /**
- * Gathers the deliveries of a fleet's machines, so one commit takes many of them (docs/spec/deliveries.md, "Batches").
+ * Gathers the deliveries of a fleet's machines, so one commit takes many of them (docs/spec/subscriptions.md, "Batches").
  * The queue is only in memory. That loses nothing, because each writer compares its periods with the table after a start.
  */
 

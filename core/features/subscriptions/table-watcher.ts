@@ -1,7 +1,7 @@
 /**
  * Regularly checks a buyer's output table for lost or damaged files. One watcher serves all subscriptions that write into the table, its
  * *writers*. A fleet (a table that collects many machines) has one writer for each machine. The watcher wakes the writers whose data is
- * missing, and one writer if the table needs *upkeep* (repair or compaction). See docs/spec/deliveries.md, "Repair".
+ * missing, and one writer if the table needs *upkeep* (repair or compaction). See docs/spec/subscriptions.md, "Repair".
  */
 
 import { type AppError, isAppError, isCancelled } from '../../base/app-error.ts';

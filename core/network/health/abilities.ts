@@ -1,6 +1,6 @@
 /**
  * Turns a survey of a network's services (survey.ts) into an *ability* for each validator, chain endpoint, authority and storage node: able
- * to work, unable, or unknown, with the problem that explains it (docs/spec/network-health.md).
+ * to work, unable, or unknown, with the problem that explains it (docs/spec/health.md#health-of-a-network).
  * The rules do no input or output. "Node" alone means all services of one company, which members reach through one port.
  */
 

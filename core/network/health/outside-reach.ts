@@ -1,6 +1,6 @@
 /**
  * Stores the time at which another computer last reached the front, the process that serves a node's public port
- * (docs/spec/network-health.md). If a network has only one node, no other company can test that port, so this record is the evidence that
+ * (docs/spec/health.md). If a network has only one node, no other company can test that port, so this record is the evidence that
  * it is open. The record contains no client's address.
  */
 import { join } from 'node:path';

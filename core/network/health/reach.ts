@@ -1,5 +1,5 @@
 /**
- * Decides whether other computers can connect to the port on which a company's node serves members (docs/spec/network-health.md).
+ * Decides whether other computers can connect to the port on which a company's node serves members (docs/spec/health.md).
  * Only connections from other computers count, because a node's calls to itself pass no firewall, and many routers do not route them back.
  * This module does no input or output.
  */

@@ -1,6 +1,6 @@
 /**
  * Evaluates a survey of a network's services: whether members can trade, how many more failures the network tolerates, and which problems
- * (findings) the operator should see (docs/spec/network-health.md).
+ * (findings) the operator should see (docs/spec/health.md#health-of-a-network).
  * `node status`, the app's Overview, the metrics and the webhook all use these rules. They do no input or output.
  */
 import { english } from '../../base/sentence.ts';

@@ -1,6 +1,6 @@
 /**
  * An admission is an operator's advance approval of a new member. It travels in an invitation file, so the newcomer need not wait for a
- * decision (docs/spec/admissions.md). This file declares the calls with which the app and the command line create, list and withdraw
+ * decision (docs/spec/membership.md). This file declares the calls with which the app and the command line create, list and withdraw
  * admissions. operation.ts explains the notation.
  */
 import { z } from 'zod';

@@ -1,6 +1,6 @@
 /**
  * The schema of the health report that a network's operator sees: whether trading is possible, how many more failures the network can
- * withstand, and the problems (findings) that need fixing (docs/spec/network-health.md).
+ * withstand, and the problems (findings) that need fixing (docs/spec/health.md#health-of-a-network).
  */
 import { z } from 'zod';
 import { line, localizedText } from '../../platform/operations/shapes.ts';

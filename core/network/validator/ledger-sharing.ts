@@ -1,6 +1,6 @@
 /**
  * Validators that run in one process can share a ledger (the database of blocks), so that each block is stored only once.
- * This module decides from their homes' paths which of them do (docs/spec/shared-ledger.md).
+ * This module decides from their homes' paths which of them do (docs/spec/ledger.md#the-shared-ledger).
  */
 import { basename, dirname, resolve } from 'node:path';
 import { isFounded } from '../company/node-folder.ts';

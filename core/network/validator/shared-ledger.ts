@@ -1,5 +1,5 @@
 /**
- * Lets several validators in one process share one open ledger, their database of blocks (docs/spec/shared-ledger.md).
+ * Lets several validators in one process share one open ledger, their database of blocks (docs/spec/ledger.md#the-shared-ledger).
  * The ledger is replaced if it is damaged, or if it was far behind and a fresh copy has arrived from peers.
  * Invariants: no validator runs while the ledger is opened, replaced or closed. Each replacement restarts every validator once.
  */

@@ -1,5 +1,5 @@
 /**
- * The archive's tables for data messages, the periods that a buyer receives through a channel (docs/spec/channel-receiving.md).
+ * The archive's tables for data messages, the periods that a buyer receives through a channel (docs/spec/channels.md).
  * `message` has one row for each revision. `run` summarises the newest revisions, so a start reads no message, and old rows can be deleted.
  * Invariant: a message's files, its row and its run are stored in one transaction.
  */

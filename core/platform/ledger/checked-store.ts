@@ -3,7 +3,7 @@
  * The classic-level library does not verify LevelDB's own checksums, so we append a CRC-32 of key and value to each value.
  * Each batch of writes also updates a stored sum of all checksums, which reveals missing or outdated entries.
  * Only `check` and `inBatches` add up all entries.
- * Single reads have their own guards, such as a second "mirror" entry for each index entry (docs/spec/ledger-store.md).
+ * Single reads have their own guards, such as a second "mirror" entry for each index entry (docs/spec/ledger.md#the-ledgers-store).
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { concatBytes, equalBytes, toBigEndian } from '../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * The checksums that protect a validator's key-value store of the blockchain, the ledger (docs/spec/ledger-store.md).
+ * The checksums that protect a validator's key-value store of the blockchain, the ledger (docs/spec/ledger.md#the-ledgers-store).
  * Each value ends with a CRC-32. A `Summary` record holds the sum of all checksums, which reveals missing entries.
  * A `Pass` record holds the progress of a full check, so the check can resume after a restart.
  */

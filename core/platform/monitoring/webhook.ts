@@ -1,5 +1,5 @@
 /**
- * Posts health notifications (changes) to the user's webhook, in order and at least once (docs/spec/network-health.md).
+ * Posts health notifications (changes) to the user's webhook, in order and at least once (docs/spec/health.md#health-of-a-network).
  * The URL and the queue of unsent changes are stored in one encrypted document.
  * Posting continues even if that document cannot be saved, because the user must also hear about a full disk.
  */

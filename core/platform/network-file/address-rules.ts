@@ -1,5 +1,5 @@
 /**
- * Decides which addresses of a network a member's program may call (docs/spec/addresses.md).
+ * Decides which addresses of a network a member's program may call (docs/spec/chain-access.md#addresses-that-a-member-calls).
  * Invariant: a later network file passes {@link AddressRules.admit} before any of its addresses is called.
  * Using a file does not widen the rules. Only the member's consent does, unless the network is private.
  */

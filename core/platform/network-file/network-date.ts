@@ -1,5 +1,5 @@
 /**
- * Compares the date with the network's after a boot without a clock battery (docs/spec/clocks.md). The date may be right although no step
+ * Compares the date with the network's after a boot without a clock battery (docs/spec/background-work.md). The date may be right although no step
  * of the clock shows that, because a virtual machine's host or a time service has set it before this program started.
  */
 

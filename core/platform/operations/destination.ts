@@ -1,6 +1,6 @@
 /**
  * A subscription buys a machine's readings period by period, and writes them to a destination: a folder with a Delta table, a growing CSV
- * file, or an S3 bucket. This file has the schemas and checks for choosing that destination (docs/spec/deliveries.md).
+ * file, or an S3 bucket. This file has the schemas and checks for choosing that destination (docs/spec/subscriptions.md#deliveries).
  */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';

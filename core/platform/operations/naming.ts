@@ -1,5 +1,5 @@
 /**
- * Members appear under pseudonyms, and can ask the network's authorities to confirm their company's name publicly (docs/spec/names.md).
+ * Members appear under pseudonyms, and can ask the network's authorities to confirm their company's name publicly (docs/spec/membership.md).
  * This file declares the calls with which a member requests such a name for its pseudonyms and for its delegates (homes that trade
  * unattended), and follows the decision. operation.ts explains the notation.
  */

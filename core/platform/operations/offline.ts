@@ -1,4 +1,4 @@
-/** Marks a file that was saved while the chain was unreachable (docs/spec/chain-index.md#offline). */
+/** Marks a file that was saved while the chain was unreachable (docs/spec/verified-reads.md#offline). */
 import { type Sentence, say } from '../../base/sentence.ts';
 
 /** The remark in a file that was made from the stored index. */

@@ -1,5 +1,5 @@
 /**
- * Declares the calls with which the app's viewer and `vouchsafe view` chart, list and export stored readings (docs/spec/viewer.md). The
+ * Declares the calls with which the app's viewer and `vouchsafe view` chart, list and export stored readings (docs/spec/datasets.md). The
  * data to show is called the subject. It can be a dataset, a purchase, a source (a connection to a machine), a feed (a source's readings,
  * sold period by period), a subscription to a feed, or a fleet. None of these calls needs the network. operation.ts explains the notation.
  * The calls for the states of periods are in core/features/subscriptions/operations/period-viewer.ts.

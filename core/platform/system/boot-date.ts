@@ -1,5 +1,5 @@
 /**
- * Asks the system whether its date can be relied on after a boot (docs/spec/clocks.md). A computer without a clock battery starts with the
+ * Asks the system whether its date can be relied on after a boot (docs/spec/background-work.md). A computer without a clock battery starts with the
  * time of its shutdown, or an earlier one, until NTP or a person sets the date.
  */
 import { existsSync, readFileSync } from 'node:fs';

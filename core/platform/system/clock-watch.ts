@@ -1,5 +1,5 @@
 /**
- * Detects forward jumps of the system clock, so that a wrong date does not cause data to be deleted as too old (docs/spec/clocks.md). It
+ * Detects forward jumps of the system clock, so that a wrong date does not cause data to be deleted as too old (docs/spec/background-work.md). It
  * saves the wall clock and the uptime in a file in the home, the program's data folder, and compares later readings with them. A jump is
  * distrusted until it is confirmed. The file is not encrypted, so a command can confirm the time while a service has the home open.
  */

@@ -1,6 +1,6 @@
 /**
  * A network's backup contains only one copy of the ledger, the validators' database of blocks. During a restore, this module decides which
- * validators' homes get a full copy, and links the files into the other homes that need them (docs/spec/shared-ledger.md).
+ * validators' homes get a full copy, and links the files into the other homes that need them (docs/spec/ledger.md#the-shared-ledger).
  */
 import { createReadStream } from 'node:fs';
 import { link, mkdir } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-/** The handlers of a standalone home, which has not joined a network (docs/spec/standalone.md). */
+/** The handlers of a standalone home, which has not joined a network (docs/spec/app.md#a-home-without-a-network). */
 import type { Handlers } from '../../platform/member/work/member-context.ts';
 import { networkNeeded } from '../../platform/rules/network/network-needed.ts';
 import { worksStandalone } from '../operations/standalone.ts';

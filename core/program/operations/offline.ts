@@ -1,6 +1,6 @@
 /**
  * A member's program keeps a local index of the chain. While the chain is unreachable, some queries answer from that index instead of
- * failing (docs/spec/chain-index.md#offline).
+ * failing (docs/spec/verified-reads.md#offline).
  */
 import type { OperationName } from '../../platform/operations/table.ts';
 

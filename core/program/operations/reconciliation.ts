@@ -1,7 +1,7 @@
 /**
  * If a network is restored from a backup, its chain loses the latest blocks.
  * Each member's home then reconciles: it finds out which of its datasets, requests and trades were lost, and repeats what it can
- * (docs/spec/reconciliation.md). This file declares the calls that show and control that process. operation.ts explains the notation.
+ * (docs/spec/recovery.md). This file declares the calls that show and control that process. operation.ts explains the notation.
  */
 import { z } from 'zod';
 import { inChosenHome, whichHome } from '../../platform/operations/network.ts';

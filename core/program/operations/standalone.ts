@@ -1,4 +1,4 @@
-/** Lists the operations that work in a standalone home, which has not joined a network (docs/spec/standalone.md). */
+/** Lists the operations that work in a standalone home, which has not joined a network (docs/spec/app.md#a-home-without-a-network). */
 
 const localSubjects = ['dataset.', 'deletion.', 'preset.', 'viewer.', 'watch.'];
 const exceptions = ['dataset.publish', 'dataset.pause', 'dataset.copyWithUnits'];

@@ -1,6 +1,6 @@
 /**
  * Lets an operator invite a new member.
- * The invitation file contains an admission, a one-time secret that counts as the operator's approval in advance (docs/spec/admissions.md).
+ * The invitation file contains an admission, a one-time secret that counts as the operator's approval in advance (docs/spec/membership.md).
  * The company's authority service stores only the matching public key, so the company keeps no copy of the secret.
  */
 

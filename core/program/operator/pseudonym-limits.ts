@@ -1,4 +1,4 @@
-/** Reads and sets a member's limit of pseudonyms at the company's own authority service (docs/spec/admissions.md). */
+/** Reads and sets a member's limit of pseudonyms at the company's own authority service (docs/spec/membership.md#admissions). */
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';

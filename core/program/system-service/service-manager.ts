@@ -1,5 +1,5 @@
 /**
- * What `vouchsafe service` needs from systemd, launchd and the Task Scheduler (docs/spec/system-service.md).
+ * What `vouchsafe service` needs from systemd, launchd and the Task Scheduler (docs/spec/delegates.md#system-services).
  * A manager only lists steps. The command carries them out with administrator rights, or prints them for `--dry-run`.
  */
 

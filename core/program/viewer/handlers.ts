@@ -1,7 +1,7 @@
 /**
  * Handles the operations of the viewer, which shows readings as charts and rows. A request names its *subject*: a dataset, a purchase, a
  * source, a feed, a subscription, or a machine of a fleet. This file finds the subject's data and passes the request on. It also
- * precomputes the summaries (readings aggregated over longer intervals) from which zoomed-out charts are drawn (docs/spec/viewer.md).
+ * precomputes the summaries (readings aggregated over longer intervals) from which zoomed-out charts are drawn (docs/spec/datasets.md).
  */
 
 import { AppError } from '../../base/app-error.ts';

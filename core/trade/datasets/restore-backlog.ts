@@ -1,6 +1,6 @@
 /**
  * Tracks a restore from the recovery phrase that has not fetched all datasets yet.
- * Such a restore leaves the older datasets, its *backlog*, to the background work (docs/spec/restore.md).
+ * Such a restore leaves the older datasets, its *backlog*, to the background work (docs/spec/recovery.md).
  * While the marker document exists, datasets that the chain recorded up to `lastBlock` may be missing from the home.
  */
 import { z } from 'zod';

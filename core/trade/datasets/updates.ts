@@ -1,5 +1,5 @@
 /**
- * Makes a new version of a dataset (docs/spec/versions.md). `add` imports the stored originals together with new files, and `replace`
+ * Makes a new version of a dataset (docs/spec/datasets.md). `add` imports the stored originals together with new files, and `replace`
  * imports only the new files. The new version follows the newest one, and takes its name, owner and terms of use.
  */
 

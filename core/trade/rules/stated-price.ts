@@ -1,7 +1,7 @@
 /**
  * An offer states the price for which the owner made it, and this file checks that price against the request. The market itself binds an
  * offer only to the request's id. If the network is restored from a backup, a buyer could therefore publish the same id again with a lower
- * price, and replay the owner's offer (rule L11 in docs/spec/reconciliation.md).
+ * price, and replay the owner's offer (rule L11 in docs/spec/recovery.md#after-a-restore-of-the-network).
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';

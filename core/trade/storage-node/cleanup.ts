@@ -1,6 +1,6 @@
 /**
  * Removes the data at a storage node (proxy) that no owner will delete: uploads that never got a record on the chain, and the data of
- * revoked pseudonyms (accounts) whose storage the operator frees. See docs/spec/deleting.md.
+ * revoked pseudonyms (accounts) whose storage the operator frees. See docs/spec/datasets.md#deleting.
  * Invariants: a buyer can still fetch what it has bought. Each removal is decided from a new block, because an old one can lack a record.
  */
 import type { SQLInputValue } from 'node:sqlite';

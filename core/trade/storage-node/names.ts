@@ -1,5 +1,5 @@
 /**
- * Stores, serves and replicates confirmed names at a storage node, or proxy (docs/spec/names.md). An entry links a pseudonym (a member's
+ * Stores, serves and replicates confirmed names at a storage node, or proxy (docs/spec/membership.md). An entry links a pseudonym (a member's
  * account) to its real name. It needs the signatures of a majority of the authorities, the services that admit members to the network. An
  * entry is validated when it arrives, and is never deleted.
  */

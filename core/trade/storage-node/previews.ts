@@ -1,5 +1,5 @@
 /**
- * Stores previews at a storage node, or proxy (docs/spec/previews.md). A preview is the chart or sample of a dataset that a buyer sees
+ * Stores previews at a storage node, or proxy (docs/spec/trade.md). A preview is the chart or sample of a dataset that a buyer sees
  * before paying. The proxy treats it as opaque bytes, and enforces a quota on their size. Each preview is stored under the id of the offer
  * that shows it, or under a name that an extension chooses.
  */

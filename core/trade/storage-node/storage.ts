@@ -1,6 +1,6 @@
 /**
  * Selects where a storage node (proxy) keeps its encrypted files, on disk or in an S3 bucket, and moves them between the two
- * (docs/operate/storage-nodes.md). This choice and the bucket's credentials are stored, encrypted, in the proxy's data folder (`home`).
+ * (docs/operate/run.md#storage-nodes). This choice and the bucket's credentials are stored, encrypted, in the proxy's data folder (`home`).
  * Invariants: a move first copies all files, and only then switches to the new storage.
  * A move never empties the old bucket, because the old and new endpoints may point to the same bucket.
  */

@@ -1,6 +1,6 @@
 /**
  * Sends the shares (data for one invited partner) and listings (datasets for sale) that a user has queued while the network was unreachable
- * (docs/spec/queue.md). The queue is stored by the vault, the process that holds the profile's keys, which reports when the network is
+ * (docs/spec/background-work.md). The queue is stored by the vault, the process that holds the profile's keys, which reports when the network is
  * back. The main process does the sending, because an entry may also need the profile's background process, the delegate. In the code,
  * `homes` gives access to both processes.
  */

@@ -2,7 +2,7 @@
  * Creates, restores and starts the app's profiles. A profile is one network member's keys and data, stored in a folder called its home.
  * While the app is unlocked, each profile also has a vault: a process that holds the profile's keys.
  * If the network cannot enrol (register) a new profile yet, the user can finish the enrolment later.
- * A standalone profile has no network, and can join one later (docs/spec/standalone.md).
+ * A standalone profile has no network, and can join one later (docs/spec/app.md#a-home-without-a-network).
  * Invariant: the main process only forwards the recovery phrase between the vault and the separate window that shows secrets.
  * It never stores the phrase.
  */

@@ -1,5 +1,5 @@
 /**
- * The viewer, the app's interactive chart of readings (docs/manual/view.md). The same component shows every kind of subject: a source,
+ * The viewer, the app's interactive chart of readings (docs/manual/import.md). The same component shows every kind of subject: a source,
  * feed, dataset, purchase, subscription or fleet. The user can zoom, choose series, compare other data, read statistics and rows, and
  * export. An owner can also sell or share the visible selection.
  */

@@ -1,5 +1,5 @@
 /**
- * Makes the app run all validators of a network in one process, with one shared ledger (docs/spec/shared-ledger.md).
+ * Makes the app run all validators of a network in one process, with one shared ledger (docs/spec/ledger.md#the-shared-ledger).
  * The app normally starts one process for each group. Each of them verifies and executes every block, which is a quarter of a test's work.
  * The validators keep their keys, ports and groups on the chain, so members see the same network and the same consensus.
  */

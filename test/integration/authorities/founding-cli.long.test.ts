@@ -1,5 +1,5 @@
 /**
- * Follows the steps of docs/operate/single-services.md, with three companies.
+ * Follows the steps of docs/operate/other-set-ups.md#single-services, with three companies.
  * The companies run their own chain, and their services use HTTPS.
  */
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -32,7 +32,7 @@ test('history from a database goes on sale, from its first day and without its b
   const program = `"${process.execPath}" "${join(import.meta.dirname, '../../../build/cli/main.js')}"`;
   const script = [
     `vouchsafe() { ELECTRON_RUN_AS_NODE=1 ${program} "$@" --passphrase-file passphrase; }`,
-    ...shellLines('docs/manual/sql-history.md').map((line) => line.replace('--home ada', `--home "${net.owner.home}"`)),
+    ...shellLines('docs/manual/machines.md').map((line) => line.replace('--home ada', `--home "${net.owner.home}"`)),
   ];
   await run('bash', ['-e', '-c', script.join('\n')], { cwd, timeout: 120_000 });
 

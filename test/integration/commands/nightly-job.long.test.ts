@@ -1,4 +1,4 @@
-/** Runs the nightly job of docs/manual/tables.md on the tables of a feed and of a fleet. */
+/** Runs the nightly job of docs/manual/subscribe.md#buckets-and-nightly-jobs on the tables of a feed and of a fleet. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ import { tableOf } from '../../kit/tables/small-table.ts';
 import { readInPython } from '../../kit/tables/table-readers.ts';
 import { readProjectFile } from '../../tidy/project.ts';
 
-const [setUp = '', job = ''] = readProjectFile('docs/manual/tables.md').match(/(?<=```python\n)[^`]+/g) ?? [];
+const [setUp = '', job = ''] = readProjectFile('docs/manual/subscribe.md').match(/(?<=```python\n)[^`]+/g) ?? [];
 const DAY_MS = 86_400_000;
 const LATE = FIRST + 1;
 

@@ -88,7 +88,7 @@ test("Prometheus raises the example alert, and answers the manual's query if val
   await restart('--metrics', `${port}`, '--metrics-values');
   expect(spawnSync('promtool', ['check', 'metrics'], { input: await scrape(), encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
 
-  const example = (language: string) => readProjectFile('docs/manual/alarms.md').split(`\`\`\`${language}`)[1]?.split('```')[0] ?? '';
+  const example = (language: string) => readProjectFile('docs/manual/fleets.md').split(`\`\`\`${language}`)[1]?.split('```')[0] ?? '';
   const settings = fleet.scene.at('prometheus.yml');
   const rules = `rule_files: ["${resolve('resources/prometheus/alerts.yml')}"]`;
   writeFileSync(

@@ -1,4 +1,4 @@
-/** A gateway without a clock battery starts after a power cut, before the network and the date are there (docs/spec/clocks.md). */
+/** A gateway without a clock battery starts after a power cut, before the network and the date are there (docs/spec/background-work.md). */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Members add a role on the day they joined, with three authorities (docs/spec/roles.md). The tests build on each other. */
+/** Members add a role on the day they joined, with three authorities (docs/spec/membership.md). The tests build on each other. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';

@@ -18,11 +18,11 @@ const PASSPHRASE = 'VOUCHSAFE_PASSPHRASE_FILE=/etc/passphrase';
 const CADDY_ROOT = 'caddy/pki/authorities/local/root.crt';
 const RECEIVING = "Receive your customers' readings";
 
-const makersLines = sectionCommands('docs/manual/machine-to-maker.md', 'The maker');
+const makersLines = sectionCommands('docs/manual/fleets.md', 'The maker');
 const isCommand = (line: string) => line.startsWith('vouchsafe ');
 const isInstall = (line: string) => line.startsWith('vouchsafe service install');
 const [nodeUp = '', ...laterSteps] = makersLines.filter((line) => isCommand(line) && !isInstall(line));
-const caddyfile = fencedText(sectionText('docs/operate/certificate.md', 'With Caddy'), 'caddyfile').replace(
+const caddyfile = fencedText(sectionText('docs/operate/firewalls.md', 'With Caddy'), 'caddyfile').replace(
   '{\n',
   '{\n\tlocal_certs\n\tskip_install_trust\n',
 );
@@ -62,7 +62,7 @@ test('with a forwarded port, the page leads to a table, and a home that is linke
 });
 
 test('the confined systemd units lead to a table', async () => {
-  const page = 'docs/operate/systemd.md';
+  const page = 'docs/operate/other-set-ups.md';
   const server = await newServer();
   await server.run(`cd ${installed}/scripts/package/linux; cp -r systemd/* /etc/systemd/system; systemd-sysusers "$PWD/sysusers.conf"`);
   const shellState = [`cd ${FOLDER}`];
@@ -78,7 +78,7 @@ test('the confined systemd units lead to a table', async () => {
 });
 
 test.each(['alone', 'with Caddy'])('the Compose file %s leads to a table', async (variant) => {
-  const page = 'docs/operate/container.md';
+  const page = 'docs/operate/other-set-ups.md';
   const server = await newServer();
   await server.write(`${FOLDER}/compose.yaml`, fencedText(sectionText(page, 'Run in a container'), 'yaml'));
   if (variant === 'with Caddy') {

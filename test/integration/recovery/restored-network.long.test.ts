@@ -1,4 +1,4 @@
-/** One story of a network that is restored several times (docs/spec/reconciliation.md), with replays by buyers and owners. */
+/** One story of a network that is restored several times (docs/spec/recovery.md), with replays by buyers and owners. */
 
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

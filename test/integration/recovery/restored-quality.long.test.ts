@@ -1,4 +1,4 @@
-/** A restore of the network loses first the key for quality tests, and then only a proved test (docs/spec/reconciliation.md). */
+/** A restore of the network loses first the key for quality tests, and then only a proved test (docs/spec/recovery.md). */
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { abiOf } from '../../../core/platform/chain/contracts/contract-artifacts.ts';

@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { issueCertificate, makeAuthority } from '../../../core/platform/http/certificates/certificate-authority.ts';
 import { switchAddress } from './network-namespaces.ts';
 
-export const certificatePage = readFileSync(join(import.meta.dirname, '../../../docs/operate/certificate.md'), 'utf8');
+export const certificatePage = readFileSync(join(import.meta.dirname, '../../../docs/operate/firewalls.md'), 'utf8');
 /** Caddy renews a certificate when a third of this time is left. */
 const VALIDITY_SECONDS = 120;
 const acmeAddress = `${switchAddress}:14000`;

@@ -113,7 +113,7 @@ function startNginx(): void {
 
 /** Runs the health check of the manual's Compose file, and returns its exit status. */
 async function healthCheck(): Promise<number> {
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/operate/container.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../../docs/operate/other-set-ups.md'), 'utf8');
   const script = JSON.parse(/- --eval\n +- (".*")/.exec(page)?.[1] ?? '');
   return (await once(spawnOn('server', [process.execPath, '--eval', script]), 'close'))[0];
 }

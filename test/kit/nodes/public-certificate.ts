@@ -1,5 +1,5 @@
 /**
- * Follows docs/operate/certificate.md, with its own commands and Caddyfile.
+ * Follows docs/operate/firewalls.md#a-public-certificate, with its own commands and Caddyfile.
  * Usage, through `playIsolated`: public-certificate.ts FOLDER new|switch. The output of each program is FOLDER/NAME.log.
  */
 import assert from 'node:assert/strict';

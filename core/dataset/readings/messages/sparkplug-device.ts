@@ -1,5 +1,5 @@
 /**
- * Turns the metrics of one device into readings, for the industrial MQTT protocol Sparkplug B (docs/spec/machines.md).
+ * Turns the metrics of one device into readings, for the industrial MQTT protocol Sparkplug B (docs/spec/sources.md#machines).
  * A device first sends a *birth* message, which declares each metric's name, type, unit and numeric *alias*.
  * Later messages may carry only the alias, so this module remembers the declarations.
  * Devices report only changes, so a value is *held*: it stays valid until the next change, or until it is reported as lost.

@@ -1,5 +1,5 @@
 /**
- * Sorts the messages of one Sparkplug B edge node by sequence number, and drops duplicates (docs/spec/machines.md).
+ * Sorts the messages of one Sparkplug B edge node by sequence number, and drops duplicates (docs/spec/sources.md#machines).
  * The numbers run from 0 to 255, and restart with the node's *birth*, the message that declares its metrics.
  * A message that arrives too early waits two seconds for the missing ones. After that, a gap is reported.
  */

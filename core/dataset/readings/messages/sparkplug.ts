@@ -1,6 +1,6 @@
 /**
  * Tracks the edge nodes (gateways) and devices of Sparkplug B, an industrial MQTT protocol, and decodes their messages
- * (docs/spec/machines.md). A *birth* message declares metrics and their numeric aliases, data messages report changes, and a *death*
+ * (docs/spec/sources.md). A *birth* message declares metrics and their numeric aliases, data messages report changes, and a *death*
  * message says that the sender is offline. Two invariants apply.
  * 1. An alias is trusted only while no message since its birth is missing, because a missed birth may assign it to another metric.
  * 2. A value stays valid until its next change only if we saw its node's birth.

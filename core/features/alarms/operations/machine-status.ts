@@ -1,4 +1,4 @@
-/** What a maker learns of a machine from its customer's status messages, and what the customer agrees to (docs/spec/status-messages.md). */
+/** What a maker learns of a machine from its customer's status messages, and what the customer agrees to (docs/spec/alarms.md). */
 import { z } from 'zod';
 import { say } from '../../../base/sentence.ts';
 import { line, localizedText } from '../../../platform/operations/shapes.ts';

@@ -1,4 +1,4 @@
-/** What a customer's status message says of one machine: its state, and its recent values (docs/spec/status-messages.md). */
+/** What a customer's status message says of one machine: its state, and its recent values (docs/spec/alarms.md#status-messages). */
 import { z } from 'zod';
 import { visibleLine } from '../../../base/visible-text.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';

@@ -1,4 +1,4 @@
-/** Decides when a customer sends a status message, and which ones the maker accepts (docs/spec/status-messages.md). */
+/** Decides when a customer sends a status message, and which ones the maker accepts (docs/spec/alarms.md#status-messages). */
 import type { Acknowledgement } from '../../channels/rules/acknowledgement.ts';
 import type { ColumnStatus, MachineStatus } from './machine-status.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Keeps a machine's acknowledgement at the storage nodes up to date (docs/spec/channel-receiving.md, "Acknowledging").
+ * Keeps a machine's acknowledgement at the storage nodes up to date (docs/spec/channels.md, "Acknowledging").
  * Invariant: an acknowledgement's serial is stored before it is sent, so the next one is higher even if the clock goes back.
  */
 import { hash } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
  * Knows which revision of each period a maker holds of one machine, in its home or in its table, and stores new ones.
- * One object serves one round of the subscription (docs/spec/channel-receiving.md).
+ * One object serves one round of the subscription (docs/spec/channels.md#receiving-through-a-channel).
  */
 
 import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';

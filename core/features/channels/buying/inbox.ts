@@ -1,6 +1,6 @@
 /**
  * Decides which of a machine's waiting messages the maker fetches next, and so limits the work that a dishonest customer or storage node
- * can cause (docs/spec/channel-receiving.md, "Limits"). Each node has its own limits, so one node cannot hold up the messages of another.
+ * can cause (docs/spec/channels.md, "Limits"). Each node has its own limits, so one node cannot hold up the messages of another.
  */
 import type { Clock } from '../../../base/ports.ts';
 import { TokenBucket } from '../../../base/token-bucket.ts';

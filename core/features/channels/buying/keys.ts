@@ -1,5 +1,5 @@
 /**
- * The maker's keys for one machine's channel (docs/spec/key-trades.md). This class decides whether the subscription's requests ask for a
+ * The maker's keys for one machine's channel (docs/spec/channels.md). This class decides whether the subscription's requests ask for a
  * key, and reads each key from its purchase. The subscription itself publishes and buys.
  */
 

@@ -1,4 +1,4 @@
-/** Checks the size and the table of a data message against what the maker has agreed to (docs/spec/channel-receiving.md). */
+/** Checks the size and the table of a data message against what the maker has agreed to (docs/spec/channels.md). */
 
 import { assert } from '../../../base/assert.ts';
 import { FIELD_ORDER } from '../../../dataset/constants.ts';

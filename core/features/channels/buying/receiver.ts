@@ -1,5 +1,5 @@
 /**
- * Receives the data messages of one machine, as a step of its subscription's round (docs/spec/channel-receiving.md).
+ * Receives the data messages of one machine, as a step of its subscription's round (docs/spec/channels.md#receiving-through-a-channel).
  * Invariant: a message is stored durably before it is acknowledged, and acknowledged before it is deleted at the storage nodes.
  */
 

@@ -1,4 +1,4 @@
-/** Decides which data messages a maker takes, and which replaced revisions it keeps (docs/spec/channel-receiving.md). */
+/** Decides which data messages a maker takes, and which replaced revisions it keeps (docs/spec/channels.md#receiving-through-a-channel). */
 import type { HeldRevision } from '../../feeds/rules/revisions.ts';
 import type { FeedBooks, PaidPeriod } from '../../listings/rules/feed-books.ts';
 import type { MessageRefusal } from './acknowledgement.ts';

@@ -1,5 +1,5 @@
 /**
- * Decides which periods of a machine the customer uploads next (docs/spec/channel-sending.md).
+ * Decides which periods of a machine the customer uploads next (docs/spec/channels.md#sending-through-a-channel).
  * It compares the closed periods with the maker's acknowledgement and the storage nodes' lists, so one rule repairs every loss.
  * Both of these can lie, so repeated uploads have growing pauses and a limit.
  */

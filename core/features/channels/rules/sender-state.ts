@@ -1,6 +1,6 @@
 /**
  * What a customer remembers about one machine's channel, and how an upload or an acknowledgement changes that
- * (docs/spec/channel-sending.md). sender-rules.ts decides from this state what to send next.
+ * (docs/spec/channels.md#sending-through-a-channel). sender-rules.ts decides from this state what to send next.
  */
 import { z } from 'zod';
 import { PeriodMap, partOf, type ValueRun } from '../../../platform/rules/periods/period-map.ts';

@@ -1,5 +1,5 @@
 /**
- * A storage node keeps each message of a channel in a *slot*, until the recipient has taken it (docs/spec/slots.md).
+ * A storage node keeps each message of a channel in a *slot*, until the recipient has taken it (docs/spec/channels.md#slots).
  * This file has the formats and limits that nodes and members share.
  */
 import { sha256 } from '@noble/hashes/sha2.js';

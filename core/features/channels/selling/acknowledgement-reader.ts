@@ -1,5 +1,5 @@
 /**
- * Fetches and opens the maker's acknowledgements for one machine (docs/spec/channel-sending.md).
+ * Fetches and opens the maker's acknowledgements for one machine (docs/spec/channels.md#sending-through-a-channel).
  * A storage node or the maker could announce new ones without end, so the number of downloads is limited.
  */
 

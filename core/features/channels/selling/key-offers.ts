@@ -1,5 +1,5 @@
 /**
- * The customer's side of key trades (docs/spec/key-trades.md). A maker's request can ask for the key of a machine's channel instead of
+ * The customer's side of key trades (docs/spec/channels.md). A maker's request can ask for the key of a machine's channel instead of
  * its periods. This file decides which shares use a channel, and makes and deletes the datasets of their keys. responder.ts offers them.
  */
 

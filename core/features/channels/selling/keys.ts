@@ -1,5 +1,5 @@
 /**
- * Finds the keys of a customer's channels, and decides whether a channel may carry data now (docs/spec/key-trades.md).
+ * Finds the keys of a customer's channels, and decides whether a channel may carry data now (docs/spec/channels.md#key-trades).
  * No key is stored. Each is derived from the owner's account and from the maker's request, which the chain shows.
  */
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * The background task that sends one machine's periods to its maker (docs/spec/channel-sending.md).
+ * The background task that sends one machine's periods to its maker (docs/spec/channels.md#sending-through-a-channel).
  * Each round reads new acknowledgements, compares them with the closed periods, and uploads what the maker lacks.
  * The comparison uses only what this computer already knows, so a round without news causes no traffic.
  */

@@ -1,5 +1,5 @@
 /**
- * Uploads the data messages of one machine, and remembers why uploads have failed (docs/spec/channel-sending.md).
+ * Uploads the data messages of one machine, and remembers why uploads have failed (docs/spec/channels.md#sending-through-a-channel).
  * Invariant: each upload follows its own check of the customer's consent, and is recorded before it begins.
  */
 import { isDeepStrictEqual } from 'node:util';

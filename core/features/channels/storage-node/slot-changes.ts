@@ -1,5 +1,5 @@
 /**
- * Remembers which of a pseudonym's slots have changed, so a member need not download its whole list again (docs/spec/slots.md).
+ * Remembers which of a pseudonym's slots have changed, so a member need not download its whole list again (docs/spec/channels.md#slots).
  * Each pseudonym has its own counters, because a common one would reveal the messages of other members.
  * Nothing here is stored. After a restart, cursors differ, and each member lists its slots once more.
  */

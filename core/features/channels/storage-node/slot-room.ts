@@ -1,5 +1,5 @@
 /**
- * Decides whether a storage node has room for a message (docs/spec/slots.md, "Room").
+ * Decides whether a storage node has room for a message (docs/spec/channels.md, "Room").
  * Every limit is charged to the sender. The recipient has none, so one sender cannot keep another's messages from reaching it.
  */
 import type { DatabaseSync } from 'node:sqlite';

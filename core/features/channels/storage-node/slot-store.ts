@@ -1,5 +1,5 @@
 /**
- * Stores the messages that wait at a storage node (docs/spec/slots.md). They have a database of their own, which is neither copied to other
+ * Stores the messages that wait at a storage node (docs/spec/channels.md). They have a database of their own, which is neither copied to other
  * nodes nor backed up, because a sender repeats what is lost. Invariant: a slot is listed only when it is complete and matches its tag.
  */
 import { createHash } from 'node:crypto';

@@ -1,5 +1,5 @@
 /**
- * The routes with which customers and makers put, list, fetch and delete messages at a storage node (docs/spec/slots.md).
+ * The routes with which customers and makers put, list, fetch and delete messages at a storage node (docs/spec/channels.md#slots).
  * Invariants: only a slot's sender and recipient learn anything about it. No route waits for a fresh block or writes to the log, because
  * the block or the log would show when a machine works.
  */

@@ -1,5 +1,5 @@
 /**
- * Late or corrected readings make a further version of a feed's period, a revision (docs/spec/revisions.md).
+ * Late or corrected readings make a further version of a feed's period, a revision (docs/spec/fleets.md#revisions-and-corrections).
  * This file holds the limits and types on which the owner's feed, the channel and the buyer's table must agree.
  */
 import { z } from 'zod';

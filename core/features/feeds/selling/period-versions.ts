@@ -1,5 +1,5 @@
 /**
- * Describes the versions of a feed's period, such as one hour of a machine's readings (docs/spec/revisions.md).
+ * Describes the versions of a feed's period, such as one hour of a machine's readings (docs/spec/fleets.md#revisions-and-corrections).
  * A version that was sent never changes. Late or corrected readings make a further version, a revision, which has its own dataset.
  */
 import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';

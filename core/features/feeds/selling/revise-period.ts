@@ -1,5 +1,5 @@
 /**
- * Builds a closed period of a feed again, with late readings or with corrected series and units (docs/spec/revisions.md).
+ * Builds a closed period of a feed again, with late readings or with corrected series and units (docs/spec/fleets.md).
  * A version that has not left the home is simply replaced. Otherwise it is kept, and the period gets a revision.
  * Invariant: a column that keeps its series never loses readings. A single write of the period's document switches to the new table.
  */

@@ -1,6 +1,6 @@
 /**
  * Decides when the closed periods of a feed are built again, because readings have arrived late or the owner has corrected the machine
- * (docs/spec/revisions.md). The queue lives in memory. After a start, it finds its work again in the periods' documents.
+ * (docs/spec/fleets.md). The queue lives in memory. After a start, it finds its work again in the periods' documents.
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { ClosedPeriods } from './closed-periods.ts';

@@ -1,5 +1,5 @@
 /**
- * Adds deliveries to a subscriber's Delta Lake table, repairs the table, and merges its small files (docs/spec/deliveries.md).
+ * Adds deliveries to a subscriber's Delta Lake table, repairs the table, and merges its small files (docs/spec/subscriptions.md).
  * A feed is a machine's readings, sold one period (such as an hour) at a time, and a delivery is one bought period.
  * A feed is identified by its listing, its entry in the catalogue. A fleet's table holds the feeds of many machines.
  * The "note" is our own metadata file in the table (delta-note.ts).

@@ -1,7 +1,7 @@
 /**
  * The entry points for a "growing table", in which a subscriber collects its deliveries.
  * A delivery is one bought period of a feed, such as an hour of readings.
- * The table is either a Delta Lake table or one CSV file (docs/spec/deliveries.md). Only one caller at a time may use a table.
+ * The table is either a Delta Lake table or one CSV file (docs/spec/subscriptions.md). Only one caller at a time may use a table.
  */
 import { access, constants, mkdir, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';

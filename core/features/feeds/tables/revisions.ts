@@ -1,5 +1,5 @@
 /**
- * Records the newest revision that a Delta table has had of each period (docs/spec/deliveries.md, "Replaced periods").
+ * Records the newest revision that a Delta table has had of each period (docs/spec/subscriptions.md, "Replaced periods").
  * The record is stored in the note, our metadata file in the table, because file names do not outlast a merge.
  * Invariant: a period's number never falls, even if its rows are lost. So no repair can bring older rows back.
  */

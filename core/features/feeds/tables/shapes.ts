@@ -1,5 +1,5 @@
 /**
- * The types and schemas for a "growing table", in which a subscriber collects its deliveries (docs/spec/deliveries.md). A delivery is one
+ * The types and schemas for a "growing table", in which a subscriber collects its deliveries (docs/spec/subscriptions.md). A delivery is one
  * bought period of a feed, and a listing is the feed's entry in the catalogue. A fleet collects many machines in one table, whose columns
  * its template defines. The arguments are plain data, because they are sent to a separate process.
  */

@@ -150,10 +150,10 @@ export type AddedColumn = z.infer<typeof addedColumn>;
  */
 const checkColumns = z.literal(true).optional();
 
-/** Makes each period of an invited machine a sale on the chain, instead of a message under a traded key (docs/spec/key-trades.md). */
+/** Makes each period of an invited machine a sale on the chain, instead of a message under a traded key (docs/spec/channels.md). */
 const recordsPeriods = z.boolean().optional();
 
-/** Lets revisions replace rows of the table (docs/spec/deliveries.md, "Replaced periods"). */
+/** Lets revisions replace rows of the table (docs/spec/subscriptions.md, "Replaced periods"). */
 const replacesPeriods = z.boolean().optional();
 
 export const fleetOperations = {

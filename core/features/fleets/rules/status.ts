@@ -1,5 +1,5 @@
 /**
- * A status message tells a maker how the machines at one computer of a customer are doing now (docs/spec/status-messages.md).
+ * A status message tells a maker how the machines at one computer of a customer are doing now (docs/spec/alarms.md#status-messages).
  * The customer signs it, and encrypts it for the maker alone.
  * Invariant: its size depends only on the numbers of machines and columns, so the size shows no state and no value.
  */

@@ -1,5 +1,5 @@
 /**
- * Stores, serves and replicates mailboxes at a storage node, or proxy (docs/spec/mailboxes.md). A mailbox belongs to one invitation, and
+ * Stores, serves and replicates mailboxes at a storage node, or proxy (docs/spec/invited-fleets.md). A mailbox belongs to one invitation, and
  * lets its sender (the *opener*) and its recipients (the *guests*) exchange encrypted messages, for example about a customer's machines. It
  * holds the latest signed message, or *letter*, of each author. The proxy never sees a secret, and cannot decrypt the letters.
  */

@@ -1,6 +1,6 @@
 /**
  * Lets a customer correct a machine that sends to its maker's fleet: which series (one sensor's readings) fills a column, or the unit of
- * that series (docs/spec/revisions.md). This file checks the choice, describes its effect, and stores it in the machine's feed.
+ * that series (docs/spec/fleets.md). This file checks the choice, describes its effect, and stores it in the machine's feed.
  * The feed's background task then builds the affected periods again.
  */
 import { isDeepStrictEqual } from 'node:util';

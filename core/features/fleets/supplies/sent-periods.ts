@@ -1,5 +1,5 @@
 /**
- * Lists and exports what a customer's machines have sent to their maker (docs/spec/channel-sending.md, "What was sent").
+ * Lists and exports what a customer's machines have sent to their maker (docs/spec/channels.md, "What was sent").
  * It joins the log of the channel, the periods that were sold on the chain, and the maker's acknowledgements.
  */
 

@@ -1,4 +1,4 @@
-/** The periods that the viewer shows below a chart (docs/spec/viewer.md). The seller and the subscriber each have their own states. */
+/** The periods that the viewer shows below a chart (docs/spec/datasets.md). The seller and the subscriber each have their own states. */
 import { z } from 'zod';
 import { localizedText, offerIdText, seriesName } from '../../../platform/operations/shapes.ts';
 import { figure, range } from '../../../platform/operations/viewer.ts';

@@ -1,7 +1,7 @@
 /**
  * Checks that the network is new enough for sealed (end-to-end encrypted) shares.
  * If a buyer does not confirm a sale, the network's judges normally decrypt the data and check it.
- * They cannot read sealed data, so they must support a special rule for such sales (docs/spec/sealed-shares.md, "The judges").
+ * They cannot read sealed data, so they must support a special rule for such sales (docs/spec/shares.md, "The judges").
  */
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';

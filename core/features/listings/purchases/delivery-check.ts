@@ -1,7 +1,7 @@
 /**
  * Checks that a delivery (one bought period of a feed) covers the promised time range and has the promised columns. The buyer's program
  * runs this check on the decrypted data. The file also finds out whether the judges, who decide a sale that the buyer does not confirm,
- * support the same check (docs/spec/deliveries.md).
+ * support the same check (docs/spec/subscriptions.md#deliveries).
  */
 
 import type { Hex } from '../../../base/bytes.ts';

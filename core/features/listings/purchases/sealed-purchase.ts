@@ -1,6 +1,6 @@
 /**
  * The buyer's checks for an offer of a sealed share. Sealed data is signed by its owner and has a second layer of encryption, whose
- * *inner key* only the owner and its partners know (docs/spec/sealed-shares.md).
+ * *inner key* only the owner and its partners know (docs/spec/shares.md#sealed-shares).
  */
 
 import { AppError } from '../../../base/app-error.ts';

@@ -1,4 +1,4 @@
-/** Reads what a buyer's home has stored of data messages, the periods that came through a channel (docs/spec/channel-receiving.md). */
+/** Reads what a buyer's home has stored of data messages, the periods that came through a channel (docs/spec/channels.md). */
 
 import { assert } from '../../../base/assert.ts';
 import { say } from '../../../base/sentence.ts';

@@ -1,7 +1,7 @@
 /**
  * A feed sells a machine's readings period by period.
  * Its owner can promise to record each period on the chain within a fixed time after the period ends.
- * This file computes and checks that deadline. Only block timestamps count, and not the clocks of the parties (docs/spec/deadlines.md).
+ * This file computes and checks that deadline. Only block timestamps count, and not the clocks of the parties (docs/spec/feeds.md).
  */
 
 import { DAY_SECONDS } from '../../../base/durations.ts';

@@ -1,6 +1,6 @@
 /**
  * A feed sells a machine's readings period by period. Each offer for a period carries a claim in its description, which says what time
- * range and columns the table has. This file creates that claim, and checks a table against it (docs/spec/deliveries.md). The description's
+ * range and columns the table has. This file creates that claim, and checks a table against it (docs/spec/subscriptions.md). The description's
  * hash is on the chain, so the buyer and the judge of a dispute check the same claim, and neither needs the feed's listing.
  */
 

@@ -73,7 +73,7 @@ export const listingSchema = z
      */
     partners: z.array(hexOfLength(8)).max(SHARES_MAX).exactOptional(),
     /**
-     * Set if the data is sealed, so that only the owner and its partners can read it (docs/spec/sealed-shares.md).
+     * Set if the data is sealed, so that only the owner and its partners can read it (docs/spec/shares.md#sealed-shares).
      * This never changes between versions.
      */
     sealedData: z.literal(true).exactOptional(),

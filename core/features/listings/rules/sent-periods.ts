@@ -1,4 +1,4 @@
-/** The periods of one feed that a buyer has received through a channel, without a sale (docs/spec/channel-receiving.md). */
+/** The periods of one feed that a buyer has received through a channel, without a sale (docs/spec/channels.md). */
 import { fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { PeriodMap } from '../../../platform/rules/periods/period-map.ts';
 import type { SentRevision, SentRun } from '../../../platform/rules/periods/sent-revision.ts';

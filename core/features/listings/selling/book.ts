@@ -85,7 +85,7 @@ interface ListingState {
 export interface BookState {
   readonly listings: ReadonlyMap<Hex, ListingState>;
   readonly running: Map<string, RunningOffer>;
-  /** For each share with a channel, the periods that this home has offered. Other sales are forged (K9 in docs/spec/key-trades.md). */
+  /** For each share with a channel, the periods that this home has offered. Other sales are forged (K9 in docs/spec/channels.md). */
   readonly offered: ReadonlyMap<Hex, PeriodSet>;
   /** The highest price that each buyer has paid this owner, for anything. */
   readonly highestPaid: Map<Hex, bigint>;

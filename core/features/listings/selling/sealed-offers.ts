@@ -1,5 +1,5 @@
 /**
- * The owner's policy (core/trade/owner/policy.ts) for the datasets and offers of sealed shares (docs/spec/sealed-shares.md).
+ * The owner's policy (core/trade/owner/policy.ts) for the datasets and offers of sealed shares (docs/spec/shares.md#sealed-shares).
  * A sealed share has an inner layer of encryption, so only the owner and its partner can read the data, and the network's operator cannot.
  * A sealed dataset may be offered only under the listing for which it was sealed.
  * The offer's description carries the inner key, encrypted for the partner.

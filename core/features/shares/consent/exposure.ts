@@ -1,6 +1,6 @@
 /**
  * Warns an owner who would weaken a sealed share by also uploading the same readings without a seal. A sealed share gives data to one
- * partner with end-to-end encryption, whereas the network's operator can read all other uploads (docs/spec/sealed-shares.md, "The same
+ * partner with end-to-end encryption, whereas the network's operator can read all other uploads (docs/spec/shares.md, "The same
  * readings, unsealed"). The checks compare footprints, which describe the columns and times that some data covers. An outlet is any way in
  * which the owner sends readings out.
  */

@@ -1,6 +1,6 @@
 /**
  * If the network is unreachable, the user's uploads, offers, purchases and similar actions wait in a queue, and are sent later
- * (docs/spec/queue.md). This file declares the calls that list, add and cancel its entries.
+ * (docs/spec/background-work.md#the-queue). This file declares the calls that list, add and cancel its entries.
  * A "share" gives data to one invited partner, and a "listing" offers it at a fixed price. operation.ts explains the notation.
  */
 

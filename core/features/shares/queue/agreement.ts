@@ -1,5 +1,5 @@
 /**
- * While the network is down, an owner can queue the decision to share or list data, and it is sent later (docs/spec/queue.md). Things can
+ * While the network is down, an owner can queue the decision to share or list data, and it is sent later (docs/spec/background-work.md). Things can
  * change in between. These pure checks run before sending, and refuse a queued entry that would now do more than the owner agreed to.
  */
 import { isDeepStrictEqual } from 'node:util';

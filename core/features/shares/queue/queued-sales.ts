@@ -1,5 +1,5 @@
 /**
- * Queues an owner's decisions to share data with a partner, or to list it for sale, while the network is down (docs/spec/queue.md). Once
+ * Queues an owner's decisions to share data with a partner, or to list it for sale, while the network is down (docs/spec/background-work.md). Once
  * the network answers, this class notifies its host, the app, which calls `take`, sends the entry, and reports the result with `settle`.
  * The host does the sending, because that involves two folders of keys and data (homes): the user's own, and a second one from which the
  * app keeps selling while it is locked. Invariant: an entry is saved as `sending` before anything is signed for it, and such an entry is

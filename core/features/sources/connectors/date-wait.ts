@@ -1,5 +1,5 @@
 /**
- * A source's wait for the right date after a boot without a clock battery (docs/spec/clocks.md). During the wait, the source receives as
+ * A source's wait for the right date after a boot without a clock battery (docs/spec/background-work.md). During the wait, the source receives as
  * usual, but holds its input back. The step that sets the clock is measured against the uptime, and added to the times that the source has
  * stamped. The wait is bounded in time and size, because some plants never set the clock.
  */

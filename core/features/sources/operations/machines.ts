@@ -1,6 +1,6 @@
 /**
  * Declares the calls with which an owner sets up a source, that is, a connection to an MQTT broker or an OPC UA server
- * (docs/spec/machines.md). They test the connection, browse the machine's values, and preview how its messages become readings.
+ * (docs/spec/sources.md#machines). They test the connection, browse the machine's values, and preview how its messages become readings.
  * Each call has a request schema and a response schema. The app runs these calls in a background process, the `delegate`.
  * See operation.ts for the details.
  */

@@ -1,4 +1,4 @@
-/** Declares the viewer's calls for the periods of a feed, a subscription or a fleet's machine (docs/spec/viewer.md). */
+/** Declares the viewer's calls for the periods of a feed, a subscription or a fleet's machine (docs/spec/datasets.md#the-viewers-data). */
 import { z } from 'zod';
 import { axisPosition, rangeRef, subjectProcess, subjectRef } from '../../../platform/operations/viewer.ts';
 import { feedPeriodView } from '../../feeds/operations/feeds.ts';

@@ -1,6 +1,6 @@
 /**
  * Finds and checks a subscriber's *kept* deliveries. A delivery is one bought period of a feed. It is called kept if its data has arrived,
- * but its sale was lost because the network was restored from a backup (docs/spec/reconciliation.md). The chain may know nothing of such a
+ * but its sale was lost because the network was restored from a backup (docs/spec/recovery.md). The chain may know nothing of such a
  * delivery, so the checks use only what is stored in the home, the folder with this member's keys and data.
  */
 

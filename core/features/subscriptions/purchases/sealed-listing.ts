@@ -1,5 +1,5 @@
 /**
- * Decides whether a purchase must be sealed (docs/spec/sealed-shares.md).
+ * Decides whether a purchase must be sealed (docs/spec/shares.md#sealed-shares).
  * The buyer's own records decide this, because the network's operator could forge the chain.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The maker's rules for key trades: which key it buys, and when a failed trade is repeated (docs/spec/key-trades.md).
+ * The maker's rules for key trades: which key it buys, and when a failed trade is repeated (docs/spec/channels.md#key-trades).
  * Like the rules for periods in buyer-rules.ts, they are pure functions of the subscription's requests and offers on the chain.
  */
 import { DAY_SECONDS } from '../../../base/durations.ts';

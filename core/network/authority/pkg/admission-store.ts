@@ -1,5 +1,5 @@
 /**
- * Stores the admissions that an operator has issued, one encrypted document for each (docs/spec/admissions.md). An admission is an approval
+ * Stores the admissions that an operator has issued, one encrypted document for each (docs/spec/membership.md). An admission is an approval
  * in advance: it travels in an invitation, and lets one applicant become a member without waiting for the operator.
  * Invariant: a record holds only the admission's public key, so nobody can join with what is stored here.
  */

@@ -1,5 +1,5 @@
 /**
- * Serves the HTTP routes for admissions (docs/spec/admissions.md). An admission is the operator's approval in advance, and travels in an
+ * Serves the HTTP routes for admissions (docs/spec/membership.md). An admission is the operator's approval in advance, and travels in an
  * invitation file. An applicant who proves that it holds an unused admission becomes a member at once.
  * Invariant: the admission is marked as used on disk before the applicant is approved, so no crash lets one admission approve two
  * applicants.

@@ -1,5 +1,5 @@
 /**
- * Members trade under pseudonyms (accounts on the chain), but can ask to show a confirmed real name (docs/spec/names.md).
+ * Members trade under pseudonyms (accounts on the chain), but can ask to show a confirmed real name (docs/spec/membership.md).
  * This module lets the operator confirm or refuse such a name.
  * The company's authority service then signs the name for the pseudonyms that the member chooses.
  * Invariant: names are stored only in encrypted documents, and never appear in the log or an error.

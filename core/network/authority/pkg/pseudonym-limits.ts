@@ -1,6 +1,6 @@
 /**
  * Storage nodes and validators share their resources among pseudonyms, and do not know which ones belong together. So an authority bounds a
- * member's share by limiting its pseudonyms (docs/spec/admissions.md). Invariant: a member's limit never prevents a renewal.
+ * member's share by limiting its pseudonyms (docs/spec/membership.md#admissions). Invariant: a member's limit never prevents a renewal.
  */
 import type { FastifyInstance } from 'fastify';
 import { AppError } from '../../../base/app-error.ts';

@@ -1,6 +1,6 @@
 /**
  * Serves the routes through which a member asks for an additional role, for example an owner who also wants to buy, and through which the
- * operator approves or refuses that request (docs/spec/roles.md).
+ * operator approves or refuses that request (docs/spec/membership.md#adding-a-role).
  * Invariant: neither a request nor a decision changes the state of a membership, or takes a role away.
  */
 

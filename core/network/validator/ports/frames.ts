@@ -1,6 +1,6 @@
 /**
  * Splits the byte stream between two validators into frames, and queues the frames to send.
- * A frame is a 4-byte length followed by that many bytes (docs/spec/formats-consensus.md).
+ * A frame is a 4-byte length followed by that many bytes (docs/spec/formats-ledger.md#formats-of-the-consensus).
  */
 import { assert } from '../../../base/assert.ts';
 import { concatBytes } from '../../../base/bytes.ts';

@@ -1,6 +1,6 @@
 /**
  * The file format of the vote log, in which a validator saves its votes so that it cannot contradict them after a restart. The file has a
- * header, then one batch of records per fsync (docs/spec/formats-consensus.md). A batch is written only after the previous one is durable,
+ * header, then one batch of records per fsync (docs/spec/formats-ledger.md). A batch is written only after the previous one is durable,
  * so a crash can leave only the last batch incomplete. A bad checksum in an earlier batch means that the file is damaged.
  */
 import { crc32 } from 'node:zlib';

@@ -1,6 +1,6 @@
 /**
  * The chain index: a local SQLite copy of the contracts' events, from which requests, offers and payments are looked up
- * (docs/spec/chain-index.md). Before a lookup, the index "catches up" by fetching the new final blocks. Its cursor is the last block that
+ * (docs/spec/verified-reads.md). Before a lookup, the index "catches up" by fetching the new final blocks. Its cursor is the last block that
  * it has stored. If the chain has lost stored blocks (a "loss"), the index rewinds. `provider.follower` is the light client that verifies
  * blocks, or null if blocks are not verified. A *home* is the data folder of a member or service.
  * Invariant: a lookup sees every block that was final when the lookup began.
@@ -80,7 +80,7 @@ export interface ReadingOptions {
 }
 
 /**
- * A home whose stored documents are derived from the chain. The index notifies it if the chain loses blocks (docs/spec/reconciliation.md).
+ * A home whose stored documents are derived from the chain. The index notifies it if the chain loses blocks (docs/spec/recovery.md).
  */
 export interface ChainDependent {
   /** The blocks on which the documents rely. They can be newer than the index. */

@@ -1,6 +1,6 @@
 /**
  * Fetches the block and transaction hashes that events in the local chain index lack. When the index is first built from a long chain, it
- * may read blocks without their transactions, and then stores a placeholder for these hashes (docs/spec/chain-index.md, "Building").
+ * may read blocks without their transactions, and then stores a placeholder for these hashes (docs/spec/verified-reads.md, "Building").
  */
 import { logsOf } from '../../../ledger/linked-block.ts';
 import type { Follower } from '../verified/follower.ts';

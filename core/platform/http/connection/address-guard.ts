@@ -1,5 +1,5 @@
 /**
- * Keeps outgoing connections away from private addresses, where a member's rules ask for that (docs/spec/addresses.md).
+ * Keeps outgoing connections away from private addresses, where a member's rules ask for that (docs/spec/chain-access.md).
  * Invariant: the check runs inside the socket's own name lookup, so a name cannot change between the check and the connection.
  */
 import dns from 'node:dns';

@@ -2,7 +2,7 @@
  * Lets a home (one member's stored keys and data) notice that the network was restored from a backup, and has lost its latest blocks.
  * The home remembers the blocks on which its documents rely, and the transaction nonces that it has used.
  * If the chain index finds such a block missing, a *loss* is stored here.
- * Trading then waits until the home has reconciled its records with the chain (docs/spec/reconciliation.md).
+ * Trading then waits until the home has reconciled its records with the chain (docs/spec/recovery.md#after-a-restore-of-the-network).
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';

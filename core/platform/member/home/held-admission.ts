@@ -1,7 +1,7 @@
 /**
  * Stores and presents a newcomer's *admission*: a secret from its invitation, with which an operator has approved the membership in
  * advance. The home keeps the admission until the authority that issued it has answered, so the application can be retried
- * (docs/spec/admissions.md).
+ * (docs/spec/membership.md#admissions).
  * Invariant: any answer erases the secret. Only the reason for a refusal is kept.
  */
 import { z } from 'zod';

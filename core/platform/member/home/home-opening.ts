@@ -2,7 +2,7 @@
  * Creates and opens a member's home, the encrypted folder with its keys and data, and returns it as an `OpenHome`.
  * The home holds a signed *network file*, which lists the network's services and its public parameters for encryption.
  * The file's signer and those parameters are checked on opening, before anything is encrypted or paid.
- * A *standalone* home has no network file until it joins a network (docs/spec/standalone.md).
+ * A *standalone* home has no network file until it joins a network (docs/spec/app.md#a-home-without-a-network).
  * The caller supplies the parts of the `World` that come from higher layers. core/program/home/home-opening.ts supplies all features.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Lets lists and exports work offline. Each home keeps a local index of the chain, which a read normally brings up to date first.
- * If the chain is unreachable, these helpers fall back to the index as it was last stored (docs/spec/chain-index.md#offline).
+ * If the chain is unreachable, these helpers fall back to the index as it was last stored (docs/spec/verified-reads.md#offline).
  */
 import { isAppError } from '../../../base/app-error.ts';
 import type { ReadingHome } from './ports.ts';

@@ -1,7 +1,7 @@
 /**
  * The chain index is a local database of the requests, offers, payments and events on the chain, which a program queries instead of
  * scanning blocks. This file declares its rows, filters and status.
- * `core/platform/chain/index` implements the index (docs/spec/chain-index.md).
+ * `core/platform/chain/index` implements the index (docs/spec/verified-reads.md#the-index-of-the-chain).
  */
 import type { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';

@@ -8,7 +8,7 @@ import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import { hexOfLength } from '../membership/enrolment.ts';
 
 export const DELIVERY_VERSION = 1;
-/** What an offer claims about the period of a feed that it sells (docs/spec/deliveries.md). */
+/** What an offer claims about the period of a feed that it sells (docs/spec/subscriptions.md#deliveries). */
 export const deliverySchema = z.object({
   version: z.literal(DELIVERY_VERSION),
   listing: hexOfLength(32),

@@ -1,7 +1,7 @@
 /**
  * A market is a smart contract that holds requests and offers.
  * A network deploys a new one whenever its list of storage nodes (proxies) changes, and each existing request stays on its original market.
- * This file declares a reader of all markets (docs/operate/storage-nodes.md).
+ * This file declares a reader of all markets (docs/operate/run.md#storage-nodes).
  * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */
 

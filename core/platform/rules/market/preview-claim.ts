@@ -1,7 +1,7 @@
 /**
  * A preview is a chart, and perhaps some rows, that a buyer sees before paying. It reaches the buyer through the storage nodes as an
  * encrypted message (a box), while the offer carries only a claim with the preview's hash. That hash is on the chain, so the buyer and the
- * judge of a dispute check the data against the same preview. This file reads the claim, and opens the box (docs/spec/previews.md).
+ * judge of a dispute check the data against the same preview. This file reads the claim, and opens the box (docs/spec/trade.md#previews).
  */
 
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 /**
- * A *sealed* payload has an inner layer of encryption for chosen partners, and the owner's signature (docs/spec/sealed-shares.md).
+ * A *sealed* payload has an inner layer of encryption for chosen partners, and the owner's signature (docs/spec/shares.md#sealed-shares).
  * The platform only recognises such a payload, and stores the result of its check. A feature supplies the cryptography as {@link Seals}.
  */
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 /**
- * The HTTP bodies and errors for admissions (docs/spec/admissions.md).
+ * The HTTP bodies and errors for admissions (docs/spec/membership.md#admissions).
  * An admission is a single-use secret in an invitation, with which the operator approves a new member in advance.
  * The operator registers or withdraws it at its authority, the service that admits members. The newcomer then redeems it there.
  */

@@ -1,6 +1,6 @@
 /**
  * Lets a newcomer prove that it holds an admission, the operator's advance approval that came with its invitation
- * (docs/spec/admissions.md). The admission's secret is a private key, so the newcomer sends a signature instead of the secret.
+ * (docs/spec/membership.md#admissions). The admission's secret is a private key, so the newcomer sends a signature instead of the secret.
  * The signature covers the network, the authority that admits members, and the applicant.
  * A copy of it therefore admits nobody else, and works nowhere else.
  */

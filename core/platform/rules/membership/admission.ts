@@ -1,6 +1,6 @@
 /**
  * Defines the admission and the other optional fields of an invitation file. An admission is the operator's advance approval of a new
- * member (docs/spec/admissions.md). It contains a secret, so it must never reach a log or the app's window. The newcomer proves that it has
+ * member (docs/spec/membership.md). It contains a secret, so it must never reach a log or the app's window. The newcomer proves that it has
  * the secret (admission-proof.ts) to the authority, the service that admits members, which knows only the public key.
  */
 import { z } from 'zod';

@@ -1,7 +1,7 @@
 /**
  * Members appear on the chain under pseudonyms. A confirmed name is a public statement of which company holds a pseudonym.
  * It is valid if the pseudonym itself and a majority of the network's authorities have signed it.
- * This file creates and checks those signatures (docs/spec/names.md).
+ * This file creates and checks those signatures (docs/spec/membership.md#confirmed-names).
  */
 import { TypedDataEncoder } from 'ethers/hash';
 import { z } from 'zod';

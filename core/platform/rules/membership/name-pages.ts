@@ -1,6 +1,6 @@
 /**
  * A confirmed name is a signed statement of which company holds a pseudonym.
- * Storage nodes serve these statements to members in pages, whose format and limits are defined here (docs/spec/names.md).
+ * Storage nodes serve these statements to members in pages, whose format and limits are defined here (docs/spec/membership.md).
  */
 import { z } from 'zod';
 import { nameEntrySchema } from './confirmed-name.ts';

@@ -1,4 +1,4 @@
-/** The limit on a member's pseudonyms, including its delegates, and the messages about it (docs/spec/admissions.md). */
+/** The limit on a member's pseudonyms, including its delegates, and the messages about it (docs/spec/membership.md#admissions). */
 import { z } from 'zod';
 
 export const PSEUDONYMS_MAX = 1024;

@@ -1,6 +1,6 @@
 /**
  * A member who joined as an owner can ask to become a buyer too, and the other way round. Each of the network's authorities decides on that
- * request separately. This file defines the HTTP bodies, and combines the decisions (docs/spec/roles.md).
+ * request separately. This file defines the HTTP bodies, and combines the decisions (docs/spec/membership.md#adding-a-role).
  */
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';

@@ -1,6 +1,6 @@
 /**
  * The health endpoints of a network's services. An authority or a storage node reports here whether it can work, and if not, what blocks
- * it, such as a full disk (docs/spec/network-health.md).
+ * it, such as a full disk (docs/spec/health.md#health-of-a-network).
  */
 import { z } from 'zod';
 

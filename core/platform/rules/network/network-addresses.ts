@@ -1,4 +1,4 @@
-/** Lists the addresses in a network file, and declares what a member's home remembers about them (docs/spec/addresses.md). */
+/** Lists the addresses in a network file, and declares what a member's home remembers about them (docs/spec/chain-access.md). */
 import { z } from 'zod';
 import { bareHost } from '../../../base/hosts.ts';
 import { singleDocument } from '../documents/documents.ts';

@@ -1,4 +1,4 @@
-/** A *standalone* home has not joined a network (docs/spec/standalone.md). Every step that needs a network fails there with this error. */
+/** A *standalone* home has not joined a network (docs/spec/app.md). Every step that needs a network fails there with this error. */
 import { AppError } from '../../../base/app-error.ts';
 
 export function networkNeeded(): AppError {

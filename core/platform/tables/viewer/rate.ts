@@ -1,6 +1,6 @@
 /**
  * Estimates the interval between a series' readings, so that the data viewer can distinguish a gap from a normal pause
- * (docs/spec/viewer.md).
+ * (docs/spec/datasets.md#the-viewers-data).
  */
 import { GAP_INTERVALS, steadyInterval } from '../../../dataset/readings/steady-interval.ts';
 import type { Range, Readings, Series } from './subject.ts';

@@ -1,5 +1,5 @@
 /**
- * The interfaces through which the data viewer reads data (docs/spec/viewer.md). A *subject* is anything that it can show: a dataset, a
+ * The interfaces through which the data viewer reads data (docs/spec/datasets.md). A *subject* is anything that it can show: a dataset, a
  * feed, or a source's journal of raw readings. A subject has series, whose readings lie in *chunks*, such as the periods of a feed. A chunk
  * is read in *blocks* of rows. *Summaries* are cached, downsampled readings for charts.
  */

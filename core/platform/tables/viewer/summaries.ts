@@ -1,5 +1,5 @@
 /**
- * Caches the data viewer's *summaries*, the downsampled readings from which it draws charts (docs/spec/viewer.md). Each summary belongs to
+ * Caches the data viewer's *summaries*, the downsampled readings from which it draws charts (docs/spec/datasets.md). Each summary belongs to
  * a chunk of data or a group of chunks, and is kept in memory and in an encrypted file. The encryption key depends on the data's `stamp`,
  * which changes with the data. An outdated summary therefore fails to decrypt, like a damaged one, and counts as missing.
  */

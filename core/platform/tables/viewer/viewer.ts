@@ -1,5 +1,5 @@
 /**
- * The backend of the data viewer (docs/spec/viewer.md). A `Viewer` serves one *subject*, such as a dataset or a feed: it lists the series,
+ * The backend of the data viewer (docs/spec/datasets.md). A `Viewer` serves one *subject*, such as a dataset or a feed: it lists the series,
  * and returns chart data, pages of rows and exports. Charts are drawn from cached, downsampled readings, called summaries.
  */
 import { AppError } from '../../../base/app-error.ts';

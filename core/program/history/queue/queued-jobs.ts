@@ -1,5 +1,5 @@
 /**
- * Lists and cancels the user's actions that have not been sent yet, such as an offer made while offline (docs/spec/queue.md). Each is a job
+ * Lists and cancels the user's actions that have not been sent yet, such as an offer made while offline (docs/spec/background-work.md). Each is a job
  * in the *agenda*, the member's queue of background jobs. A job can be cancelled only until its transaction is signed, which shows in the
  * *outbox*, where every signed transaction is stored before it is sent.
  */

@@ -1,5 +1,5 @@
 /**
- * Writes the log of `vouchsafe run`, the long-running process that trades for a member on a server (docs/manual/scripts.md).
+ * Writes the log of `vouchsafe run`, the long-running process that trades for a member on a server (docs/manual/command-line.md).
  * Notifications, deliveries, the steps of jobs and changes of health each become a log entry.
  */
 import { english } from '../../../base/sentence.ts';

@@ -1,6 +1,6 @@
 /**
  * Adds or retires a network's storage nodes (proxies), or changes the threshold, the number of them needed to deliver data
- * (docs/operate/single-services.md).
+ * (docs/operate/other-set-ups.md#single-services).
  * The market, the smart contract that holds the trades, has a fixed list of proxies, so each change deploys an additional market.
  */
 

@@ -1,6 +1,6 @@
 /**
  * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
- * (docs/spec/reconciliation.md). It compares an owner's datasets, offers, listings and deletions with the restored chain.
+ * (docs/spec/recovery.md). It compares an owner's datasets, offers, listings and deletions with the restored chain.
  * The owner's records are in its home, the folder with its keys and data.
  * Nothing is written here: the corrections are collected in `writes`, and the lost or unwanted items in `report`.
  */

@@ -1,5 +1,5 @@
 /**
- * The first step after the network was restored from a backup and the chain has lost its newest blocks (docs/spec/reconciliation.md). The
+ * The first step after the network was restored from a backup and the chain has lost its newest blocks (docs/spec/recovery.md). The
  * member uses up every nonce that it has signed, so nobody can replay a lost transaction (rule L4). It then fetches the restored network's
  * file, the signed list of its services and contracts. Going back to an older file needs the user's consent (rule L9). A home is the folder
  * with a member's keys and data. `provider.follower` is the client that reads and verifies the chain's blocks.

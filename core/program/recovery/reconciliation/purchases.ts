@@ -1,6 +1,6 @@
 /**
  * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
- * (docs/spec/reconciliation.md). It compares a buyer's purchases with the restored chain, and finds those whose payment was lost.
+ * (docs/spec/recovery.md). It compares a buyer's purchases with the restored chain, and finds those whose payment was lost.
  * The corrections are collected in `writes`, and applied later. Received data is never removed.
  * A home is the folder with a member's keys and data. The field `words` is the published JSON description of a request or an offer.
  */

@@ -1,5 +1,5 @@
 /**
- * Brings a member's home, the folder with its keys and data, back in line with the chain (docs/spec/reconciliation.md).
+ * Brings a member's home, the folder with its keys and data, back in line with the chain (docs/spec/recovery.md).
  * This reconciliation is needed after the network was restored from a backup, because the chain has then lost its newest blocks.
  * First the home makes sure that nobody can replay its lost transactions, and fetches the network file, the signed list of services and
  * contracts. The program is then reopened, which resets the home's documents to the restored chain. Finally, the lost actions are repeated.

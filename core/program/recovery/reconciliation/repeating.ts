@@ -1,6 +1,6 @@
 /**
  * Repeats a member's actions that were lost when the network was restored from a backup, such as confirmations, deletions, enrolments and
- * publications. This is the last stage of the reconciliation (docs/spec/reconciliation.md).
+ * publications. This is the last stage of the reconciliation (docs/spec/recovery.md#after-a-restore-of-the-network).
  * Each step reads the chain first, so it is safe to repeat. No step buys data or makes an offer (rule L6).
  * A home is the folder with a member's keys and data. An enrolment registers a pseudonym, one of the member's accounts, on the chain.
  */

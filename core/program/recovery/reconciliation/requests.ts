@@ -1,6 +1,6 @@
 /**
  * One step of the reconciliation, which runs after the network was restored from a backup and the chain has lost its newest blocks
- * (docs/spec/reconciliation.md). It compares a buyer's requests, orders and subscriptions with the restored chain. A lost request that is
+ * (docs/spec/recovery.md). It compares a buyer's requests, orders and subscriptions with the restored chain. A lost request that is
  * still wanted becomes a draft, so it can be published again. The corrections are collected in `writes`, and applied later.
  * An order buys one listed dataset, and a subscription keeps buying new readings.
  * Both publish requests, whose JSON description (`words`) names the listing. A home is the folder with a member's keys and data.

@@ -1,5 +1,5 @@
 /**
- * Finishes the restore of a home, the folder with a member's keys and data, from its 24-word recovery phrase (docs/spec/restore.md).
+ * Finishes the restore of a home, the folder with a member's keys and data, from its 24-word recovery phrase (docs/spec/recovery.md).
  * The restore postpones older datasets, so the home is usable soon.
  * This file downloads them in a background task, and downloads a single dataset immediately if an operation needs it.
  */

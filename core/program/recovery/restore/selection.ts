@@ -1,5 +1,5 @@
 /**
- * Chooses which datasets and sales are fetched first when a home is restored from its recovery phrase (docs/spec/restore.md).
+ * Chooses which datasets and sales are fetched first when a home is restored from its recovery phrase (docs/spec/recovery.md).
  * A long history takes a long time to download, so the home becomes usable once it has the newest items and those that are in use.
  * The rest follows later. All lists are oldest first.
  */

@@ -1,5 +1,5 @@
 /**
- * Makes, sends, fetches and checks the previews of offers (docs/spec/previews.md). A preview is a chart, and perhaps some rows, that a
+ * Makes, sends, fetches and checks the previews of offers (docs/spec/trade.md). A preview is a chart, and perhaps some rows, that a
  * buyer sees before paying. The owner puts its level of detail and its hash (the *claim*) into the offer, and uploads it to the storage
  * nodes, encrypted for the buyer. After delivery, the buyer recomputes the preview from the data.
  * Invariant: a buyer sees a preview only if it has the hash that the offer names.

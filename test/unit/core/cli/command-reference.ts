@@ -73,7 +73,7 @@ export function commandReference(program: Command): string {
   return `${[
     '# Commands',
     'This page is generated from the code by `npm test -- test/unit/core/cli/command-line.test.ts -u`. Do not edit it.',
-    'Every command also takes `--help` and `--json`. [Scripts and servers](manual/scripts.md) explains environment variables, JSON values, errors and exit codes. Parentheses after a JSON field list the fields of its object, or of each entry of its list. `--help` leaves out what has no effect. All spellings of a command or option behave alike.',
+    'Every command also takes `--help` and `--json`. [Scripts and servers](manual/command-line.md#scripts-and-servers) explains environment variables, JSON values, errors and exit codes. Parentheses after a JSON field list the fields of its object, or of each entry of its list. `--help` leaves out what has no effect. All spellings of a command or option behave alike.',
     ...commandGroups.flatMap(({ heading, names }) => [heading, names.map((first) => `- ${links(first).join(', ')}`).join('\n')]),
     ...commands.flatMap(({ name, command }) => section(name, command, aliasesOf(name))),
   ].join('\n\n')}\n`;

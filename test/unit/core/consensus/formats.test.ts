@@ -1,5 +1,5 @@
 /**
- * Checks that validators sign the bytes that docs/spec/formats-consensus.md describes.
+ * Checks that validators sign the bytes that docs/spec/formats-ledger.md#formats-of-the-consensus describes.
  * Changing these bytes would invalidate every certificate.
  */
 import { describe, expect, test } from 'vitest';

@@ -3,5 +3,5 @@ import { templateOptions } from '../../../../core/demo/fleet.ts';
 import { readProjectFile } from '../../../tidy/project.ts';
 
 test("the demo uses the manual's template", () => {
-  expect(readProjectFile('docs/manual/machine-to-maker.md')).toContain(templateOptions);
+  expect(readProjectFile('docs/manual/fleets.md')).toContain(templateOptions);
 });

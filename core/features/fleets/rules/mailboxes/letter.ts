@@ -1,7 +1,7 @@
 /**
  * Members do not connect to each other, so they exchange encrypted messages, called letters, through a mailbox at the storage nodes.
  * One member, the opener, creates the mailbox, and gives its secret to guests.
- * This file signs and checks letters, and defines their HTTP bodies (docs/spec/mailboxes.md).
+ * This file signs and checks letters, and defines their HTTP bodies (docs/spec/invited-fleets.md#mailboxes).
  * Invariant: checking a letter needs neither the chain nor other letters, so letters can arrive in any order, and anybody can forward them.
  */
 

@@ -1,7 +1,7 @@
 /**
  * A mailbox holds encrypted messages (letters) at the storage nodes.
  * The member who created it is its opener, and all other authors are guests, of whom the opener can name some to reserve storage for them.
- * Storage nodes and readers both apply these size limits (docs/spec/mailboxes.md).
+ * Storage nodes and readers both apply these size limits (docs/spec/invited-fleets.md#mailboxes).
  */
 
 /** The most mailboxes that one opener may have, including closed ones. */

@@ -1,7 +1,7 @@
 /**
  * A mailbox at the storage nodes keeps the newest message (letter) of each author.
  * The letter of its creator, the opener, also says which other authors (guests) may write.
- * This file decides which letters are kept (docs/spec/mailboxes.md). Callers must pass verified letters of a single mailbox.
+ * This file decides which letters are kept (docs/spec/invited-fleets.md#mailboxes). Callers must pass verified letters of a single mailbox.
  * Invariant: unless the mailbox is full, the result does not depend on the order of arrival, so storage nodes and readers agree.
  */
 import { sha256 } from '@noble/hashes/sha2.js';

@@ -1,5 +1,5 @@
 /**
- * Receives the status messages of a maker's customers, and keeps the newest one of each computer (docs/spec/status-messages.md).
+ * Receives the status messages of a maker's customers, and keeps the newest one of each computer (docs/spec/alarms.md#status-messages).
  * It also finds out whether the maker's own connection works, because only then does a missing status say something about the customer.
  */
 import type { Hex } from '../../../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * The background task that sends the status messages of one supplied fleet (docs/spec/status-messages.md).
+ * The background task that sends the status messages of one supplied fleet (docs/spec/alarms.md#status-messages).
  * It reads the machines once a minute, and after the customer has changed what they may send.
  * Invariant: each message follows a second check of the consent with which it was built.
  */

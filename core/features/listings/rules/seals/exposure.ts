@@ -1,7 +1,7 @@
 /**
  * A sealed share is encrypted so that the network's operator cannot read it. That protection is lost if the owner also sends the same
  * readings unsealed, so this file detects such overlaps. It compares footprints, which describe data by its origin, its columns and its
- * time range (docs/spec/sealed-shares.md, "The same readings, unsealed").
+ * time range (docs/spec/shares.md, "The same readings, unsealed").
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 /**
- * The dataset of a key trade, the one real sale that gives a maker the key of a machine's channel (docs/spec/key-trades.md).
+ * The dataset of a key trade, the one real sale that gives a maker the key of a machine's channel (docs/spec/channels.md#key-trades).
  * Its only row holds the request's time and the key, which is encrypted for the partner.
  * Code that shows or exports a table therefore cannot reveal the key.
  */

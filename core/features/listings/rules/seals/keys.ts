@@ -1,5 +1,5 @@
 /**
- * A sealed share has a second, inner encryption, so that only the owner and its partners can read the data (docs/spec/sealed-shares.md).
+ * A sealed share has a second, inner encryption, so that only the owner and its partners can read the data (docs/spec/shares.md).
  * This file derives each dataset's inner key, and encrypts it for one partner. The result, called a box, travels in the offer.
  * Invariant: no key here comes from a member's enrolment, or from anything else that the network's authorities can replace.
  */

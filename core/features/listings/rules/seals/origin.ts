@@ -1,6 +1,6 @@
 /**
  * Sealed data is encrypted end to end between an owner and its partners. Inside that encryption, the owner signs which listing and which
- * period the readings belong to. This file creates and checks that signed statement, the origin (docs/spec/sealed-shares.md). The chain
+ * period the readings belong to. This file creates and checks that signed statement, the origin (docs/spec/shares.md). The chain
  * cannot give the same guarantee, because the companies that run its validators can forge records and offers.
  */
 import { hashMessage } from 'ethers/hash';

@@ -1,6 +1,6 @@
 /**
  * Sealing adds a second, inner encryption to a dataset's bytes (its payload), which only the owner and its partners can remove.
- * This file seals and opens a payload as a stream, in constant memory (docs/spec/sealed-shares.md, "The sealed payload").
+ * This file seals and opens a payload as a stream, in constant memory (docs/spec/shares.md, "The sealed payload").
  * The result then goes through the ordinary file encryption. The payload is padded, so the sealed length reveals only its approximate size.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';

@@ -1,7 +1,7 @@
 /**
  * A sealed dataset is encrypted end to end for the partners of one listing.
  * Its purpose names that listing and, for a feed, the period, and the dataset is never offered for anything else.
- * The dataset's record stores the purpose. This file compares it with what a reader expects (docs/spec/sealed-shares.md).
+ * The dataset's record stores the purpose. This file compares it with what a reader expects (docs/spec/shares.md#sealed-shares).
  */
 
 import type { z } from 'zod';

@@ -1,7 +1,7 @@
 /**
  * If a buyer does not confirm a sale, the network's judges normally decrypt and check the data.
  * They cannot do that for a sealed sale, whose data only the owner and its partners can read, so they pay the owner without a check.
- * This file decides which sales count as sealed (docs/spec/sealed-shares.md, "The judges").
+ * This file decides which sales count as sealed (docs/spec/shares.md, "The judges").
  */
 import { PRICE_MIN_WEI } from '../../../../base/coins.ts';
 import type { TradeOffer, TradeReader } from '../../../../platform/rules/market/market.ts';

@@ -1,6 +1,6 @@
 /**
  * One connection to an MQTT broker: it logs in, subscribes, and passes the messages to a `Receiver`. It sets no last-will message, and does
- * not reconnect (docs/spec/machines.md). Sparkplug is an industrial protocol on top of MQTT, whose devices announce their metrics in "birth
+ * not reconnect (docs/spec/sources.md). Sparkplug is an industrial protocol on top of MQTT, whose devices announce their metrics in "birth
  * certificates". In this file, "certificates" and "births" mean those messages, and a "rebirth" repeats them.
  * Invariant: the request for a rebirth is the only message that the connection can publish.
  */

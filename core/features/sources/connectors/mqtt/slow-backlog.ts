@@ -1,7 +1,7 @@
 /**
  * Estimates whether an MQTT broker is still sending its backlog, the messages that it queued while we were offline. Their arrival time must
  * not be used as their timestamp. Some brokers, such as AWS IoT, send the backlog slowly and do not mark it, so only the rate of messages
- * with QoS 1 reveals it (docs/spec/machines.md). One object serves all connections of a source, so that it knows the usual rate.
+ * with QoS 1 reveals it (docs/spec/sources.md#machines). One object serves all connections of a source, so that it knows the usual rate.
  */
 
 /** The rate at which such a broker sends its backlog. All rates are in messages per second. */

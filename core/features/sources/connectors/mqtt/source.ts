@@ -1,5 +1,5 @@
 /**
- * The kind of source that collects readings by subscribing to an MQTT broker (docs/spec/machines.md). This file validates the settings.
+ * The kind of source that collects readings by subscribing to an MQTT broker (docs/spec/sources.md). This file validates the settings.
  * It imports the rest on demand, so that the MQTT library loads only in the source's child process.
  */
 import assert from 'node:assert/strict';

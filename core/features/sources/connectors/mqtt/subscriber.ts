@@ -1,5 +1,5 @@
 /**
- * The main loop of an MQTT source, which records a broker's readings (docs/spec/machines.md).
+ * The main loop of an MQTT source, which records a broker's readings (docs/spec/sources.md#machines).
  * It subscribes, and reads until the connection is lost. It then reports the reason, pauses, and connects again.
  */
 import { setTimeout as delay } from 'node:timers/promises';

@@ -1,5 +1,5 @@
 /**
- * Lets an owner become a buyer as well, or a buyer an owner (docs/spec/roles.md). The member asks the network's authorities for the new
+ * Lets an owner become a buyer as well, or a buyer an owner (docs/spec/membership.md). The member asks the network's authorities for the new
  * role, and a background task polls for their decision. Once they approve, all of the member's accounts are enrolled again with that role.
  * This includes the accounts of its delegates, the installations that trade for it on unattended computers.
  */

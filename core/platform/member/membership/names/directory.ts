@@ -1,5 +1,5 @@
 /**
- * Caches the network's confirmed names on this computer, and refreshes them from the storage nodes (docs/spec/names.md). A confirmed name
+ * Caches the network's confirmed names on this computer, and refreshes them from the storage nodes (docs/spec/membership.md). A confirmed name
  * is a company name that the network's authorities (the services that admit members) have signed for a pseudonym, which is a member's
  * blockchain account. Invariant: each cached entry is signed by its pseudonym and by a majority of the authorities in `signers` (rule N5).
  * A refresh only adds entries, so no storage node can remove a name.

@@ -1,6 +1,6 @@
 /**
  * Handles the operations with which a member requests a confirmed name, a company name that a majority of the network's authorities signs
- * (docs/spec/names.md).
+ * (docs/spec/membership.md#confirmed-names).
  * A name belongs to a pseudonym (one of the member's blockchain accounts), or to a delegate that trades for the member on an unattended
  * computer. A background task polls for the authorities' decisions, and collects new signatures when the authorities change.
  */
