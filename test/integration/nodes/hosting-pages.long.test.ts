@@ -16,9 +16,8 @@ const addresses = { public: '198.51.100.1', server: '192.0.2.1', plant: '192.0.2
 const FOLDER = '/home/ada';
 const PASSPHRASE = 'VOUCHSAFE_PASSPHRASE_FILE=/etc/passphrase';
 const CADDY_ROOT = 'caddy/pki/authorities/local/root.crt';
-const RECEIVING = "Receive your customers' readings";
 
-const makersLines = sectionCommands('docs/manual/fleets.md', 'The maker');
+const makersLines = sectionCommands('docs/manual/fleets.md', 'Invite customers from a server');
 const isCommand = (line: string) => line.startsWith('vouchsafe ');
 const isInstall = (line: string) => line.startsWith('vouchsafe service install');
 const [nodeUp = '', ...laterSteps] = makersLines.filter((line) => isCommand(line) && !isInstall(line));
@@ -73,7 +72,7 @@ test('the confined systemd units lead to a table', async () => {
   };
   await typeLines(sectionCommands(page, 'Set up'), run);
   await awaitTrading(() => run('vouchsafe node status --json --home /var/lib/vouchsafe/node'));
-  const output = await typeLines(sectionCommands(page, RECEIVING), run);
+  const output = await typeLines(sectionCommands(page, 'A fleet under systemd'), run);
   await expectTable(server, { output, folder: '/var/lib/vouchsafe/files-maker' });
 });
 
@@ -88,7 +87,7 @@ test.each(['alone', 'with Caddy'])('the Compose file %s leads to a table', async
   const { run, targets } = await composeServices(server, FOLDER);
   await typeLines(sectionCommands(page, 'Start the node'), run);
   if (variant === 'with Caddy') await trust(server, `/volumes/caddy/${CADDY_ROOT}`);
-  const output = await typeLines(sectionCommands(page, RECEIVING), run);
+  const output = await typeLines(sectionCommands(page, 'A fleet in the container'), run);
   await expectTable(server, { output, folder: `${FOLDER}/files`, target: targets.join() });
   expect(await typeLines(sectionCommands(page, 'Commands'), run)).toContain('Birch');
 });

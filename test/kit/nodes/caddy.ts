@@ -4,14 +4,15 @@
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { issueCertificate, makeAuthority } from '../../../core/platform/http/certificates/certificate-authority.ts';
+import { fencedText, sectionText } from '../commands/manual-commands.ts';
 import { switchAddress } from './network-namespaces.ts';
 
-export const certificatePage = readFileSync(join(import.meta.dirname, '../../../docs/operate/firewalls.md'), 'utf8');
+const pageCaddyfile = fencedText(sectionText('docs/operate/firewalls.md', 'With Caddy'), 'caddyfile');
 /** Caddy renews a certificate when a third of this time is left. */
 const VALIDITY_SECONDS = 120;
 const acmeAddress = `${switchAddress}:14000`;
@@ -53,7 +54,7 @@ export async function fetchPebbleRoot(): Promise<string> {
 
 /** Returns the command that starts Caddy. The page's file gets Pebble as its only issuer, and more frequent checks for a due renewal. */
 export function writeCaddySettings(folder: string, nodeHost: string): string[] {
-  const afterFirstBrace = /```caddyfile\n\{\n(.*?)```/s.exec(certificatePage)?.[1];
+  const afterFirstBrace = /^\{\n(.*)/s.exec(pageCaddyfile)?.[1];
   assert.ok(afterFirstBrace, "the page's Caddyfile must start with global options");
   const rootFile = join(folder, 'pebble-ports.pem');
   writeFileSync(rootFile, authority.cert);

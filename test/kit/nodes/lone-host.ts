@@ -15,6 +15,7 @@ import { nodeAddress } from '../../../core/network/rules/nodes/card.ts';
 import { issueCertificate, makeAuthority } from '../../../core/platform/http/certificates/certificate-authority.ts';
 import { signNetworkFile } from '../../../core/platform/rules/network/network-file.ts';
 import { poll } from '../../../core/platform/system/polling.ts';
+import { fencedText, sectionText } from '../commands/manual-commands.ts';
 import { operatorKey } from '../networks/network-file.ts';
 import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
 import { Machines, switchAddress } from './network-namespaces.ts';
@@ -113,8 +114,8 @@ function startNginx(): void {
 
 /** Runs the health check of the manual's Compose file, and returns its exit status. */
 async function healthCheck(): Promise<number> {
-  const page = readFileSync(join(import.meta.dirname, '../../../docs/operate/other-set-ups.md'), 'utf8');
-  const script = JSON.parse(/- --eval\n +- (".*")/.exec(page)?.[1] ?? '');
+  const composeFile = fencedText(sectionText('docs/operate/other-set-ups.md', 'Run in a container'), 'yaml');
+  const script = JSON.parse(/- --eval\n +- (".*")/.exec(composeFile)?.[1] ?? '');
   return (await once(spawnOn('server', [process.execPath, '--eval', script]), 'close'))[0];
 }
 

@@ -10,8 +10,9 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { ready, stopService } from '../../../core/demo/service-processes.ts';
 import { poll, retry } from '../../../core/platform/system/polling.ts';
+import { sectionCommands } from '../commands/manual-commands.ts';
 import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
-import { certificatePage, fetchPebbleRoot, writeCaddySettings, writePebbleSettings } from './caddy.ts';
+import { fetchPebbleRoot, writeCaddySettings, writePebbleSettings } from './caddy.ts';
 import { Machines } from './network-namespaces.ts';
 
 const HOST = 'data.maker.example';
@@ -61,10 +62,11 @@ async function until(what: string, isTrue: () => Promise<boolean>): Promise<void
   checked(what);
 }
 
-function pageCommand(firstWords: string): string {
-  const command = new RegExp(`^ {4}vouchsafe (${firstWords}.*) --home server$`, 'm').exec(certificatePage)?.[1];
-  assert.ok(command, `The page lacks the command: ${firstWords}`);
-  return command;
+/** Returns the first command of a section. The node runs without a service here, so `--no-start` is left out. */
+function pageCommand(page: string, heading: string): string {
+  const command = /^vouchsafe (node .*) --home server$/.exec(sectionCommands(page, heading)[0] ?? '')?.[1];
+  assert.ok(command, `The section "${heading}" does not begin with a command for the node.`);
+  return command.replace(' --no-start', '');
 }
 
 /** Returns when the presented certificate expires. Fails unless it is a valid one from Pebble. */
@@ -108,7 +110,7 @@ async function shareTable(name: string, lowest: number): Promise<void> {
 
 async function hostNewNode(): Promise<void> {
   const caddy = await startCaddy('server');
-  const node = await serve('server', pageCommand('node up --found'));
+  const node = await serve('server', pageCommand('docs/operate/host.md', 'Three commands'));
   const firstEndMs = await certificateEndMs();
   for (const member of ['acme', 'office']) {
     await admit(member);
@@ -124,7 +126,7 @@ async function hostNewNode(): Promise<void> {
   machines.name({ [HOST]: proxyAddress, node: '172.30.0.2' });
   machines.addAddress('server', '172.30.0.2/24');
   machines.addAddress('proxy', '172.30.0.3/24');
-  await serve('server', pageCommand('node up --listen'));
+  await serve('server', pageCommand('docs/operate/firewalls.md', 'A proxy in another container'));
   await startCaddy('proxy', 'node');
   await shareTable('through-container', 20);
 }
@@ -137,7 +139,7 @@ async function switchRunningNode(): Promise<void> {
       return connection.state === 'working' && own === published && own?.includes(`${origin}/authority`) === true;
     });
   const switchToCaddy = async () => {
-    await cli('server', pageCommand('node move'));
+    await cli('server', pageCommand('docs/operate/firewalls.md', 'Switch a running node'));
     const caddy = await startCaddy('server');
     await expectAcmeAt(`https://${HOST}`);
     return caddy;
