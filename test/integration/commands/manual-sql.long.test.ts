@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { serve } from '../../kit/commands/command-line.ts';
-import { shellLines } from '../../kit/commands/manual-commands.ts';
+import { sectionCommands } from '../../kit/commands/manual-commands.ts';
 import { startTradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const run = promisify(execFile);
@@ -30,9 +30,10 @@ test('history from a database goes on sale, from its first day and without its b
   writeFileSync(join(cwd, 'passphrase'), `${net.lock.passphrase}\n`, { mode: 0o600 });
   await run('sqlite3', ['plant.db', samples], { cwd });
   const program = `"${process.execPath}" "${join(import.meta.dirname, '../../../build/cli/main.js')}"`;
+  const recipe = sectionCommands('docs/manual/machines.md', 'Sell history from a database');
   const script = [
     `vouchsafe() { ELECTRON_RUN_AS_NODE=1 ${program} "$@" --passphrase-file passphrase; }`,
-    ...shellLines('docs/manual/machines.md').map((line) => line.replace('--home ada', `--home "${net.owner.home}"`)),
+    ...recipe.map((line) => line.replace('--home ada', `--home "${net.owner.home}"`)),
   ];
   await run('bash', ['-e', '-c', script.join('\n')], { cwd, timeout: 120_000 });
 

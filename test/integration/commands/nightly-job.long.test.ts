@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { commitPath, DeltaLog } from '../../../core/features/feeds/tables/delta-log.ts';
 import { folderStore } from '../../../core/features/feeds/tables/folder-store.ts';
+import { sectionText } from '../../kit/commands/manual-commands.ts';
 import { shiftDate } from '../../kit/runner/shifted-clock.ts';
 import {
   deliver,
@@ -22,9 +23,8 @@ import {
 } from '../../kit/tables/delivered-tables.ts';
 import { tableOf } from '../../kit/tables/small-table.ts';
 import { readInPython } from '../../kit/tables/table-readers.ts';
-import { readProjectFile } from '../../tidy/project.ts';
 
-const [setUp = '', job = ''] = readProjectFile('docs/manual/subscribe.md').match(/(?<=```python\n)[^`]+/g) ?? [];
+const [setUp = '', job = ''] = sectionText('docs/manual/subscribe.md', 'Get each row once').match(/(?<=```python\n)[^`]+/g) ?? [];
 const DAY_MS = 86_400_000;
 const LATE = FIRST + 1;
 

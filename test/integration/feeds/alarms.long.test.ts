@@ -7,11 +7,11 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { fencedText, sectionText } from '../../kit/commands/manual-commands.ts';
 import { type ChannelFleet, startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { startWebhookServer } from '../../kit/services/webhook-server.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
-import { readProjectFile } from '../../tidy/project.ts';
 
 const patiently = { timeout: 150_000, interval: 2000 };
 const machine = 'Acme/press1';
@@ -88,7 +88,8 @@ test("Prometheus raises the example alert, and answers the manual's query if val
   await restart('--metrics', `${port}`, '--metrics-values');
   expect(spawnSync('promtool', ['check', 'metrics'], { input: await scrape(), encoding: 'utf8' })).toMatchObject({ status: 0, stderr: '' });
 
-  const example = (language: string) => readProjectFile('docs/manual/fleets.md').split(`\`\`\`${language}`)[1]?.split('```')[0] ?? '';
+  const section = sectionText('docs/manual/fleets.md', 'Show a fleet in Prometheus and Grafana');
+  const example = (language: string) => fencedText(section, language);
   const settings = fleet.scene.at('prometheus.yml');
   const rules = `rule_files: ["${resolve('resources/prometheus/alerts.yml')}"]`;
   writeFileSync(
@@ -109,7 +110,7 @@ test("Prometheus raises the example alert, and answers the manual's query if val
   const answer = (value: string) => ({
     data: { result: [{ metric: { machine, name: displayName }, value: [expect.any(Number), value] }] },
   });
-  await expect.poll(ask(example('promql').replace('Oil', 'heat')), patiently).toMatchObject(answer('30.5'));
+  await expect.poll(ask(example('promql').replace('temperature', 'heat')), patiently).toMatchObject(answer('30.5'));
   await expect.poll(ask('ALERTS{alertname="VouchsafeMachineAlarm",alertstate="firing"}'), patiently).toMatchObject(answer('1'));
 });
 

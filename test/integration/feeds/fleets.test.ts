@@ -1,4 +1,4 @@
-/** A buyer collects several feeds in one table, from the command line (docs/manual/fleets.md). */
+/** A buyer collects several feeds in one table, from the command line (docs/operate/other-set-ups.md#fleets-from-templates). */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';

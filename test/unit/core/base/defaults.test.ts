@@ -5,9 +5,9 @@ import { feedSettingTable } from '../../../../core/base/feed-settings.ts';
 import { readProjectFile } from '../../../tidy/project.ts';
 
 test.each([
-  ['feeds', `${feedSettingTable.keepDays.default} | ${feedSettingTable.keepDays.default} (`],
-  ['feeds', `| ${feedSuggestions.periodSeconds / 60} minutes |`],
-  ['feeds', `for ${sourceDefaults.keepDays} days, and at most ${sourceDefaults.keepBytes / 1e9} GB`],
+  ['feeds', `deletes each period after ${feedSettingTable.keepDays.default} days`],
+  ['feeds', `The app suggests ${feedSuggestions.periodSeconds / 60} minutes`],
+  ['machines', `for ${sourceDefaults.keepDays} days, and at most ${sourceDefaults.keepBytes / 1e9} GB`],
   ['buy', `${requestDefaults.days} days by default, and the form suggests ${requestDefaults.exclusiveDays} days`],
 ])('the page %s says: %s', (page, words) => {
   expect(readProjectFile(`docs/manual/${page}.md`)).toContain(words);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { templateOptions } from '../../../../core/demo/fleet.ts';
-import { readProjectFile } from '../../../tidy/project.ts';
+import { sectionText } from '../../../kit/commands/manual-commands.ts';
 
 test("the demo uses the manual's template", () => {
-  expect(readProjectFile('docs/manual/fleets.md')).toContain(templateOptions);
+  expect(sectionText('docs/manual/fleets.md', 'Invite customers from a server')).toContain(templateOptions);
 });
