@@ -17,7 +17,7 @@ function unknownWords(args: readonly string[], command = program): string[] {
 
 test('every command and option that the pages mention exists', () => {
   const commands = [...pages, 'README.md', 'docs/paper.md'].flatMap(mentionedCommands);
-  expect(commands).toContainEqual(['network', 'start', '--home', 'net']);
+  expect(commands).toContainEqual(['node', 'up', '--found', '--name', 'Valley', '--home', 'server']);
   expect(commands.filter((args) => unknownWords(args).length > 0).map((args) => args.join(' '))).toEqual([]);
 });
 

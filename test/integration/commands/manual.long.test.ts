@@ -1,6 +1,6 @@
 /**
  * Types every line of the manual's `sh` blocks into bash, in the order of the pages. Needs jq.
- * The test only adds the passphrases, picks free ports, and replaces words in capitals with what earlier commands printed.
+ * The test only adds the passphrases, and replaces words in capitals with what earlier commands printed.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,12 +18,10 @@ const services: ChildProcess[] = [];
 
 /** Where each placeholder comes from. The newest match counts. */
 const placeholders: Readonly<Record<string, RegExp>> = {
-  APPLICATION: /\b(0x[0-9a-f]{32})\b/g,
-  ADDRESS: /pseudonym 0 +(0x[0-9a-f]{40})/g,
+  CODE: /the network's code: (\S+)$/gm,
   REQUEST: /^requirement (0x[0-9a-f]{64})$/gm,
   DATASET: /^dataset (0x[0-9a-f]{64})$/gm,
   OFFER: /^offer (\d+)$/gm,
-  TERMS: /--terms (0x[0-9a-f]{64})/g,
 };
 
 /** The command `vouchsafe`, with the passphrases that a reader would type at the prompts. */
@@ -33,9 +31,7 @@ case " $* " in
   *" --passphrase-"*) ;;
   *home\\ *) more+=(--passphrase-fd 8) ;;
 esac
-[ "$1 $2" = "network create" ] && more+=(--first-port 0)
-[ "$1" = backup ] && more+=(--backup-passphrase-fd 9)
-ELECTRON_RUN_AS_NODE=1 exec "${process.execPath}" "${join(project, 'build/cli/main.js')}" "$@" "\${more[@]}" 8< passphrase 9< passphrase
+ELECTRON_RUN_AS_NODE=1 exec "${process.execPath}" "${join(project, 'build/cli/main.js')}" "$@" "\${more[@]}" 8< passphrase
 `;
 
 function start(script: string) {
@@ -58,14 +54,14 @@ afterAll(async () => {
 });
 
 test('every command of the manual succeeds, and the buyer gets the file', async () => {
-  for (const name of ['bin', 'tanks']) mkdirSync(join(folder, name));
+  mkdirSync(join(folder, 'bin'));
   writeFileSync(join(folder, 'bin', 'vouchsafe'), command, { mode: 0o755 });
   writeFileSync(join(folder, 'passphrase'), 'the passphrase of every home\n');
   writeFileSync(join(folder, 'variables'), '');
   cpSync(join(project, sample), join(folder, sample));
-  // manual-sql.long.test.ts follows that page through to a subscriber.
+  // manual-sql.long.test.ts follows the commands of that page through to a subscriber.
   const pages = readdirSync(join(project, 'docs/manual'))
-    .filter((page) => page !== 'sql-history.md')
+    .filter((page) => page !== 'machines.md')
     .toSorted();
   let printed = '';
   for (const line of pages.flatMap((page) => shellLines(`docs/manual/${page}`))) {
@@ -76,12 +72,8 @@ test('every command of the manual succeeds, and the buyer gets the file', async 
     if (line.endsWith('# leave it running')) {
       const { child, transcript } = start(`exec ${typed}`);
       services.push(child);
-      // A network has twelve validators, the PKG and four storage nodes.
-      const count = line.includes('network start') ? 17 : 1;
-      await vi.waitUntil(() => child.exitCode !== null || transcript().split('ready: ').length > count, {
-        timeout: 600_000,
-        interval: 200,
-      });
+      const ready = line.includes('node up') ? 'The node is running.' : 'ready: ';
+      await vi.waitUntil(() => child.exitCode !== null || transcript().includes(ready), { timeout: 600_000, interval: 200 });
       expect(child.exitCode, `${typed}\n${transcript()}`).toBeNull();
     } else {
       // Each line has its own shell, so a file carries the variables from line to line.
