@@ -34,7 +34,7 @@ export const demoTests: readonly QualityTest[] = [
 ];
 
 export async function playQuality(plan: StoryPlan, sale: Sale, owner: OpenHome, listener: StoryListener): Promise<void> {
-  listener.stage(11, 'Look up the quality tests');
+  listener.stage(0, 'Look up the quality tests');
   const keys = qualityKeysForRequests(owner.network);
   assert(keys !== undefined, "the demo's network has the key for quality tests");
   const { address } = keys;
@@ -43,7 +43,7 @@ export async function playQuality(plan: StoryPlan, sale: Sale, owner: OpenHome, 
   const recorded = await Promise.all(sold.map(({ subject }) => owner.trade.isTestProved(address, subject)));
   listener.check(`the contract verified the proofs of all ${sold.length} tests, once for all buyers`, recorded.every(Boolean));
 
-  listener.stage(12, 'Try to sell a stuck sensor');
+  listener.stage(0, 'Try to sell a stuck sensor');
   const datasetId = await importStuckSensor(plan, owner);
   const { slots } = await tryRequest(owner, published, datasetId);
   const [flat, ...others] = slots.flatMap(({ tests, claims }) => [...tests, ...claims]);

@@ -1,7 +1,7 @@
 /**
- * Stages 3 to 10 of `vouchsafe demo`: one sale from request to payment. The owner offers a *part*, a dataset with only the requested
- * columns and rows, and the buyer sees a preview before paying. A second sale then fails, because the first was exclusive. Each stage
- * checks the existing state first, so the demo can resume after it is killed.
+ * The sale of `vouchsafe demo`, in the eight steps that the app and the README show. The owner offers a *part*, a dataset with only the
+ * requested columns and rows, and the buyer sees a preview before paying. A second sale then fails, because the first was exclusive.
+ * Each step checks the existing state first, so the demo can resume after it is killed.
  */
 
 import { rm, writeFile } from 'node:fs/promises';
@@ -68,7 +68,7 @@ export interface Sale {
 
 /** Runs and narrates a trade between two members. @throws {@link DataNotFitting}, and the AppErrors of the steps */
 export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome, listener: StoryListener): Promise<Sale> {
-  listener.stage(3, 'Ask');
+  listener.stage(1, 'Request');
   showWhoMayBeOffline(listener, 'everybody but the buyer');
   const requirement = await requirementFor(plan);
   for (const { test, unit } of testsAsked(requirement)) listener.done(`quality test: ${english(describeTest(test, unit))}`);
@@ -79,30 +79,31 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
     request !== null,
   );
 
-  listener.stage(4, 'Encrypt');
+  listener.stage(2, 'Encryption');
   showWhoMayBeOffline(listener, 'the buyer, two proxies of four');
   const { sourceId, datasetId, positions } = await importAndMakePart(plan, owner, requestId, listener);
   await recordPart(datasetId, owner, buyer, listener);
 
-  listener.stage(7, 'Offer');
+  listener.stage(4, 'Proof');
   showWhoMayBeOffline(listener, 'the buyer, the PKG, one proxy of four');
+  await proveReadings(owner, datasetId, { onProgress: showProofs(listener) });
   const trial = await tryRequest(owner, await requirePublishedRequest(owner, requestId), sourceId, undefined, {});
   if (!trial.holds) throw new DataNotFitting(trial, requestId, datasetId, positions);
   listener.check('dry run: every condition holds on the local data', true);
   const [known] = (await sales(owner)).filter((sale) => sale.requestId === requestId);
   const { offerId } = known ?? (await draftSale(owner, requestId, datasetId, { preview: 'rows' }));
   const onProgress = plan.tests && showProofs(listener);
-  await advanceSale(owner, offerId, { onState: (state) => listener.done(`the offer is ${state}`), ...(onProgress && { onProgress }) });
+  await advanceSale(owner, offerId, { onState: showStates(listener, 'the offer'), ...(onProgress && { onProgress }) });
   const offered = await whenVisible(() => buyer.trade.offer(BigInt(offerId)));
   listener.check(
     "the contract verified the proof: R = R', h = h'; every reading is proved, and three proxies signed storage receipts",
     offered !== null,
   );
 
-  listener.stage(8, 'Buy and receive');
+  listener.stage(6, 'Re-encryption');
   showWhoMayBeOffline(listener, 'the owner, two proxies of four');
   await showPreview(buyer, offered, listener);
-  const watch: Watch = { onState: (state) => listener.done(`the purchase is ${state}`) };
+  const watch: Watch = { onState: showStates(listener, 'the purchase') };
   const received = await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true }, watch);
   listener.check('the data decrypts, and its root matches the root on the chain', received.state === 'ended' && received.received);
   const copy = join(plan.folder, 'received.csv');
@@ -112,7 +113,7 @@ export async function playSale(plan: StoryPlan, owner: OpenHome, buyer: OpenHome
   const arrived = await digestOf(copy);
   listener.check(`the received file equals the sent one: SHA-256 ${arrived}`, sent === arrived);
 
-  listener.stage(9, 'Pay');
+  listener.stage(8, 'Payment');
   showWhoMayBeOffline(listener, 'the buyer, the PKG, the proxies');
   const ended = await whenVisible(
     () => owner.trade.offer(BigInt(offerId)),
@@ -169,14 +170,9 @@ async function showPreview(buyer: OpenHome, offer: TradeOffer | null, listener: 
   listener.done(`the buyer sees a preview with the hash on the chain: a chart of ${runs} points and ${rows} sample rows`);
 }
 
-/** Stages 4 to 6: encrypts the dataset, records it on the chain and proves every reading. */
+/** Encrypts the dataset, and records it on the chain. */
 async function recordPart(datasetId: Hex, owner: OpenHome, buyer: OpenHome, listener: StoryListener): Promise<void> {
-  const work = await advanceTable(owner, datasetId, {
-    onState: (state) => {
-      listener.done(`the dataset is ${state}`);
-      if (state === 'encrypted') listener.stage(5, 'Record');
-    },
-  });
+  const work = await advanceTable(owner, datasetId, { onState: showStates(listener, 'the dataset') });
   const record = await whenVisible(() => buyer.chain.dataRecord(datasetId));
   listener.check(
     'the chain stores the root, the header hash and the ciphertext hash of the dataset',
@@ -185,12 +181,9 @@ async function recordPart(datasetId: Hex, owner: OpenHome, buyer: OpenHome, list
       record.datasetRoot.toString() === work.datasetRoot &&
       record.ciphertextHash === work.ciphertextHash,
   );
-  listener.stage(6, 'Prove every reading, once for all buyers');
-  showWhoMayBeOffline(listener, 'the buyer, the PKG, the proxies');
-  await proveReadings(owner, datasetId, { onProgress: showProofs(listener) });
 }
 
-/** Stage 10: shows that the market refuses a second offer of the dataset while the first buyer has exclusive use of it. */
+/** Shows that the market refuses a second offer of the dataset while the first buyer has exclusive use of it. */
 async function playSecondSale(
   requirement: Requirement,
   datasetId: Hex,
@@ -198,7 +191,7 @@ async function playSecondSale(
   buyer: OpenHome,
   listener: StoryListener,
 ): Promise<void> {
-  listener.stage(10, 'Sell it again');
+  listener.stage(0, 'Try to sell the data again');
   const requestId = await ensureRequestPublished(buyer, requirement, 'open to all', listener);
   await whenVisible(() => owner.trade.request(requestId));
   // `draftSale` checks exclusivity only for a new draft.
@@ -230,6 +223,16 @@ export function refusalOf(sending: Promise<unknown>): Promise<string> {
 
 function showProofs(listener: StoryListener): NonNullable<Watch['onProgress']> {
   return ({ done, total }) => total > 0 && listener.progress(`proof ${done} of ${total}`);
+}
+
+/** Reports each new state of `subject`, and the steps of the trade that begin with a state. */
+function showStates(listener: StoryListener, subject: string): (state: string) => void {
+  return (state) => {
+    listener.done(`${subject} is ${state}`);
+    if (state === 'encrypted') listener.stage(3, 'Record');
+    if (state === 'granted') listener.stage(5, 'Verification');
+    if (state === 'opened') listener.stage(7, 'Decryption');
+  };
 }
 
 function showWhoMayBeOffline(listener: StoryListener, who: string): void {

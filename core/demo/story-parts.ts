@@ -30,7 +30,7 @@ export interface StoryPlan {
 
 /** Receives the demo's progress. */
 export interface StoryListener {
-  /** Called when a stage of the demo begins. */
+  /** Called when a stage of the demo begins. A stage with the number 0 is shown without a number. */
   stage(number: number, title: string): void;
   /** Called for each finished step, even if an earlier run finished it. */
   done(what: string): void;

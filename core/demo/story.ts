@@ -1,7 +1,6 @@
 /**
- * Runs `vouchsafe demo`, one whole trade, against live services. The demo has ten stages, which roughly follow the stages of the paper
- * (docs/paper.md). This file has the first two, in which the owner and the buyer join the network with their own homes and verify it.
- * sale.ts has the rest. Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
+ * Runs `vouchsafe demo`, one whole trade, against live services. Here, the owner and the buyer join the network and verify it.
+ * sale.ts has the trade. Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
  */
 
 import { readFile, rm } from 'node:fs/promises';
@@ -25,7 +24,7 @@ type DemoFolder = Pick<StoryPlan, 'folder' | 'lock'>;
 
 /** Runs all stages. @throws `DataNotFitting`, and AppErrors of the steps */
 export async function playStory(plan: StoryPlan, listener: StoryListener): Promise<void> {
-  listener.stage(1, 'Join the network');
+  listener.stage(0, 'Join the network');
   const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Consumer' };
   const owner = await setUpMember(plan, 'owner', names.owner, entityRoles.owner, listener);
   let consumer: OpenHome | undefined;
@@ -39,7 +38,7 @@ export async function playStory(plan: StoryPlan, listener: StoryListener): Promi
 }
 
 async function playTrade(plan: StoryPlan, owner: OpenHome, consumer: OpenHome, listener: StoryListener): Promise<void> {
-  listener.stage(2, 'Initialize');
+  listener.stage(0, 'Check the network');
   const { parametersHash } = owner.network.pkg;
   await owner.checkNetwork();
   listener.check('the chain, the contracts and the verifying keys match the network file', true);

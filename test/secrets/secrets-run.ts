@@ -26,10 +26,10 @@ import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
 const storyProcess = fileURLToPath(new URL('../kit/networks/story-process.ts', import.meta.url));
 /**
- * The memory of the story's process is dumped when stage 8 starts.
+ * The memory of the story's process is dumped when the step Re-encryption starts.
  * At that point the proxies have their shares, and the buyer has not decrypted anything yet.
  */
-const stageOfCopy = '8 ';
+const stageOfCopy = '6 Re-encryption';
 
 interface SecretsOptions {
   readonly rows: number;
@@ -84,7 +84,7 @@ class SecretsRun {
     onNote('the services run, each behind a recorder');
     const names = [owner.name, consumer.name];
     await this.#runStory(data, names, stageOfCopy);
-    onNote('dumped the memory of the demo trade in stage 8; restarting the trade');
+    onNote('dumped the memory of the demo trade before the re-encryption; restarting the trade');
     await this.#runStory(data, names);
     const ofShares = await playShares({ folder: this.#folder, lock: { passphrase, cost: cheapCost }, artifactFolder: network.artifacts });
     onNote('three shares and a channel have delivered');

@@ -61,6 +61,10 @@ try {
   await paid(window, offerId);
   await open(`/received/${offerId}`);
   await take('received');
+  await hands.become('Operator');
+  await open('/overview');
+  await take('operator');
+  await hands.become('Carl');
   // The app's help does not show this picture, so it can be high enough for all steps.
   await (await app.browserWindow(window)).evaluate((frame) => frame.setContentSize(1200, 996));
   await open(`/received/${offerId}/protection`);

@@ -1,24 +1,25 @@
 /**
- * Types every line of the manual's `sh` blocks into bash, in the order of the pages. Needs jq.
+ * Types every line of the manual's `sh` blocks into bash, in the order of the pages, and then the README's example. Needs jq.
  * The test only adds the passphrases, and replaces words in capitals with what earlier commands printed.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, test, vi } from 'vitest';
-import { shellLines } from '../../kit/commands/manual-commands.ts';
+import { sectionCommands, shellLines } from '../../kit/commands/manual-commands.ts';
 
 const project = fileURLToPath(new URL('../../..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'manual-'));
 const sample = 'resources/sample/machine-temperature.csv';
 const services: ChildProcess[] = [];
+let printed = '';
 
 /** Where each placeholder comes from. The newest match counts. */
 const placeholders: Readonly<Record<string, RegExp>> = {
-  CODE: /the network's code: (\S+)$/gm,
+  CODE: /(?:the network's|Your) code: (\S+)$/gm,
   REQUEST: /^requirement (0x[0-9a-f]{64})$/gm,
   DATASET: /^dataset (0x[0-9a-f]{64})$/gm,
   OFFER: /^offer (\d+)$/gm,
@@ -48,23 +49,8 @@ function start(script: string) {
   return { child, transcript: () => text };
 }
 
-afterAll(async () => {
-  for (const child of services.toReversed()) if (child.kill('SIGTERM')) await once(child, 'exit');
-  rmSync(folder, { recursive: true, force: true });
-});
-
-test('every command of the manual succeeds, and the buyer gets the file', async () => {
-  mkdirSync(join(folder, 'bin'));
-  writeFileSync(join(folder, 'bin', 'vouchsafe'), command, { mode: 0o755 });
-  writeFileSync(join(folder, 'passphrase'), 'the passphrase of every home\n');
-  writeFileSync(join(folder, 'variables'), '');
-  cpSync(join(project, sample), join(folder, sample));
-  // manual-sql.long.test.ts follows the commands of that page through to a subscriber.
-  const pages = readdirSync(join(project, 'docs/manual'))
-    .filter((page) => page !== 'machines.md')
-    .toSorted();
-  let printed = '';
-  for (const line of pages.flatMap((page) => shellLines(`docs/manual/${page}`))) {
+async function typeLines(lines: readonly string[]): Promise<void> {
+  for (const line of lines) {
     const typed = line.replace(/\b[A-Z]{4,}\b/g, (word) => {
       const source = placeholders[word];
       return (source && [...printed.matchAll(source)].at(-1)?.[1]) ?? word;
@@ -83,5 +69,35 @@ test('every command of the manual succeeds, and the buyer gets the file', async 
       printed += transcript();
     }
   }
+}
+
+async function stop(children: readonly ChildProcess[]): Promise<void> {
+  for (const child of children.toReversed()) if (child.kill('SIGTERM')) await once(child, 'exit');
+}
+
+afterAll(async () => {
+  await stop(services);
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('every command of the manual succeeds, and the buyer gets the file', async () => {
+  mkdirSync(join(folder, 'bin'));
+  writeFileSync(join(folder, 'bin', 'vouchsafe'), command, { mode: 0o755 });
+  writeFileSync(join(folder, 'passphrase'), 'the passphrase of every home\n');
+  writeFileSync(join(folder, 'variables'), '');
+  cpSync(join(project, sample), join(folder, sample));
+  // manual-sql.long.test.ts follows the commands of that page through to a subscriber.
+  const pages = readdirSync(join(project, 'docs/manual'))
+    .filter((page) => page !== 'machines.md')
+    .toSorted();
+  await typeLines(pages.flatMap((page) => shellLines(`docs/manual/${page}`)));
   expect(readFileSync(join(folder, 'received.csv'))).toEqual(readFileSync(join(project, sample)));
+});
+
+test("the README's share delivers the readings", async () => {
+  // The example needs only the node, which was started first.
+  await stop(services.splice(1));
+  await typeLines(sectionCommands('README.md', 'Feeds, fleets and shares'));
+  const tables = () => globSync('readings/**/*.{csv,parquet}', { cwd: folder });
+  await expect.poll(tables, { timeout: 600_000 }).not.toEqual([]);
 });

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
+import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
 disableQuickProofs();
@@ -22,8 +23,7 @@ const noteScript = `data:text/javascript,${encodeURIComponent(`
 test('the demo passes every stage and check', async () => {
   const { code, output, errors } = await vouchsafe(['demo', '--rows', '600'], { environment: { NODE_OPTIONS: `--import=${noteScript}` } });
   expect(errors).toBe('');
-  const stages = [...output.matchAll(/^Stage (\d+): /gm)].map(([, number]) => Number(number));
-  expect(stages).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10]);
+  expect(output.match(/(?<=^Step )\d+: .*/gm)).toEqual(stepsInReadme().map((title, index) => `${index + 1}: ${title}`));
   expect(output).toContain('9 services run');
   expect(output).toContain('a part is cut: the 2 requested columns, without the original file');
   expect(output).toContain('every reading is proved, and three proxies signed storage receipts');

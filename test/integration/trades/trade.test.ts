@@ -76,6 +76,7 @@ import { statedIn } from '../../../core/trade/rules/offer-description.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { loadedBy } from '../../kit/commands/loaded-modules.ts';
+import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
 import { datasetMachine, takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { projectRoot } from '../../tidy/project.ts';
@@ -152,7 +153,8 @@ async function protectionOf(openHome: OpenHome, offerId: bigint) {
   const facts = await collectFacts(member, { version: 2, offer: await requireOfferView(member, String(offerId), {}, {}) });
   const { steps, limits } = protectionView.parse(describeProtection(facts));
   const text = [...steps.map(({ summary }) => summary), ...limits].map(english).join(' ');
-  return { member, facts, text, sale: steps.slice(-3).map(({ state }) => state) };
+  const titles = steps.map(({ title }) => english(title));
+  return { member, facts, text, titles, sale: steps.slice(-3).map(({ state }) => state) };
 }
 
 /** Returns how much the owner's and the buyer's balances in the market grow during `work`. */
@@ -311,6 +313,7 @@ describe('a sale', () => {
   test('shows only the steps that have a record, and its check refuses the proof of another offer', async () => {
     const offerId = await offered(await asked());
     const other = await protectionOf(buyer, await offered(await asked()));
+    expect(other.titles).toEqual(stepsInReadme());
     expect(other.sale).toEqual(['waiting', 'waiting', 'waiting']);
     await takeBack(owner, other.facts.offer.offerId);
     await advanceBuying(buyer, offerId, all);

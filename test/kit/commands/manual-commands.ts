@@ -38,3 +38,8 @@ export function sectionCommands(page: string, heading: string): string[] {
   const text = sectionText(page, heading).replaceAll(/\\\n */g, '');
   return fencedText(text, 'sh').match(/.+/g) ?? text.match(/(?<=^ {4})\S.*/gm) ?? [];
 }
+
+/** Returns the steps of a trade in the README's diagram. The app and the demo must show the same steps. */
+export function stepsInReadme(): string[] {
+  return fencedText(sectionText('README.md', 'How a trade works'), 'text').match(/(?<=\d\. )[\w-]+/g) ?? [];
+}
