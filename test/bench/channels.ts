@@ -2,6 +2,12 @@
  * Compares the two ways in which an invited machine delivers an hour of 60 rows and 2 columns: as a sale, and through a channel.
  * The real programs run with real keys on one company's node. Each of two customers uses one way, and is a bystander of the other.
  * `--smoke` only shows that the benchmark works: it takes few samples, and uses proving keys without constraints. Needs Linux and nftables.
+ *
+ * One customer sells 3 hours, and the other sends 12 through channels. Mosquitto gets the same rows as JSON with QoS 1, and can read them.
+ * A key trade includes adding its machine and sending the first hour, so it overstates a renewal. The first delivery uses development keys.
+ * The late reading meets a feed whose grace is one second instead of a minute.
+ * The month as sales adds up rest, own sales and the blocks of other sales. It leaves out hourly reads and reconnections.
+ * The year counts ledgers, files and the rows of databases, without compression, unused space in pages, or deletions.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,11 +1,10 @@
 /**
- * Measures the processor time of a repeated `npm run demo`, in all and outside the prover, beside that of version 0.4.0.
- * The two programs take turns. The first run of each fills its caches, and is not counted.
+ * Measures the processor time of a repeated `npm run demo`, in all and outside the prover.
+ * The figure is the mean of three runs. A first run fills the caches, and is not counted.
  */
 import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
-import { releasedCheckout } from '../kit/released/released-program.ts';
 import { projectRoot } from '../tidy/project.ts';
 import { figure } from './figures.ts';
 import { descendants, processorSeconds, procFile } from './trade/meter.ts';
@@ -20,7 +19,7 @@ interface Cost {
   readonly outsideProver: number;
 }
 
-async function measureDemo(checkout: string): Promise<Cost> {
+async function measureDemo(): Promise<Cost> {
   const provers = new Map<string, number>();
   const polling = setInterval(() => {
     for (const id of descendants('self').filter((each) => procFile(`${each}/cmdline`).includes('prover-process'))) {
@@ -30,7 +29,7 @@ async function measureDemo(checkout: string): Promise<Cost> {
   }, POLL_MS);
   const before = processorSeconds();
   const env = { ...process.env, ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath), NODE_COMPILE_CACHE: undefined };
-  await promisify(execFile)('npm', ['run', 'demo'], { cwd: checkout, env }).finally(() => clearInterval(polling));
+  await promisify(execFile)('npm', ['run', 'demo'], { cwd: projectRoot, env }).finally(() => clearInterval(polling));
   const total = processorSeconds() - before;
   return { total, outsideProver: total - provers.values().reduce((sum, seconds) => sum + seconds, 0) };
 }
@@ -40,15 +39,11 @@ function describeMean(costs: readonly Cost[]): string {
   return `${mean('total')} s, of which ${mean('outsideProver')} s outside the prover`;
 }
 
-const released = await releasedCheckout('502106e');
-const own: Cost[] = [];
-const earlier: Cost[] = [];
+const costs: Cost[] = [];
 for (let round = 0; round <= ROUNDS; round++) {
-  own.push(await measureDemo(projectRoot));
-  earlier.push(await measureDemo(released));
-  console.log(`Run ${round + 1}: ${describeMean(own.slice(-1))}; version 0.4.0: ${describeMean(earlier.slice(-1))}`);
+  costs.push(await measureDemo());
+  console.log(`Run ${round + 1}: ${describeMean(costs.slice(-1))}`);
 }
-const result = describeMean(own.slice(1));
-const peer = `version 0.4.0: ${describeMean(earlier.slice(1))}`;
-console.log(`A repeated demo: ${result}; ${peer}`);
-figure('Processor time of a repeated demo', result, peer);
+const result = describeMean(costs.slice(1));
+console.log(`A repeated demo: ${result}`);
+figure('Processor time of a repeated demo', result);

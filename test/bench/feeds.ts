@@ -2,6 +2,10 @@
  * Measures sources, feeds and subscriptions. Needs Linux's /proc. `--only ROW,ROW` chooses rows.
  * In the rows `plant` and `fleet`, `--closing` limits how many feeds deliver an hour. feeds/fleet.ts explains `--folder`.
  * In `invited-fleet`, all machines deliver, so it limits their number.
+ *
+ * In `ingest`, the write API gets requests of 1,000 lines.
+ * In `plant`, 50 feeds share one source and are checked on delivery. Their last 90 days are copies of one real delivery, on a RAM disk.
+ * In `health`, the real rules run on a virtual clock, from the last reading until the notification.
  */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,9 @@
 /**
  * Measures My data in the app, with 2,000 datasets of one day each. A third of them have tags, and the network does not run.
  * Usage: library.ts [--folder DIR]. A folder keeps the profile for the next run, because the imports take minutes.
+ *
+ * Each time lasts until the window shows the new rows, and the processor time covers all the app's processes.
+ * The list is opened from Home, which has read the datasets' records. It then reads the row counts, which slows the first two sorts.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -40,7 +40,7 @@ const benches: Readonly<Record<string, Bench>> = {
   'consensus-recovery': { title: 'Recovery after a leader or a group fails', arguments: ['recovery'], file: 'consensus' },
   authorities: { title: 'A key from 3 of 5 authorities', arguments: [] },
   'first-demo': { title: 'The first and second demo of a fresh checkout', arguments: [] },
-  demo: { title: 'The processor time of a repeated demo, compared with version 0.4.0', arguments: [] },
+  demo: { title: 'The processor time of a repeated demo', arguments: [] },
   'command-start': { title: 'The processor time of a command', arguments: [] },
   rest: { title: 'A network and a node at rest', arguments: [] },
   'silent-company': { title: 'Commands while the founder is silent', arguments: [] },
@@ -90,7 +90,7 @@ for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(bench
     await benches[name]?.install?.();
     const endWatch = process.platform === 'linux' ? watchOtherLoad() : () => null;
     await run(name, reported);
-    const conditions = { otherCores: endWatch(), command: ['npm run bench --', name, ...options].join(' '), measured: dateAndMachine() };
+    const conditions = { otherCores: endWatch(), command: [name, ...options].join(' '), measured: dateAndMachine() };
     for (const line of readFileSync(reported, 'utf8').split('\n').filter(Boolean)) writeRow(JSON.parse(line), conditions);
   } finally {
     rmSync(folder, { recursive: true });

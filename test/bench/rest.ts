@@ -1,4 +1,8 @@
-/** Measures what a sole operator's network and a company's node cost while nobody trades. */
+/**
+ * Measures what a sole operator's network and a company's node cost while nobody trades.
+ *
+ * The node has six validators, an authority and two storage nodes.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,8 @@
 /**
  * Measures the sources that connect to machines. Needs Mosquitto and Linux's /proc.
  * `--only ROW,ROW` chooses rows, and `--minutes` shortens the rows that watch the memory for an hour.
+ *
+ * MQTT uses QoS 1, and OPC UA is signed and encrypted. The memory is the mean of 50 sources with the write API, and of 8 with OPC UA.
  */
 import { parseArgs } from 'node:util';
 import { manySources } from './sources/many.ts';

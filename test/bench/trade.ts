@@ -2,6 +2,8 @@
  * Times trades at the size of a real plant, and compares the import with DuckDB. Needs Linux's /proc.
  * Members type commands, so the times include starting the program and unlocking the home. A buyer's request is not counted.
  * `--only ROW,ROW` chooses rows, and `--scale 0.1` multiplies the number of rows in each file.
+ *
+ * The ratio to DuckDB varies widely between runs, so the figure is the median of three.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

@@ -3,6 +3,10 @@
  * The maker and each customer are behind a NAT that forgets a connection after 20 seconds. They use one company's node.
  * `--minutes 20` measures only a part of the hour, and waits until that part includes the deliveries.
  * Needs Linux, nftables and curl.
+ *
+ * At rest, a customer sends neither hours nor status messages. No packet is lost, and no name is looked up.
+ * The month is 720 times an hour, which contains its deliveries and the blocks of one key trade.
+ * With `--minutes`, the rest of the hour counts as the mean of the minutes without either.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

@@ -1,4 +1,10 @@
-/** What a year of an invited fleet costs its maker and its node. The machines send their hours through channels. */
+/**
+ * What a year of an invited fleet costs its maker and its node. The machines send their hours through channels.
+ *
+ * The node, the maker and three machines are real. The other machines are generated, and 1 % of their hours are replaced.
+ * Their subscriptions are stopped, so the figures omit their key trades, messages, alarms and latest values.
+ * The maker's backup is projected from the days that its home holds. The table's merged files are links to one real file.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync } from 'node:fs';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
