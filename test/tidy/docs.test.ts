@@ -63,7 +63,11 @@ test('every npm command in the documentation exists', () => {
   expect(mentions(/npm run (?:--silent )?(\w+(?::\w+)?)/g).filter(({ text }) => !Object.hasOwn(scripts, text))).toEqual([]);
 });
 
-test('source files cite only pages that exist', () => {
+test('source files cite only pages and headings that exist', () => {
   const code = files.filter((file) => /\.(?:tsx?|mjs|sol|circom|grit|sh|yml)$/.test(file));
-  expect(mentions(/(?<![\w/])(docs\/[\w/-]+\.md)/g, code).filter(({ text }) => !exists(text))).toEqual([]);
+  const broken = mentions(/(?<![\w/])(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g, code).filter(({ text }) => {
+    const [page = '', anchor] = text.split('#');
+    return !exists(page) || (anchor !== undefined && !anchorsOf(page).includes(anchor));
+  });
+  expect(broken).toEqual([]);
 });

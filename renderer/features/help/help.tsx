@@ -10,7 +10,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Dialog, ExplainError, Skeleton, toastError } from '../../ui/index.ts';
 import type { HelpLocation, HelpSection } from './pages.ts';
 import { searchHelp } from './search.ts';
-import { errorReference, pageForRoute } from './start-pages.ts';
+import { errorReference, helpForRoute } from './start-pages.ts';
 
 const Reader = lazy(() => import('./reader.tsx'));
 const OpenHelp = createContext<(target?: HelpLocation) => void>(() => undefined);
@@ -25,7 +25,7 @@ export function Help({ children }: { readonly children: ReactNode }) {
   // `count` starts a new reader for each opening, even if the dialog is already open.
   const [opened, setOpened] = useState<{ readonly helpLocation: HelpLocation; readonly count: number } | null>(null);
   const [route] = useLocation();
-  const open = (target: HelpLocation = { page: pageForRoute(route) }) =>
+  const open = (target: HelpLocation = helpForRoute(route)) =>
     setOpened((before) => ({ helpLocation: target, count: (before?.count ?? 0) + 1 }));
   useEvent('app.help', ({ page }) => open(page === undefined ? undefined : { page }));
   return (

@@ -70,6 +70,10 @@ test('the help opens at the page for the current screen, and has its own search'
   await screen.press('Help');
   await at(screen, 'Start');
   await leave(screen);
+  await screen.goTo('/earnings');
+  await screen.press('Help');
+  await at(screen, 'Balance and earnings');
+  await leave(screen);
   await screen.goTo('/shares');
   await screen.emit('app.help', {});
   await at(screen, 'Share with a partner');
