@@ -33,7 +33,7 @@ interface OutgoingRequest {
 
 /**
  * A request that waits sends a TCP keep-alive probe after this silence, which keeps its entry in a NAT.
- * The default of one second would cost 270 MB a month (docs/spec/channels.md#traffic-at-rest).
+ * The default of one second would cost 270 MB a month (docs/spec/background-work.md#traffic-at-rest).
  */
 const KEEP_ALIVE_MS = 15_000;
 const pooling = { keepAlive: true, keepAliveMsecs: KEEP_ALIVE_MS, timeout: 5_000 };

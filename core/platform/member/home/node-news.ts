@@ -1,5 +1,5 @@
 /**
- * The latest news of each company's node, by which a resting member's polls skip their requests (docs/spec/channels.md#traffic-at-rest).
+ * The latest news of each company's node, by which a resting member's polls skip their requests (docs/spec/background-work.md#traffic-at-rest).
  * A *marker* is a text that changes when something must be read again. It is undefined without recent news, and the poll then runs.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Finds the variables of an OPC UA server by their browse paths, the names that lead to them from the folder `Objects`.
- * A node's id alone is not reliable, because a server may give it to another variable (docs/spec/messages.md#opc-ua).
+ * A node's id alone is not reliable, because a server may give it to another variable (docs/spec/sources.md#opc-ua).
  */
 
 import { type ClientSession, coerceNodeId, NodeId } from 'node-opcua-client';

@@ -1,4 +1,4 @@
-/** Chooses how to secure the connection to an OPC UA server, and decides whether to trust the server (docs/spec/messages.md#opc-ua). */
+/** Chooses how to secure the connection to an OPC UA server, and decides whether to trust the server (docs/spec/sources.md#opc-ua). */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';

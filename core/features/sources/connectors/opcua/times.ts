@@ -1,6 +1,6 @@
 /**
  * Selects the timestamp with which an OPC UA value is recorded: the source's, the server's or the arrival time, as the owner has chosen.
- * It also detects a machine clock that is frozen, ahead or behind (docs/spec/messages.md#opc-ua).
+ * It also detects a machine clock that is frozen, ahead or behind (docs/spec/sources.md#opc-ua).
  */
 
 import { hash } from 'node:crypto';

@@ -1,5 +1,5 @@
 /**
- * Translates OPC UA data into Vouchsafe's terms (docs/spec/messages.md#opc-ua).
+ * Translates OPC UA data into Vouchsafe's terms (docs/spec/sources.md#opc-ua).
  * A variable becomes a series, with a name from its browse path, a unit, and a kind (number or text).
  * Each of its values becomes a reading with a timestamp. The file also converts between OPC UA node ids and the ids that we store.
  */
