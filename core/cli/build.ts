@@ -10,7 +10,6 @@ import { isAbsolute, join, normalize, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type OutputOptions, type Plugin, rolldown } from 'rolldown';
 import { jsonPlans } from './json/json-fields.ts';
-import { jsonHelp } from './json/json-help.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const core = join(root, 'core', sep);
@@ -85,7 +84,7 @@ async function writeBundle(folder: string, entries: readonly string[], output: O
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
     // Let the bundler drop this copy of `ws`. It is imported only by an ethers provider that Vouchsafe does not use.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
-    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), ...precomputedJson()],
+    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), precomputedJson()],
   });
   await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, ...output });
   await bundle.close();
@@ -115,16 +114,10 @@ function bundledChildren(): Plugin {
   return { name: 'bundled-children', transform: { filter: { id: /own-process\.ts$/ }, handler } };
 }
 
-/**
- * Replaces json-help.ts and json-fields.ts with their precomputed data, so that a command does not build the JSON schemas of all commands
- * when it starts.
- */
-function precomputedJson(): Plugin[] {
-  const finished = (id: RegExp, name: string, data: object): Plugin => ({
-    name,
-    load: { filter: { id }, handler: () => `export const ${name} = JSON.parse(${JSON.stringify(JSON.stringify(data))});` },
-  });
-  return [finished(/cli.json.json-help\.ts$/, 'jsonHelp', jsonHelp), finished(/cli.json.json-fields\.ts$/, 'jsonPlans', jsonPlans)];
+/** Replaces json-fields.ts with its precomputed data, so that a command does not build the JSON schemas of all commands when it starts. */
+function precomputedJson(): Plugin {
+  const handler = () => `export const jsonPlans = JSON.parse(${JSON.stringify(JSON.stringify(jsonPlans))});`;
+  return { name: 'precomputed-json', load: { filter: { id: /cli.json.json-fields\.ts$/ }, handler } };
 }
 
 /** Importing `node:http` reads all its exports, and `WebSocket` loads Node's whole fetch client. This plugin reads only the used ones. */

@@ -11,8 +11,8 @@ import { english } from '../base/sentence.ts';
 import { preventCoreFiles } from '../platform/system/core-files.ts';
 import { authoritiesCommand } from './authorities/authorities-commands.ts';
 import { ceremonyCommand } from './authorities/ceremony-commands.ts';
+import { datasetCommand } from './datasets/dataset-commands.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
-import { addDiagnosticsCommand } from './diagnostics/diagnostics-command.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
 import { fleetCommand } from './fleets/fleet-commands.ts';
 import { fullName, ownSubcommands } from './help/command-names.ts';
@@ -20,76 +20,68 @@ import { completionCommand } from './help/completion.ts';
 import { addHelpPages } from './help/help.ts';
 import { warnAboutHomesOnFallback } from './homes/fallback-warning.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
-import { serviceCommands } from './hosting/service-commands.ts';
+import { addServiceCommands } from './hosting/service-commands.ts';
 import { webhookCommand } from './hosting/webhook-commands.ts';
 import { expandHomeFolder } from './input/home-folder.ts';
 import { completeIds } from './input/id-prefixes.ts';
 import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './input/shared-options.ts';
 import { withInvitedFleets } from './invited-fleets/invited-commands.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
-import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
-import { addFeesCommand } from './member/fees-command.ts';
-import { passphraseCommand } from './member/passphrase-command.ts';
-import { personCommands } from './member/person-commands.ts';
-import { runCommand } from './member/run-command.ts';
-import { addStatementCommand } from './member/statement-command.ts';
-import { addViewCommand } from './member/view-command.ts';
+import { backupCommand } from './member/backup-commands.ts';
+import { addHomeCommands } from './member/home-commands.ts';
+import { addPersonCommands } from './member/person-commands.ts';
 import { demoCommand } from './network/demo-command.ts';
 import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
 import { nodeCommand } from './node/node-commands.ts';
 import { addError, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output/output.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
-import { consumerCommands } from './requests/consumer-commands.ts';
+import { requirementCommand } from './requests/consumer-commands.ts';
 import { shareCommand } from './shares/share-commands.ts';
 import { sourceCommand } from './sources/source-commands.ts';
-import { addOrderCommands, subscriptionCommand } from './subscriptions/subscription-commands.ts';
+import { subscriptionCommand } from './subscriptions/subscription-commands.ts';
 import { systemServiceCommand } from './system-service/commands.ts';
 import { evidenceCommand } from './trades/evidence-commands.ts';
-import { ownerCommands } from './trades/owner-commands.ts';
+import { offerCommand } from './trades/owner-commands.ts';
+import { purchaseCommand } from './trades/purchase-commands.ts';
 
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
 export function commandLine(): Command {
-  const program = new Command('vouchsafe')
-    .version(release)
-    // An option applies only to the command that it follows. This matters because both `pkg` and `pkg compare` define `--passphrase-fd`.
-    .enablePositionalOptions()
-    .showHelpAfterError();
-
-  program.addCommand(demoCommand());
-  program.addCommand(nodeCommand());
-  program.addCommand(networkCommand());
-  program.addCommand(authoritiesCommand());
-  program.addCommand(ceremonyCommand());
-  program.addCommand(verifyCommand());
-  program.addCommand(evidenceCommand());
-  program.addCommand(backupCommand());
-  program.addCommand(clockCommand());
-  program.addCommand(passphraseCommand());
-  for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
-    program.addCommand(command);
-  for (const command of [
+  const program = new Command('vouchsafe').version(release);
+  const commands = [
+    demoCommand(),
+    nodeCommand(),
+    networkCommand(),
+    authoritiesCommand(),
+    ceremonyCommand(),
+    verifyCommand(),
+    evidenceCommand(),
+    backupCommand(),
+    clockCommand(),
+    datasetCommand(),
+    offerCommand(),
+    requirementCommand(),
+    purchaseCommand(),
+    ...catalogueCommands(),
     sourceCommand(),
     feedCommand(),
     subscriptionCommand(),
     withInvitedFleets(fleetCommand()),
     shareCommand(),
     delegateCommand(),
-  ])
-    program.addCommand(command);
-  const group = (name: string) => program.commands.find((command) => command.name() === name) as Command;
-  group('identity').addCommand(identityRestoreCommand());
-  addOrderCommands(group('catalogue'));
-  addStatementCommand(program);
-  addFeesCommand(program);
-  addViewCommand(program);
-  addDiagnosticsCommand(program);
-  program.addCommand(runCommand());
-  program.addCommand(systemServiceCommand(runEmbedded));
-  program.addCommand(webhookCommand());
-  program.addCommand(completionCommand(program));
-  addHelpPages(program);
+    systemServiceCommand(runEmbedded),
+    webhookCommand(),
+    completionCommand(program),
+  ];
+  for (const command of commands) program.addCommand(command);
+  addServiceCommands(program);
+  addPersonCommands(program);
+  addHomeCommands(program);
+  // An option applies only to the command that it follows. This matters because both `pkg` and `pkg compare` define `--passphrase-fd`.
+  // Both settings come after the commands, which would inherit them.
+  program.enablePositionalOptions().showHelpAfterError();
   addSharedRules(program);
+  addHelpPages(program);
   program.hook('preAction', async (_, command) => {
     if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../platform/http/connection/slow-services.ts');
@@ -156,26 +148,13 @@ export const runEmbedded = (args: readonly string[], terminal: Terminal): Promis
 
 async function run(args: readonly string[]): Promise<void> {
   unsetEmptyVariables();
-  const program = commandLine();
-  const shownHelp: ShownHelp[] = [];
-  program.on('afterAllHelp', (help: ShownHelp) => shownHelp.push(help));
   try {
-    await program.parseAsync(args, { from: 'user' });
+    await commandLine().parseAsync(args, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) await endUnparsed(error, args);
     else fail(error);
   }
-  for (const help of shownHelp) await appendJsonHelp(help);
   await finishOutput();
-}
-
-type ShownHelp = { readonly command: Command; write(text: string): void };
-
-/** Commander cannot wait for an import, so the JSON fields follow after it has printed a command's help. */
-async function appendJsonHelp({ command, write }: ShownHelp): Promise<void> {
-  if (command.commands.length > 0) return;
-  const { jsonHelp } = await import('./json/json-help.ts');
-  for (const sentence of jsonHelp[fullName(command)] ?? []) write(`\n${sentence}\n`);
 }
 
 /**

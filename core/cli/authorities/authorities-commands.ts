@@ -4,10 +4,10 @@
  * Any majority of the authorities can act as the private key generator (PKG), which admits members and issues their keys.
  */
 import { Command } from 'commander';
-import { homeCommand } from '../homes/home-command.ts';
+import { folderCommand, homeCommand } from '../homes/home-command.ts';
 
 export function authoritiesCommand(): Command {
-  const authorities = new Command('authorities').description('run a network together with other companies');
+  const authorities = new Command('authorities').description('approve changes together with the other companies that run your network');
   const operator = (name: string, description: string) =>
     homeCommand(authorities, name, description, { home: 'folder of your company or network, with the operator’s keys' });
 
@@ -22,19 +22,22 @@ export function authoritiesCommand(): Command {
     .option('--private-key <file>', 'private key of the certificate (PEM)')
     .action(async (options) => (await import('./company-actions.ts')).init(options));
 
-  authorities
-    .command('node')
-    .description('make your authority service read the blockchain from only one server, or show which server is set')
+  folderCommand(
+    authorities,
+    'node',
+    'make your authority service read the blockchain from only one server, or show which server is set',
+    'folder of your company or network',
+  )
     .argument('[url]', 'JSON-RPC address of a blockchain server that your company runs')
-    .requiredOption('--home <folder>', 'folder of your company or network')
     .option('--reset', 'read the blockchain from the servers in the network file again')
     .action(async (url, options) => (await import('./company-actions.ts')).node(url, options));
 
-  authorities
-    .command('list')
-    .description("show whether each company's authority service is working, and how many of these services the network can do without")
-    .requiredOption('--home <folder>', 'folder of your company or network')
-    .action(async (options) => (await import('./authorities-actions.ts')).list(options));
+  folderCommand(
+    authorities,
+    'list',
+    "show whether each company's authority service is working, and how many of these services the network can do without",
+    'folder of your company or network',
+  ).action(async (options) => (await import('./authorities-actions.ts')).list(options));
 
   operator('change', 'propose to add, remove or replace the authority services that run the network together')
     .option('--add <addresses...>', 'addresses of the authority services to add, as `authorities init` prints them')

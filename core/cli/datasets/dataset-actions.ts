@@ -10,6 +10,7 @@ import type { Progress } from '../../platform/member/work/progress.ts';
 import type { DatasetView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
+import { printDifferences } from '../output/app-differences.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
@@ -126,6 +127,7 @@ export async function publish(text: string, options: HomeOptions & UnsealedOptio
   const dataset = await withMember(options, async (call) => {
     const datasetId = await currentId(call, text, options.home);
     const { proofs: prove, acceptUnsealed } = options;
+    printDifferences({ datasetProofs: prove });
     return call('dataset.publish', { datasetId, prove, acceptUnsealed }, { onProgress: printPublishing });
   });
   addResult('dataset publish', dataset);

@@ -7,21 +7,26 @@ import { Command, Option } from 'commander';
 import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { acceptUnsealedOption } from './unsealed-option.ts';
 
-const datasetActions = () => import('./dataset-actions.ts');
-const deletionActions = () => import('./deletion-actions.ts');
-const importActions = () => import('./import-actions.ts');
-const presetActions = () => import('./preset-actions.ts');
-const updateActions = () => import('./update-actions.ts');
-const watchActions = () => import('./watch-actions.ts');
+const datasetActions = lazyActions(() => import('./dataset-actions.ts'));
+const deletionActions = lazyActions(() => import('./deletion-actions.ts'));
+const importActions = lazyActions(() => import('./import-actions.ts'));
+const presetActions = lazyActions(() => import('./preset-actions.ts'));
+const updateActions = lazyActions(() => import('./update-actions.ts'));
+const watchActions = lazyActions(() => import('./watch-actions.ts'));
 
 const filesHelp =
   'the files to combine into one table: CSV, other text, Excel, Parquet or JSON, also in folders, ZIP or gzip; use - for standard input';
 
+const onDataset = (parent: Command, name: string, description: string) =>
+  homeCommand(parent, name, description).argument('<dataset>', 'id of the dataset');
+
 /** Adds the options that control how a file is parsed. */
 function readAs(command: Command): Command {
   return command
+    .optionsGroup('Where the table is in the file:')
     .option('--encoding <name>', 'encoding of a text file, such as utf-8, utf-16le or windows-1252')
     .option('--delimiter <character>', 'the character between cells; use "tab" for tabs, or "space" for aligned columns')
     .option('--sheet <name>', 'name or number of a sheet (default: the largest)')
@@ -39,10 +44,30 @@ function readAs(command: Command): Command {
     .option('--units-line <line>', 'the line with the units, or none')
     .option('--shift-names <columns>', 'move the names to the right, or left if negative; 0 puts the first name above the first cell')
     .option('--skip-damaged', 'skip lines with too few or too many cells, an open quote or an invalid time')
+    .option(
+      '--overlap <which>',
+      'if several files cover the same time: "sensors" if they hold different sensors, "correction" if the later file corrects the earlier one, or "keep" to keep all rows',
+    )
+    .optionsGroup('Times:')
     .option('--time-pattern <pattern>', 'how times are written, such as "DD.MM.YYYY HH:mm:ss.SSS"; SSS is milliseconds, and fff a fraction')
     .option('--time <columns...>', 'names or numbers of the date and time columns, or "none"')
     .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
     .option('--interval <length>', 'for rows without times: the time between two rows from --start on, such as 10ms or 50Hz')
+    .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
+    .option(
+      '--repeated-hour <which>',
+      'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time',
+    )
+    .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
+    .option(
+      '--clock <reading>',
+      'how to read times that step backwards: as-written, midnight-ends-day, late-date, early-date, twelve-hour, swapped-date or unpadded-milliseconds',
+    )
+    .option(
+      '--burst <number>',
+      'if the file holds several bursts (short runs of fast samples), read only this one, so that its times stay exact',
+    )
+    .optionsGroup('Sensors and quality marks:')
     .option('--sensor <columns...>', 'the columns that identify the sensor of each row, or "none" to keep the rows as they are')
     .option('--value <column>', 'the column with the readings, when using --sensor')
     .option(
@@ -51,14 +76,7 @@ function readAs(command: Command): Command {
     )
     .option('--quality <columns...>', 'the columns that mark values as good or bad, or "none"')
     .option('--code <code=meaning...>', 'say whether a code in a quality column marks a value as good or as bad')
-    .option(
-      '--overlap <which>',
-      'if several files cover the same time: "sensors" if they hold different sensors, "correction" if the later file corrects the earlier one, or "keep" to keep all rows',
-    )
-    .option(
-      '--burst <number>',
-      'if the file holds several bursts (short runs of fast samples), read only this one, so that its times stay exact',
-    )
+    .optionsGroup('Values and units:')
     .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
     .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
     .option(
@@ -67,19 +85,10 @@ function readAs(command: Command): Command {
     )
     .option('--factors <how>', 'how a row of factors above the data applies to the numbers: divide, multiply or ignore')
     .option('--cell-values <which>', 'if a workbook shows numbers in thousands or millions, read them as shown or as stored')
-    .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
-    .option(
-      '--clock <reading>',
-      'how to read times that step backwards: as-written, midnight-ends-day, late-date, early-date, twelve-hour, swapped-date or unpadded-milliseconds',
-    )
     .option('--decimal-mark <mark>', 'whether numbers have a decimal point or a decimal comma, if the file is ambiguous')
     .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])
     .option('--missing <texts...>', 'values to treat as missing in number columns', [])
-    .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
-    .option(
-      '--repeated-hour <which>',
-      'when the clocks go back, one hour occurs twice; say whether unclear times in that hour are "summer" or "standard" time',
-    );
+    .optionsGroup('');
 }
 
 function addInspect(dataset: Command): void {
@@ -95,7 +104,7 @@ function addInspect(dataset: Command): void {
       'preAction',
       homeVariableOnlyIf(({ preset }) => preset !== undefined),
     )
-    .action(async (files, options) => (await importActions()).inspect(files, options));
+    .action(importActions.inspect);
 }
 
 /** Adds a command that makes a new version of a dataset. */
@@ -108,12 +117,11 @@ function updateCommand(dataset: Command, mode: 'add' | 'replace', description: s
     .option('--rename <column=name...>', 'give a column or sensor another name')
     .option('--preset <name>', "take the settings from a preset, instead of those of the dataset's last import")
     .option('--new-settings', "ignore the settings of the dataset's last import")
-    .action(async (datasetId, files, options) => (await updateActions()).update(mode, datasetId, files, options));
+    .action((datasetId, files, options) => updateActions.update(mode, datasetId, files, options));
 }
 
 function addCut(dataset: Command): void {
-  homeCommand(dataset, 'cut', 'copy chosen columns and rows into a new dataset (a part), which does not include the original file')
-    .argument('<dataset>', 'id of the dataset')
+  onDataset(dataset, 'cut', 'copy chosen columns and rows into a new dataset (a part), which does not include the original file')
     .option('--columns <names...>', 'names or numbers of the columns to keep; the time column is always included')
     .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
     .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
@@ -150,7 +158,7 @@ export function datasetCommand(): Command {
     .addOption(ignoredOption('--keyword <words...>'))
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
-    .action(async (files, options) => (await importActions()).importFiles(files, options));
+    .action(importActions.importFiles);
   updateCommand(dataset, 'add', 'make a new version of a dataset from its original files and further ones').option(
     '--accept-changes',
     'add the files even if that changes, removes or overlaps earlier readings',
@@ -159,105 +167,85 @@ export function datasetCommand(): Command {
     .option('--original', 'store the original file too (default: as in the version before)')
     .option('--no-original', 'store only the table of readings');
   addCut(dataset);
-  homeCommand(
+  onDataset(
     dataset,
     'publish',
     'prepare a dataset for sale: encrypt and upload it, record its fingerprint on the blockchain, and compute proofs about its readings',
   )
-    .argument('<dataset>', 'id of the dataset')
     .option(
       '--no-proofs',
       'publish the dataset without computing proofs now; they are computed when you make an offer, for the columns that it needs',
     )
     .addOption(acceptUnsealedOption())
-    .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
-  homeCommand(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await datasetActions()).pause(datasetId, options));
-  homeCommand(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")
-    .argument('<dataset>', 'id of the dataset')
+    .action(datasetActions.publish);
+  onDataset(dataset, 'pause', 'pause a dataset that is being published; run `dataset publish` to continue').action(datasetActions.pause);
+  onDataset(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")
     .requiredOption('--for <request>', 'id of the request')
-    .action(async (datasetId, options) => (await datasetActions()).copy(datasetId, options));
-  homeCommand(dataset, 'discard', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
+    .action(datasetActions.copy);
+  onDataset(dataset, 'discard', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .alias('remove')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
+    .action(datasetActions.remove);
   addTidyingCommands(dataset);
-  homeCommand(
+  onDataset(
     dataset,
     'confirm-units',
     'confirm that the recorded units of a dataset are correct, although its original file names other units',
-  )
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
-  homeCommand(dataset, 'confirm-gaps', 'confirm that the readings which an earlier import removed should stay out of the dataset')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await datasetActions()).confirmGaps(datasetId, options));
-  homeCommand(dataset, 'save', 'save a copy of the original file from which a dataset was imported')
-    .argument('<dataset>', 'id of the dataset')
+  ).action(datasetActions.confirm);
+  onDataset(dataset, 'confirm-gaps', 'confirm that the readings which an earlier import removed should stay out of the dataset').action(
+    datasetActions.confirmGaps,
+  );
+  onDataset(dataset, 'save', 'save a copy of the original file from which a dataset was imported')
     .argument('<file>', 'the new file')
-    .action(async (datasetId, file, options) => (await datasetActions()).save(datasetId, file, options));
+    .action(datasetActions.save);
   homeCommand(dataset, 'list', 'list your datasets and their states')
     .addOption(new Option('--archived', 'list the archived datasets instead').conflicts('deleted'))
     .option('--deleted', 'list the deleted datasets instead, and show which storage nodes have confirmed the deletion')
     .action(async (options) => (await import('./dataset-list-action.ts')).listDatasets(options));
-  homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await datasetActions()).show(datasetId, options));
-  homeCommand(dataset, 'history', 'list the recorded events of a dataset and its offers, oldest first')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await datasetActions()).history(datasetId, options));
+  onDataset(dataset, 'show', 'show the file, the columns and the state of a dataset').action(datasetActions.show);
+  onDataset(dataset, 'history', 'list the recorded events of a dataset and its offers, oldest first').action(datasetActions.history);
   const watch = dataset.command('watch').description('watch a folder, so that "vouchsafe run" imports and publishes its new files');
   homeCommand(watch, 'start', 'choose the folder; files that are in it already are left alone until they change')
     .argument('<folder>', 'the folder to watch')
     .option('--wait <seconds>', 'how long a file must stay unchanged before it is imported (initially 60)')
-    .action(async (folder, options) => (await watchActions()).start(folder, options));
-  homeCommand(watch, 'show', 'show the folder and what became of its files').action(async (options) =>
-    (await watchActions()).show(options),
-  );
-  homeCommand(watch, 'stop', 'stop watching the folder; its datasets are kept').action(async (options) =>
-    (await watchActions()).stop(options),
-  );
+    .action(watchActions.start);
+  homeCommand(watch, 'show', 'show the folder and what became of its files').action(watchActions.show);
+  homeCommand(watch, 'stop', 'stop watching the folder; its datasets are kept').action(watchActions.stop);
   const preset = dataset.command('preset').description('manage presets: saved import settings for files with the same header');
-  homeCommand(preset, 'list', 'list your presets').action(async (options) => (await presetActions()).listPresets(options));
+  homeCommand(preset, 'list', 'list your presets').action(presetActions.listPresets);
   homeCommand(preset, 'remove', 'delete a preset; datasets that were imported with it are kept')
     .argument('<name>', 'name of the preset')
-    .action(async (name, options) => (await presetActions()).removeNamed(name, options));
+    .action(presetActions.removeNamed);
   homeCommand(preset, 'save', 'save a preset as a file, to give it to a colleague')
     .argument('<name>', 'name of the preset')
     .argument('<file>', 'the new file')
-    .action(async (name, file, options) => (await presetActions()).saveFile(name, file, options));
+    .action(presetActions.saveFile);
   homeCommand(preset, 'load', 'add the preset from a file to your presets')
     .argument('<file>', 'a file from `dataset preset save`, or from the app')
-    .action(async (file, options) => (await presetActions()).loadFile(file, options));
+    .action(presetActions.loadFile);
   return dataset;
 }
 
 function addTidyingCommands(dataset: Command): void {
-  homeCommand(
+  onDataset(
     dataset,
     'delete',
     'delete a dataset permanently from this home and from the storage nodes, and take back its offers; its other versions stay',
   )
-    .argument('<dataset>', 'id of the dataset')
     .option('--with-parts', 'also delete the parts that were cut from it')
-    .action(async (datasetId, options) => (await deletionActions()).deleteDataset(datasetId, options));
-  homeCommand(dataset, 'rename', 'give a dataset and all its versions another name in this home')
-    .argument('<dataset>', 'id of the dataset')
+    .action(deletionActions.deleteDataset);
+  onDataset(dataset, 'rename', 'give a dataset and all its versions another name in this home')
     .argument('<name>', 'the new name')
-    .action(async (datasetId, name, options) => (await deletionActions()).rename(datasetId, name, options));
-  homeCommand(dataset, 'tag', 'add tags to a dataset and its other versions; only you see them')
-    .argument('<dataset>', 'id of the dataset')
+    .action(deletionActions.rename);
+  onDataset(dataset, 'tag', 'add tags to a dataset and its other versions; only you see them')
     .argument('<tags...>', 'the tags to add')
-    .action(async (datasetId, add, options) => (await deletionActions()).tag(datasetId, { add }, options));
-  homeCommand(dataset, 'untag', 'remove tags from a dataset and its other versions')
-    .argument('<dataset>', 'id of the dataset')
+    .action((datasetId, add, options) => deletionActions.tag(datasetId, { add }, options));
+  onDataset(dataset, 'untag', 'remove tags from a dataset and its other versions')
     .argument('<tags...>', 'the tags to remove')
-    .action(async (datasetId, remove, options) => (await deletionActions()).tag(datasetId, { remove }, options));
-  homeCommand(dataset, 'archive', "hide a dataset from your list, and stop suggesting it for buyers' requests")
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, true, options));
-  homeCommand(dataset, 'unarchive', 'bring an archived dataset back into the list')
-    .argument('<dataset>', 'id of the dataset')
-    .action(async (datasetId, options) => (await deletionActions()).archive(datasetId, false, options));
+    .action((datasetId, remove, options) => deletionActions.tag(datasetId, { remove }, options));
+  onDataset(dataset, 'archive', "hide a dataset from your list, and stop suggesting it for buyers' requests").action((datasetId, options) =>
+    deletionActions.archive(datasetId, true, options),
+  );
+  onDataset(dataset, 'unarchive', 'bring an archived dataset back into the list').action((datasetId, options) =>
+    deletionActions.archive(datasetId, false, options),
+  );
 }

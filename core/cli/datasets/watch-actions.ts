@@ -6,7 +6,7 @@ import type { ErrorView } from '../../platform/operations/shapes.ts';
 import { quietSecondsMax, type WatchedFolderView } from '../../trade/operations/datasets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
-import { command } from '../output/command-hints.ts';
+import { command, whileRunning } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
 
 export async function show(options: HomeOptions): Promise<void> {
@@ -36,7 +36,7 @@ function report({ folder, files }: WatchedFolderView, home: string): void {
   }
   print(`The watched folder is ${folder.path}`);
   print(`A new file that matches a preset is imported and published once it has not changed for ${folder.quietSeconds} s.`);
-  print(`Files are imported only while this command runs: ${command('run', home)}`);
+  print(...whileRunning('Files are imported only', home));
   const printBlockingError = (error: ErrorView | null) => error && print(`  ! ${english(error.what)} ${english(error.remedy)}`);
   printBlockingError(folder.error);
   for (const { name, state, datasetId, repeats, error } of files) {

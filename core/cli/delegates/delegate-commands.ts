@@ -2,11 +2,14 @@
  * Defines `vouchsafe delegate ...`. A *delegate* is a separate home for an unattended computer. It trades for a member under one pseudonym
  * (an account on the chain) and with a limited balance, and does not have the member's recovery phrase.
  */
+
 import { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 
-const actions = () => import('./delegate-actions.ts');
-const which = ['<delegate>', 'name, number or address of the delegate'] as const;
+const actions = lazyActions(() => import('./delegate-actions.ts'));
+const onDelegate = (parent: Command, name: string, description: string) =>
+  homeCommand(parent, name, description).argument('<delegate>', 'name, number or address of the delegate');
 
 export function delegateCommand(): Command {
   const delegate = new Command('delegate').description(
@@ -29,26 +32,19 @@ export function delegateCommand(): Command {
       '--delegate-passphrase-fd <number>',
       "read the delegate's passphrase from this file descriptor (default: the next line of --passphrase-fd)",
     )
-    .action(async (folder, options) => (await actions()).create(folder, options));
-  homeCommand(delegate, 'list', 'list your delegates with their coins and trades').action(async (options) =>
-    (await actions()).list(options),
-  );
-  homeCommand(delegate, 'deliveries', "show a delegate's last paid sales and purchases, from the chain")
-    .argument(...which)
-    .action(async (name, options) => (await actions()).deliveries(name, options));
-  homeCommand(
+    .action(actions.create);
+  homeCommand(delegate, 'list', 'list your delegates with their coins and trades').action(actions.list);
+  onDelegate(delegate, 'deliveries', "show a delegate's last paid sales and purchases, from the chain").action(actions.deliveries);
+  onDelegate(
     delegate,
     'change',
     'set how many coins a delegate should hold, and fill its balance up to that amount; later automatic top-ups can add at most the same amount again',
   )
-    .argument(...which)
     .requiredOption('--coins <amount>', 'how many coins the delegate should hold')
-    .action(async (name, options) => (await actions()).change(name, options));
+    .action(actions.change);
   homeCommand(delegate, 'renew', 'renew the membership of delegates that expire soon; `vouchsafe run` also does this').action(
-    async (options) => (await actions()).renew(options),
+    actions.renew,
   );
-  homeCommand(delegate, 'end', 'revoke a delegate permanently and collect its coins, even if its computer is lost')
-    .argument(...which)
-    .action(async (name, options) => (await actions()).end(name, options));
+  onDelegate(delegate, 'end', 'revoke a delegate permanently and collect its coins, even if its computer is lost').action(actions.end);
   return delegate;
 }

@@ -6,6 +6,7 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { roundsToZero } from '../../base/coins.ts';
+import { DAY_SECONDS } from '../../base/durations.ts';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { english } from '../../base/sentence.ts';
 import { intervalText } from '../../dataset/table/intervals.ts';
@@ -25,7 +26,8 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, timeArgument, wholeNumber } from '../input/arguments.ts';
 import { confirms } from '../input/questions.ts';
 import { describeCompleteness, describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
-import { command, shellWord } from '../output/command-hints.ts';
+import { printDifferences } from '../output/app-differences.ts';
+import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { coins, iso } from '../output/formats.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
@@ -68,6 +70,7 @@ export async function add(name: string, options: AddOptions): Promise<void> {
         `To stop sending at any time, run: ${command(`feed end ${shellWord(name)}`, options.home)}`,
       );
     show(...planLines(plan, chosen.between.length === 0));
+    if (!template) printOwnDifferences(choice, plan);
     for (const line of adviceLines(plan, choice)) warn(line);
     if (options.dryRun) return addResult('feed add', plan);
     if (mustAgree && !(await confirms('Start this feed?')))
@@ -77,6 +80,16 @@ export async function add(name: string, options: AddOptions): Promise<void> {
     await report(call, feed, options);
     if (template) printMessage(...sendingLines(feed, options));
     addResult('feed add', { warnings: plan.warnings });
+  });
+}
+
+function printOwnDifferences(choice: FeedChoice, { periods, suggestedPromise }: FeedPlanView): void {
+  printDifferences({
+    feedProofs: !choice.checkOnDelivery,
+    laterChart: choice.chart && !choice.chartLater && periods.every(({ state }) => state !== 'waiting'),
+    completeness: !choice.coverage && !choice.maxGapSeconds && (suggestedPromise.coverage ?? suggestedPromise.maxGapSeconds) !== null,
+    midnight: choice.periodSeconds === DAY_SECONDS && choice.zone === undefined,
+    titles: choice.columns.some(({ title }) => title === undefined),
   });
 }
 
@@ -263,7 +276,7 @@ function describeSettings(feed: FeedView): string {
 }
 
 function warnIfIdle({ state, isKeptGoing }: FeedView, { home }: HomeOptions): void {
-  if (state === 'running' && !isKeptGoing) warn(`The feed sends data only while this runs: ${command('run', home)}`);
+  if (state === 'running' && !isKeptGoing) warn(...whileRunning('The feed sends data only', home));
 }
 
 function describePeriodPrice({ price, cadence: { periodSeconds, zone } }: Pick<FeedView, 'price'> & Pick<Template, 'cadence'>): string {

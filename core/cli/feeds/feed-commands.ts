@@ -3,16 +3,19 @@
  * A *feed* sells some of these series to subscribers, as one dataset per *period*, such as an hour.
  * The commands are implemented in feed-actions.ts.
  */
+
 import { Command, Option } from 'commander';
 import { feedSettingList, gapWaitSetting, settingText } from '../../base/feed-settings.ts';
 import { licenceNames } from '../../base/licences.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 
-const actions = () => import('./feed-actions.ts');
+const actions = lazyActions(() => import('./feed-actions.ts'));
 
 const withColumns = (command: Command, flag: string, help: string, isRequired = false) =>
   command
+    .optionsGroup('Columns and rows:')
     .addOption(new Option(`${flag} <series...>`, `${help}, each as SERIES or SERIES=TITLE`).makeOptionMandatory(isRequired))
     .option('--unit <title=unit...>', 'the units of columns, such as temperature=°C')
     .option(
@@ -20,23 +23,35 @@ const withColumns = (command: Command, flag: string, help: string, isRequired = 
       'how to combine the readings of each interval in a particular column; for example, parts=last keeps the last value of the column "parts"',
     );
 
+const withIntervals = (command: Command) =>
+  command
+    .option('--every <length>', 'combine the readings into one row per interval of this length, such as 10s')
+    .option(
+      '--take <which>',
+      'how to combine the readings of each interval: mean, min, max or last; if you choose mean, a series whose name suggests a counter, code or state keeps its last value instead',
+    );
+
 const withPromises = (command: Command) =>
   command
+    .optionsGroup('Promises:')
     .option('--between <title=low..high...>', 'promise that all values of a column lie in a range')
     .option('--coverage <percent>', 'promise that each period has at least this percentage of the expected readings, such as 95')
     .option('--max-gap <length>', 'promise that no gap between rows is longer than this, such as 5min')
     .option('--min-rows <number>', 'promise that each period has at least this many rows')
+    .optionsGroup('Working hours:')
     .option(
       '--hours <shifts...>',
       "the machine's working hours in the time zone of --zone, such as Mon-Fri 07:30-16:15; outside these hours, missing readings raise no alarm",
     )
     .option('--days-off <days...>', 'holidays and other days on which no shift begins, such as 2027-05-01 2027-12-24..2027-12-31')
+    .optionsGroup('Listing:')
     .option('--description <text>', 'a description of the data, for the catalogue')
     .option('--keywords <words...>', 'words that help buyers find the feed')
     .addOption(new Option('--licence <name>', 'a standard licence as the terms of use').choices(licenceNames).conflicts('termsFile'))
     .option('--terms-file <file>', 'a text file with your own terms of use');
 
 function addSettings(command: Command, showsDefault: boolean): void {
+  command.optionsGroup('Waiting and keeping:');
   for (const [, setting] of feedSettingList) {
     const help = showsDefault ? `${setting.help} (default: ${settingText(setting, setting.default)})` : setting.help;
     command.option(`${setting.flag} <${setting.unit === 'seconds' ? 'length' : 'number'}>`, help);
@@ -72,19 +87,14 @@ export function feedCommand(): Command {
     'add',
     "start a feed, which sells a source's readings period by period, and publish its listing for buyers",
   ).requiredOption('--source <name>', 'the source of the readings');
-  withColumns(add, '--columns', 'the series to sell', true)
+  withIntervals(withColumns(add, '--columns', 'the series to sell', true))
     .requiredOption('--period <length>', 'how much time each delivery (period) covers, from 15min to 1d')
     .requiredOption('--price <coins>', 'the price of one period; 0 is free')
-    .option('--zone <zone>', 'the time zone for --hours; with --period 1d, it also sets when each day begins (default: at midnight UTC)')
-    .option('--every <length>', 'combine the readings into one row per interval of this length, such as 10s')
-    .option(
-      '--take <which>',
-      'how to combine the readings of each interval: mean, min, max or last; if you choose mean, a series whose name suggests a counter, code or state keeps its last value instead',
-    )
     .option(
       '--from <time>',
       'begin with the period that contains this time (default: the first whole period of the source; with --record-within, now)',
     )
+    .optionsGroup('Promises:')
     .option(
       '--check-on-delivery',
       'do not prove in advance that every reading meets your promises; buyers check the readings after delivery',
@@ -93,6 +103,7 @@ export function feedCommand(): Command {
       '--record-within <length>',
       'promise to record each period on the blockchain within this time after the period ends, such as 2h; a period that misses this deadline is never sent',
     )
+    .optionsGroup('Listing:')
     .option('--ask-me', 'sell only to buyers whom you approve')
     .option('--unlisted', 'sell only to those who have the link')
     .option('--no-chart', 'show no chart of a past period in the listing')
@@ -103,55 +114,57 @@ export function feedCommand(): Command {
       ).conflicts('chart'),
     );
   addTemplateOptions(add);
-  addSettings(add, true);
   withPromises(add)
+    .optionsGroup('Working hours:')
+    .option('--zone <zone>', 'the time zone for --hours; with --period 1d, it also sets when each day begins (default: at midnight UTC)')
+    .optionsGroup('')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) sells the feed, by number', '0')
     .addOption(acceptUnsealedOption())
     .option('--dry-run', 'only show what the feed would do')
-    .action(async (name, options) => (await actions()).add(name, options));
+    .action(actions.add);
+  addSettings(add, true);
   const change = named('change', 'change a feed; subscribers keep their price, terms and conditions until they accept the new version');
-  withPromises(
-    withColumns(
-      change.option('--price <coins>', 'the new price of one period'),
-      '--add-columns',
-      'add these series to the feed; current subscribers get them too',
-    ),
-  )
+  withColumns(change, '--add-columns', 'add these series to the feed; current subscribers get them too');
+  withPromises(change)
+    .addOption(new Option('--no-terms', 'remove the terms of use').conflicts(['licence', 'termsFile']))
+    .optionsGroup('')
+    .option('--price <coins>', 'the new price of one period')
+    .option('--name <name>', 'the new name of the feed')
     .addOption(acceptUnsealedOption())
+    .option(
+      '--public-conditions',
+      'if the feed is sealed (encrypted for your partners): agree that every member can see its new conditions, with their column names and limits',
+    )
     .option(
       '--template <file>',
       'a newer template file from the buyer; its new columns stay empty unless you choose series for them with --add-columns',
     )
     .addOption(differenceOption())
-    .option(`${gapWaitSetting.flag} <length>`, gapWaitSetting.help)
+    .optionsGroup('Promises:')
     .option('--drop-range <title...>', 'remove the promised range of these columns')
-    .option(
-      '--public-conditions',
-      'if the feed is sealed (encrypted for your partners): agree that every member can see its new conditions, with their column names and limits',
-    )
+    .option('--no-coverage', 'remove the promise that you made with --coverage')
+    .option('--no-max-gap', 'remove the promise that you made with --max-gap')
+    .optionsGroup('Working hours:')
     .option('--zone <zone>', 'the time zone of the working hours')
     .option('--no-hours', 'remove the working hours and the days off')
     .option('--no-days-off', 'remove the days off')
-    .option('--no-coverage', 'remove the promise that you made with --coverage')
-    .option('--no-max-gap', 'remove the promise that you made with --max-gap')
-    .option('--name <name>', 'the new name of the feed')
-    .addOption(new Option('--no-terms', 'remove the terms of use').conflicts(['licence', 'termsFile']))
-    .action(async (name, options) => (await actions()).change(name, options));
+    .action(actions.change);
   addSettings(change, false);
-  homeCommand(feed, 'list', 'list your feeds').action(async (options) => (await actions()).list(options));
+  change.option(`${gapWaitSetting.flag} <length>`, gapWaitSetting.help);
+  homeCommand(feed, 'list', 'list your feeds').action(actions.list);
   named('show', 'show a feed with its periods, subscribers and earnings')
     .option('--all', 'show all periods that the feed keeps, not only the latest 48')
     .option('--coverage', "show how complete each column's readings are and which gaps they have, and which of these figures are proved")
-    .action(async (name, options) => (await actions()).show(name, options));
+    .action(actions.show);
   const stateCommand = (step: 'pause' | 'resume' | 'end', description: string) =>
-    named(step, description).action(async (name, options) => (await actions()).changeState(step, name, options));
+    named(step, description).action((name, options) => actions.changeState(step, name, options));
   stateCommand('pause', 'pause a feed, so that no new periods are sent; the source keeps collecting readings');
   stateCommand('resume', 'resume a paused feed').option('--skip-paused', 'never send the periods of the pause, including the current one');
   stateCommand('end', 'end a feed permanently; periods that have already been bought are still delivered');
   named('approve', 'approve a buyer who wants to subscribe; needed if you created the feed with --ask-me')
     .argument('<buyer>', 'address of the buyer, from feed show')
     .option('--refuse', 'refuse the buyer instead')
-    .action(async (name, buyer, options) => (await actions()).approve(name, buyer, options));
+    .action(actions.approve);
   return feed;
 }
 
@@ -160,13 +173,9 @@ export function addSourceImportCommand(source: Command): void {
     .argument('<name>', 'name of the source')
     .requiredOption('--from <time>', 'the start of the time range')
     .requiredOption('--to <time>', 'the end of the time range, which is not included');
-  withColumns(command, '--columns', 'the series (default: all)')
-    .option('--every <length>', 'combine the readings into one row per interval of this length, such as 10s')
-    .option(
-      '--take <which>',
-      'how to combine the readings of each interval: mean, min, max or last; if you choose mean, a series whose name suggests a counter, code or state keeps its last value instead',
-    )
+  withIntervals(withColumns(command, '--columns', 'the series (default: all)'))
+    .optionsGroup('')
     .option('--name <name>', 'name of the dataset')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
-    .action(async (name, options) => (await actions()).importTimeRange(name, options));
+    .action(actions.importTimeRange);
 }

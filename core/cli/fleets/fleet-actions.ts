@@ -56,7 +56,8 @@ export async function create(typed: string, options: CreateOptions): Promise<voi
     printMessage('', english(fleetOnChain), '');
     if (out !== undefined) await writeTemplate(call, name, out);
     print(`Invite your customers with: ${command(`fleet invite ${shellWord(name)} --list FILE --out FOLDER`, options.home)}`);
-    print(`Or add a machine's feed with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE`, options.home)}`);
+    if ((options.like ?? out) !== undefined)
+      print(`Or add a machine's feed with: ${command(`fleet add ${shellWord(name)} LINK --as MACHINE`, options.home)}`);
   });
 }
 
@@ -103,7 +104,7 @@ export function list(options: HomeOptions): Promise<void> {
   return withMember(options, async (call) => {
     const views = await call('fleet.list', {});
     if (views.length === 0)
-      print(`No fleet yet. Create one with: ${command('fleet create NAME --template FILE --into FOLDER', options.home)}`);
+      print(`No fleet yet. Create one with: ${command('fleet create NAME --example FILE --into FOLDER', options.home)}`);
     for (const view of views) print(`${view.name}  machines: ${describeMachineCount(view)}${sumField('spent', view.spent)}  ${view.into}`);
     addEntries('fleet list', views);
   });

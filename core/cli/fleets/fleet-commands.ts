@@ -5,11 +5,12 @@
 
 import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 import { acceptingOptions, exportOptions } from '../subscriptions/subscription-commands.ts';
 import { addAlarmCommands } from './alarm-commands.ts';
 
-const actions = () => import('./fleet-actions.ts');
+const actions = lazyActions(() => import('./fleet-actions.ts'));
 const into = [
   '--into <folder>',
   "the folder, or s3://bucket/path, for the table with all machines' readings, in Delta Lake format",
@@ -38,11 +39,11 @@ const draftOptions = {
 };
 
 export function fleetCommand(): Command {
-  const fleet = new Command('fleet').description('collect the feeds of many machines in one table');
+  const fleet = new Command('fleet').description("collect many machines' readings in one table, or supply yours");
   const about = (name: string, description: string) => homeCommand(fleet, name, description).argument('<name>', 'name of the fleet');
   const create = about(
     'create',
-    "create a fleet, which collects many machines' readings in one table; its columns come from an example CSV file, from options, from a template file or from a feed",
+    "create a fleet, which collects many machines' readings in one table; its columns come from an example CSV file, from options or from a template file",
   )
     .addOption(
       new Option('--like <listing>', 'the feed to copy the settings from: its id, its link or its invitation file').conflicts('template'),
@@ -52,7 +53,8 @@ export function fleetCommand(): Command {
     .option(...out)
     .option(...checkColumns)
     .option(...recordPeriods)
-    .action(async (name, options) => (await actions()).create(name, options));
+    .action(actions.create);
+  create.optionsGroup('Columns and rows:');
   for (const [flags, help] of Object.entries(draftOptions)) create.addOption(new Option(flags, help).conflicts(['like', 'template']));
   create
     .addOption(new Option('--dry-run', 'only show the columns that the fleet would get').conflicts(['like', 'out']))
@@ -72,17 +74,21 @@ export function fleetCommand(): Command {
     )
     .option('--replace', 'use this feed for a machine of the same name that you removed earlier');
   acceptingOptions(add).action(async (name, feed, options) => (await import('./adding.ts')).add(name, feed, options));
-  homeCommand(fleet, 'list', 'list your fleets').action(async (options) => (await actions()).list(options));
+  homeCommand(fleet, 'list', 'list your fleets').action(actions.list);
   about(
     'show',
     'list the machines, worst first, with their health, when their data last arrived, their delivered periods and their cost',
-  ).action(async (name, options) => (await actions()).show(name, options));
+  ).action(actions.show);
   addAlarmCommands(fleet);
   about('template', "save the fleet's template to a file, for the owners of the machines")
     .requiredOption(...out)
-    .action(async (name, options) => (await actions()).saveTemplate(name, options));
+    .action(actions.saveTemplate);
   const change = about('change', "change where and how a fleet's table is stored, or add columns to it")
     .option(...into)
+    .option(...checkColumns)
+    .option(...recordPeriods)
+    .option('--no-record-periods', 'stop recording each period of an invited machine on the chain')
+    .optionsGroup('A new column:')
     .option('--add-column <title>', 'append an optional column to the template and the table; old rows have no value in it')
     .option('--unit <unit>', 'unit of the added column, such as °C')
     .addOption(new Option('--kind <kind>', `what the added column holds: ${kinds}`).conflicts(['text', 'take']))
@@ -92,12 +98,10 @@ export function fleetCommand(): Command {
       '--take <which>',
       'how the added column combines the readings of each interval: mean, min, max or last (default: as in the rest of the fleet)',
     )
-    .option(...checkColumns)
-    .option(...recordPeriods)
-    .option('--no-record-periods', 'stop recording each period of an invited machine on the chain')
-    .action(async (name, options) => (await actions()).change(name, options));
+    .action(actions.change);
   for (const command of [create, change]) {
     command
+      .optionsGroup('The table of received data:')
       .option(
         '--replace-periods',
         'let late or corrected readings of an invited machine replace their period in the table (the default if you invite a customer while a compacted table is empty)',
@@ -107,12 +111,10 @@ export function fleetCommand(): Command {
   }
   exportOptions(about('export', 'write the received data to one file, with a column for the machine'))
     .option('--machines <names...>', 'only these machines')
-    .action(async (name, file, options) => (await actions()).exportMachines(name, file, options));
+    .action(actions.exportMachines);
   about('remove', "stop a machine's subscription permanently; its rows stay in the table")
     .argument('<machine>', 'name of the machine')
-    .action(async (name, machine, options) => (await actions()).remove(name, machine, options));
-  about('dissolve', "remove a fleet; its table stays, and each machine's subscription continues separately").action(async (name, options) =>
-    (await actions()).dissolve(name, options),
-  );
+    .action(actions.remove);
+  about('dissolve', "remove a fleet; its table stays, and each machine's subscription continues separately").action(actions.dissolve);
   return fleet;
 }

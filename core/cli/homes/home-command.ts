@@ -10,3 +10,8 @@ export function homeCommand(parent: Command, name: string, description: string, 
     .requiredOption('--home <folder>', options.home ?? 'your home: the folder with your keys and data')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor');
 }
+
+/** Adds a subcommand that needs the folder of a home, but not its passphrase. */
+export function folderCommand(parent: Command, name: string, description: string, folder: string): Command {
+  return parent.command(name).description(description).requiredOption('--home <folder>', folder);
+}

@@ -13,3 +13,9 @@ export function metricsOption(): Option {
     return { host, port: Number(port) };
   });
 }
+
+export const metricsValuesOption = () =>
+  new Option(
+    '--metrics-values',
+    "add the latest readings of your fleets' machines to the metrics; anybody who reaches the port can read them",
+  );

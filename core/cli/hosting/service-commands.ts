@@ -6,12 +6,18 @@
 
 import { Command } from 'commander';
 import { alsoUnder } from '../help/command-names.ts';
+import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { metricsOption } from './metrics-option.ts';
 import { proxyCommand } from './proxy-commands.ts';
 
-const actions = () => import('./service-actions.ts');
+const actions = lazyActions(() => import('./service-actions.ts'));
+const usageActions = lazyActions(() => import('./usage-actions.ts'));
 
-export function serviceCommands(): Command[] {
+const onApplication = (parent: Command, name: string, description: string) =>
+  operatorCommand(parent, name, description).argument('<application>', 'id of the membership application, from `member list`');
+
+export function addServiceCommands(program: Command): void {
   const validator = new Command('validator')
     .description('run or create validators: the services that store the blockchain and vote on its new blocks')
     .enablePositionalOptions()
@@ -21,11 +27,10 @@ export function serviceCommands(): Command[] {
     )
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
-    .action(async (options) => (await actions()).runValidators(options));
-  validator
-    .command('init')
-    .description('create a validator, and the file that the operator needs to add it to the network')
-    .requiredOption('--home <folder>', 'folder of the validator')
+    .action(actions.runValidators);
+  homeCommand(validator, 'init', 'create a validator, and the file that the operator needs to add it to the network', {
+    home: 'folder of the validator',
+  })
     .requiredOption(
       '--network <path>',
       'the network file (its validators must be running), the genesis document, or a folder with that document',
@@ -34,39 +39,37 @@ export function serviceCommands(): Command[] {
     .option('--host <name>', 'host name or IP address at which other validators reach this validator', '127.0.0.1')
     .option('--listen-host <address>', 'address on which to listen for other validators (default: all addresses of this machine)')
     .option('--rpc-port <number>', 'the port for clients on this machine; 0 picks a free port at each start', '0')
-    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
-    .action(async (options) => (await actions()).initValidator(options));
+    .action(actions.initValidator);
   const pkg = new Command('pkg')
     .description('run the key service (PKG), which admits members and issues their decryption keys')
     .enablePositionalOptions()
     .option('--home <folder>', 'the home folder of the key service (PKG)')
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
-    .action(async (options) => (await actions()).runPkg(options));
+    .action(actions.runPkg);
   operatorCommand(pkg, 'compare', 'compare the readings of two recorded datasets, to check whether exclusive data was sold again')
     .argument('<dataset>', 'id of a dataset')
     .argument('<other>', 'id of the other dataset')
-    .action(async (first, second, options) => (await actions()).compare(first, second, options));
+    .action(actions.compare);
   const member = memberCommand();
   alsoUnder(pkg, member, ['list', 'approve', 'refuse', 'revoke', 'revoke-pseudonym', 'name', 'role']);
-  const judge = new Command('judge')
-    .description('run the check that decides a sale when the buyer does not confirm it, and show which step fails, if any')
+  operatorCommand(
+    program,
+    'judge',
+    'run the check that decides a sale when the buyer does not confirm it, and show which step fails, if any',
+  )
     .argument('<offer>', 'id of the offer')
-    .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
     .option(
       '--decide',
       "act on the result now: pay the owner or refund the buyer; otherwise the network decides after the buyer's time to confirm has ended",
     )
-    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
-    .action(async (offerId, options) => (await actions()).judge(offerId, options));
-  return [member, validator, pkg, proxyCommand(), judge];
+    .action(actions.judge);
+  for (const command of [member, validator, pkg, proxyCommand()]) program.addCommand(command);
 }
 
 function memberCommand(): Command {
-  const member = new Command('member').description('list, approve or revoke the members of your network');
-  operatorCommand(member, 'list', 'list the members and applicants, with real names').action(async (options) =>
-    (await actions()).listApplications(options),
-  );
+  const member = new Command('member').description('list or revoke the members of your network; `node invite` lets a new member in');
+  operatorCommand(member, 'list', 'list the members and applicants, with real names').action(actions.listApplications);
   operatorCommand(member, 'approve', 'approve applications for membership')
     .argument('<application...>', 'id of the membership application, from `member list`')
     .option('--reason <text>', 'the reason that the applicant sees', '')
@@ -78,51 +81,43 @@ function memberCommand(): Command {
       '--no-wait',
       'do not wait until the member has finished joining; if you are the only operator, repeat the command later to send the coins',
     )
-    .action(async (texts, options) => (await actions()).approve(texts, options));
-  for (const outcome of ['refuse', 'revoke'] as const)
-    operatorCommand(member, outcome, outcome === 'revoke' ? 'revoke a membership' : 'refuse an application for membership')
-      .argument('<application>', 'id of the membership application, from `member list`')
-      .option(
-        '--reason <text>',
-        `the reason that ${outcome === 'revoke' ? 'the member and the other companies see' : 'the applicant sees'}`,
-        '',
-      )
-      .action(async (text, options) => (await actions()).decide(outcome, text, options));
+    .action(actions.approve);
+  onApplication(member, 'refuse', 'refuse an application for membership')
+    .option('--reason <text>', 'the reason that the applicant sees', '')
+    .action((text, options) => actions.decide('refuse', text, options));
+  onApplication(member, 'revoke', 'revoke a membership')
+    .option('--reason <text>', 'the reason that the member and the other companies see', '')
+    .action((text, options) => actions.decide('revoke', text, options));
   operatorCommand(
     member,
     'revoke-pseudonym',
     "revoke an account (pseudonym) whose membership application was lost when the network was restored from a backup; if the account's member is known, that member is revoked too",
   )
     .argument('<address>', "the account's address, which `network settlement` shows instead of a name")
-    .action(async (text, options) => (await actions()).revokePseudonym(text, options));
-  operatorCommand(
+    .action(actions.revokePseudonym);
+  onApplication(
     member,
     'name',
     "confirm the company name that a member wants to show publicly; first check the company's register entry, and phone it at a number from an independent source",
   )
-    .argument('<application>', 'id of the membership application, from `member list`')
     .argument('<name>', 'exactly the name that you have checked')
     .option('--refuse', 'refuse the name')
     .option('--reason <text>', 'the reason that the member sees', '')
-    .action(async (text, name, options) => (await actions()).decideName(text, name, options));
-  operatorCommand(member, 'limit', 'show or change how many accounts (pseudonyms and delegates) a member may have')
-    .argument('<application>', 'id of the membership application, from `member list`')
+    .action(actions.decideName);
+  onApplication(member, 'limit', 'show or change how many accounts (pseudonyms and delegates) a member may have')
     .option('--pseudonyms <number>', 'the new limit, from 16 to 1024; if several companies run the network, a majority must set it')
-    .action(async (text, options) => (await actions()).limit(text, options));
-  operatorCommand(member, 'role', "approve a member's request for a second role, for example an owner who also wants to buy")
-    .argument('<application>', 'id of the membership application, from `member list`')
+    .action(actions.limit);
+  onApplication(member, 'role', "approve a member's request for a second role, for example an owner who also wants to buy")
     .argument('<role>', 'owner or buyer')
     .option('--refuse', 'refuse the role; the member keeps its present one')
     .option('--reason <text>', 'the reason that the member sees', '')
-    .action(async (text, role, options) => (await actions()).decideRole(text, role, options));
-  operatorCommand(member, 'usage', 'show how much each member stores at your storage nodes').action(async (options) =>
-    (await import('./usage-actions.ts')).usage(options),
-  );
+    .action(actions.decideRole);
+  operatorCommand(member, 'usage', 'show how much each member stores at your storage nodes').action(usageActions.usage);
   operatorCommand(
     member,
     'free-storage',
     'delete the data of all revoked members from your storage nodes, except what buyers may still fetch; you cannot undo this',
-  ).action(async (options) => (await import('./usage-actions.ts')).freeStorage(options));
+  ).action(usageActions.freeStorage);
   return member;
 }
 

@@ -3,6 +3,7 @@
  * machine readings for the maker's *fleet*, one table for all machines. If the maker runs the network, the file can also admit the customer
  * as a member. The command is safe to repeat, because it keeps any file that is still valid.
  */
+
 import { resolve } from 'node:path';
 import { licences } from '../../base/licences.ts';
 import { english, verbatim } from '../../base/sentence.ts';
@@ -18,7 +19,8 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { withMember } from '../homes/unlock.ts';
 import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
-import { command, shellWord } from '../output/command-hints.ts';
+import { printDifferences } from '../output/app-differences.ts';
+import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { addResult, print, warn } from '../output/output.ts';
 import type { ExtrasOptions } from '../shares/invitation-extras.ts';
 import { withNodeAdmissions } from './node-admissions.ts';
@@ -66,9 +68,9 @@ export async function invite(typed: string, names: readonly string[], options: I
 
     print('', 'Each invitation works only once, so send each file only to its customer.');
     if (letter === undefined) print('For a letter that tells each customer where to get the program and what to do, add --letter URL.');
-    if (networkHome === undefined) print('A customer who is new to the network must wait until the operator approves the membership.');
+    printDifferences({ admission: networkHome === undefined });
     print(`Each customer will ask you by phone for this code: ${invitations[0]?.code}`);
-    print(`Your customers' machines are added automatically while this runs: ${command('run', home)}`);
+    print(...whileRunning("Your customers' machines are added automatically", home));
     print(`See who has accepted: ${command(`fleet customers ${shellWord(name)}`, home)}`);
     if (!(await call('fleet.get', { name })).checkColumns)
       warn(

@@ -3,15 +3,17 @@
  * The machines' *maker* uses `vouchsafe fleet invite|customers|withdraw|readmit` to manage the invitations.
  * Each *customer* uses `fleet supply|supplied` to accept an invitation and send its machines' readings.
  */
+
 import { type Command, Option } from 'commander';
 import { invitationDefaults } from '../../base/defaults.ts';
 import { licenceNames } from '../../base/licences.ts';
 import { differenceOption, withoutOption } from '../feeds/feed-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { exportOptions } from '../subscriptions/subscription-commands.ts';
 
-const maker = () => import('./customer-actions.ts');
-const customer = () => import('./supplied-actions.ts');
+const maker = lazyActions(() => import('./customer-actions.ts'));
+const customer = lazyActions(() => import('./supplied-actions.ts'));
 
 export function withInvitedFleets(fleet: Command): Command {
   addMakerCommands(fleet);
@@ -24,7 +26,8 @@ function addMakerCommands(fleet: Command): void {
   const about = (name: string, description: string) => homeCommand(fleet, name, description).argument('<name>', 'name of the fleet');
   const withNode = (command: Command, purpose: string) =>
     command
-      .option('--network-home <folder>', `if you are an operator: your node's folder; give it to ${purpose}`)
+      .optionsGroup('If you are an operator:')
+      .option('--network-home <folder>', `your node's folder; give it to ${purpose}`)
       .option(
         '--network-passphrase-fd <number>',
         "read the passphrase of --network-home from this file descriptor (default: your home's passphrase)",
@@ -56,9 +59,7 @@ function addMakerCommands(fleet: Command): void {
     )
     .action(async (name, customers, options) => (await import('./invite-action.ts')).invite(name, customers, options));
 
-  about('customers', 'list the invited customers and their states, and add any new machines of theirs to the fleet').action(
-    async (name, options) => (await maker()).list(name, options),
-  );
+  about('customers', 'list the invited customers and their states, and add any new machines of theirs to the fleet').action(maker.list);
   const withdraw = about(
     'withdraw',
     "withdraw a customer's invitation, and stop receiving data from all its machines; their rows stay in the table",
@@ -68,14 +69,15 @@ function addMakerCommands(fleet: Command): void {
     'also prevent anybody from joining the network with the unused invitation',
   )
     .option('--revoke', "with --network-home: also revoke the customer's membership of the network; you cannot undo this")
-    .action(async (name, who, options) => (await maker()).withdraw(name, who, options));
+    .action(maker.withdraw);
   about('readmit', 'let an invited machine that you have removed join again')
     .argument('<machine>', 'its name in the fleet, such as Acme/press1')
-    .action(async (name, machine, options) => (await maker()).readmit(name, machine, options));
+    .action(maker.readmit);
 }
 
 function matchingOptions(command: Command): Command {
   return command
+    .optionsGroup('Columns:')
     .option(
       '--columns <series=title...>',
       'which of your sensors (series) goes into which column of the maker\'s table; for example, temp1=temperature sends your series "temp1" as the column "temperature"; the choice for the first machine is reused for the others',
@@ -86,6 +88,7 @@ function matchingOptions(command: Command): Command {
       'the unit in which your machine measures a column, such as temperature=°F; use it if the source gives no unit',
     )
     .addOption(differenceOption())
+    .optionsGroup('')
     .option('--yes', 'agree to send the data without being asked')
     .option('--accept-changes', 'with --yes: also agree to send more than you agreed to before, such as further series or finer readings');
 }
@@ -109,11 +112,10 @@ function addSupplyCommand(fleet: Command): void {
     )
     .option('--from <time>', 'also send the stored readings from this date or time on')
     .option('--dry-run', 'only show which data the invitation asks for, and what one machine would send')
-    .option(
-      '--name <name>',
-      "if you are new to the network: your real name, which only the network's operators see (default: the name in the file)",
-    )
-    .option('--contact <text>', 'if you are new to the network: how the operator reaches you', 'none given')
+    .optionsGroup('If you are new to the network:')
+    .option('--name <name>', "your real name, which only the network's operators see (default: the name in the file)")
+    .option('--contact <text>', 'how the operator reaches you', 'none given')
+    .optionsGroup('For a delegate:')
     .addOption(
       new Option(
         '--delegate <delegate>',
@@ -130,9 +132,7 @@ function addSuppliedCommands(supplied: Command): void {
   const machines = (name: string, description: string) =>
     about(name, description).argument('[machines...]', 'names of the machines').option('--all', 'all machines');
 
-  homeCommand(supplied, 'list', 'list the fleets that you supply, and your machines').action(async (options) =>
-    (await customer()).list(options),
-  );
+  homeCommand(supplied, 'list', 'list the fleets that you supply, and your machines').action(customer.list);
   about('sent', 'list each period that your machines have sent, and whether the maker has confirmed it')
     .argument('[machines...]', 'names of the machines (default: all)')
     .option('--from <time>', 'only periods from this day or time on')
@@ -141,26 +141,22 @@ function addSuppliedCommands(supplied: Command): void {
   exportOptions(about('export', 'write the readings that you have sent to one file, in whole periods, including replaced revisions'))
     .option('--machines <names...>', 'only these machines')
     .action(async (fleet, file, options) => (await import('./sent-actions.ts')).exportSent(fleet, file, options));
-  machines('pause', 'pause sending; the source keeps collecting readings').action(async (fleet, names, options) =>
-    (await customer()).pause(fleet, names, options),
-  );
+  machines('pause', 'pause sending; the source keeps collecting readings').action(customer.pause);
   machines('resume', 'resume sending after a pause')
     .option('--with-paused', 'also send the readings that were collected during the pause (default: they are never sent)')
-    .action(async (fleet, names, options) => (await customer()).resume(fleet, names, options));
-  machines('end', 'stop sending, unless you add the machine again; the maker keeps the data that it has received').action(
-    async (fleet, names, options) => (await customer()).end(fleet, names, options),
-  );
+    .action(customer.resume);
+  machines('end', 'stop sending, unless you add the machine again; the maker keeps the data that it has received').action(customer.end);
   const answer = about(
     'answer',
     'decide whether to send the columns that the maker has added, and choose which of your sensors (series) fills each one',
   ).argument('[machines...]', 'names of the machines (default: all with a new column)');
   matchingOptions(answer)
     .option('--from <time>', 'also fill the columns from this time on, in periods that are still open (default: now)')
-    .action(async (fleet, names, options) => (await customer()).answer(fleet, names, options));
+    .action(customer.answer);
   about('allow-records', "agree to the maker's request to record each period on the chain, which shows every member when a machine runs")
     .argument('[machines...]', 'names of the machines (default: all for which the maker asks)')
     .option('--yes', 'agree without a question')
-    .action(async (fleet, names, options) => (await customer()).allowRecords(fleet, names, options));
+    .action(customer.allowRecords);
   about('correct', "correct a machine's unit, or which series fills a column, and send the affected periods again")
     .argument('<machine>', 'name of the machine')
     .option('--unit <title=unit...>', 'the unit in which your machine really measures a column, such as temperature=°F')
@@ -174,15 +170,15 @@ function addSuppliedCommands(supplied: Command): void {
     .action(async (fleet, machine, options) => (await import('./correct-action.ts')).correct(fleet, machine, options));
   machines('revise', 'send a period again if readings arrive late, including those that the source has already; new machines do so')
     .option('--off', 'send each period only once')
-    .action(async (fleet, names, options) => (await customer()).revise(fleet, names, options));
+    .action(customer.revise);
   about('status', 'decide whether the maker gets a status message with the states and latest values of your machines every few minutes')
     .option('--on', 'send status messages, without being asked')
     .option('--off', 'send no status messages')
-    .action(async (fleet, options) => (await customer()).status(fleet, options));
+    .action(customer.status);
   about('confirm', 'after a restore from a backup: let all machines deliver to the same maker again')
     .option(
       '--since-backup',
       'after a restore: also send the readings since the backup, even if you had paused (default: they are never sent)',
     )
-    .action(async (fleet, options) => (await customer()).confirm(fleet, options));
+    .action(customer.confirm);
 }

@@ -25,7 +25,7 @@ import { argumentInvalid, timeArgument } from '../input/arguments.ts';
 import { ask, canAsk, confirms } from '../input/questions.ts';
 import { join } from '../member/person-actions.ts';
 import { mustJoin } from '../member/standalone-home.ts';
-import { command, shellWord } from '../output/command-hints.ts';
+import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { addResult, formatMs, print, printMessage, setExitCode, warn } from '../output/output.ts';
 import { workingDelegate } from '../shares/invitation-actions.ts';
 import { limitLines } from '../shares/share-output.ts';
@@ -228,8 +228,7 @@ function nextSteps({ reference, fleet, machines, state, obstacle }: SupplyView, 
   if (names.length > 0)
     return [
       ...success,
-      `The machines deliver while this runs: ${command('run', home)}`,
-      `If no service runs it yet, install one, so they also deliver after a restart: ${command('service install', home)}`,
+      ...whileRunning('The machines deliver', home),
       `See their deliveries with: ${command('fleet supplied list', home)}`,
       `Add another machine with: ${adding}`,
     ];

@@ -1,8 +1,8 @@
 /**
  * Declares, as zod schemas, the fields that each command prints with `--json`. Most fields are taken from *views*, the result objects that
  * commands get from the program's operations. A command prints only what is declared here. json-schema.ts explains the helper functions.
- * The output conversion, the help, docs/commands.md and the tests' check are all derived from these declarations. After a change, run `npm
- * test -- test/unit/core/cli/command-line.test.ts -u`.
+ * The output conversion, docs/commands.md and the tests' check are all derived from these declarations. After a change, run
+ * `npm test -- test/unit/core/cli/command-line.test.ts -u`.
  */
 
 import { z } from 'zod';
@@ -840,7 +840,10 @@ const declarations = {
     `If \`listed\` is false, the listing has ended, or the fields show the entry that the dataset would get. ${withEarnings} \`trackRecord\` is null for a dataset, and while the chain does not answer.`,
   ),
   'listing approve': object({ listingId, buyer: text, approved: flag }),
-  'listing deposits': object({ limit: weiAndCoins, locked: weiAndCoins }, '`limit` and `locked` are in [wei](manual/command-line.md#amounts).'),
+  'listing deposits': object(
+    { limit: weiAndCoins, locked: weiAndCoins },
+    '`limit` and `locked` are in [wei](manual/command-line.md#amounts).',
+  ),
   'catalogue sales': object({ owner, ...pastTradesView.shape }),
   'catalogue buy': object(
     { ...purchase, offerId: offerId.nullable(), listingId, price: wei, order: order.state, ownerName },

@@ -26,6 +26,7 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, withDocuments, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../input/arguments.ts';
 import { namesOfRoles, roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
+import { printDifferences } from '../output/app-differences.ts';
 import { command as commandLine } from '../output/command-hints.ts';
 import { addError, addResult, errorFields, formatSeconds, print, printError, printFields, printMessage, warn } from '../output/output.ts';
 import { type Ask, askingOthers } from '../output/partial-results.ts';
@@ -67,6 +68,7 @@ export async function join(options: JoinOptions, { forShare = false } = {}): Pro
   if (admission !== undefined && !restored && (await mustJoin(options.home))) await warnIfUsed(networkFile, admission, options);
 
   const applicant = named && { ...named, admission };
+  printDifferences({ roles: admission === undefined && !forShare && named?.roles.length === 2 });
   const lock = await (looksStandalone(options.home) ? lockOf(options) : newLockOf(options, 'New passphrase for this home: '));
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };

@@ -11,13 +11,14 @@ export function demoCommand(): Command {
     .option('--column <name>', 'the column that the request asks for')
     .option('--between <bounds...>', 'lower and upper bound for every value', ['0', '110'])
     .option('--rows <number>', 'take only the first rows of the file')
-    .option('--chain <url>', 'use an existing EVM chain over JSON-RPC')
-    .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
-    .option('--keep <folder>', 'keep everything in this new folder')
     .option(
       '--force',
       "go on even if the data does not meet the request, to show that the proof system and the market's contract both refuse it",
     )
+    .option('--chain <url>', 'use an existing EVM chain over JSON-RPC')
+    .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
+    .option('--keep <folder>', 'keep everything in this new folder')
+    .optionsGroup('Other demonstrations:')
     .addOption(
       new Option(
         '--quality',

@@ -10,15 +10,18 @@ import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { validatorsCommand } from './validator-list-commands.ts';
 
-const actions = () => import('./network-actions.ts');
+const actions = lazyActions(() => import('./network-actions.ts'));
 
 const DEFAULT_CHAIN_ID = 76401;
 const DEFAULT_FIRST_PORT = 17600;
 
 export function networkCommand(): Command {
-  const network = new Command('network').description('make and run a network, change its validators, and settle its accounts');
+  const network = new Command('network').description(
+    'check a network, send its coins, and settle its accounts; `node up --found` starts one',
+  );
   const command = (name: string, description: string, home = 'folder of the network') => homeCommand(network, name, description, { home });
   command(
     'create',
@@ -46,10 +49,10 @@ export function networkCommand(): Command {
       'the key service (PKG), storage nodes and validators listen on consecutive ports, starting with this one; 0 picks free ports',
       String(DEFAULT_FIRST_PORT),
     )
-    .action(async (options) => (await actions()).create(options));
+    .action(actions.create);
   command('start', "run the network's blockchain, key service (PKG) and storage nodes until you stop this command")
     .addOption(metricsOption())
-    .action(async (options) => (await actions()).start(options));
+    .action(actions.start);
   command('health', 'show whether trading is possible, and what needs fixing').action(async (options) =>
     (await import('./health-action.ts')).health(options),
   );
@@ -61,12 +64,12 @@ export function networkCommand(): Command {
     .option('--storage-node, --proxy <files...>', 'add running storage nodes, using the files that `storage-node init` wrote')
     .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
     .option('--threshold <number>', 'number of storage nodes needed to deliver data in new trades (default: unchanged)')
-    .action(async (options) => (await actions()).upgrade(options));
+    .action(actions.upgrade);
   command('fund', "send coins from the network's own supply (the treasury) to an account")
     .argument('<account>', 'address')
     .argument('<coins>', 'amount, such as 100')
     .option('--reason <text>', 'the reason that the approving companies see')
-    .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
+    .action(actions.fund);
   network.addCommand(validatorsCommand());
   command('chain-nodes', 'list or change the servers (chain nodes) through which members and services read the blockchain')
     .alias('nodes')
@@ -91,28 +94,24 @@ export function networkCommand(): Command {
     .option('--reset', 'verify the chain again from the checkpoint; first ask the operator whether the network is repaired')
     .option('--drop-checkpoint', 'with --reset: ignore the checkpoint too, because the network was restored to an earlier block')
     .action(async (options) => (await import('./anchor-action.ts')).anchor(options));
-  command(
-    'use',
-    'switch to a newer network file, if the network has moved and its old address does not answer',
-    'your home: the folder with your keys and data',
-  )
+  homeCommand(network, 'use', 'switch to a newer network file, if the network has moved and its old address does not answer')
     .argument('<file>', 'the new network file, or a new invitation')
     .option(
       '--network-home <folder>',
       "the folder of the network's node, if it runs on this computer: the home then reaches the node without its public name",
     )
     .action(async (file, options) => (await import('./use-action.ts')).use(file, options));
-  command(
+  homeCommand(
+    network,
     'allow',
     "let this home connect to addresses of the network that lead to this computer or into your company's network",
-    'your home: the folder with your keys and data',
   )
     .argument('<addresses...>', 'each as HOST:PORT, as `vouchsafe status` shows it')
     .action(async (addresses, options) => (await import('./allow-action.ts')).allow(addresses, options));
-  command(
+  homeCommand(
+    network,
     'reconcile',
     'after the network was restored from a backup: resend the records that it has lost, and list unpaid data',
-    'your home: the folder with your keys and data',
   )
     .option(
       '--accept <code>',
@@ -161,11 +160,11 @@ export function networkCommand(): Command {
       'preAction',
       homeVariableOnlyIf(({ network }) => network === undefined),
     )
-    .action(async (options) => (await actions()).showMisbehaviour(options));
+    .action(actions.showMisbehaviour);
   network
     .command('show')
     .description('verify a network file and show its contents')
     .argument('<file>', 'network file')
-    .action(async (file) => (await actions()).show(file));
+    .action((file) => actions.show(file));
   return network;
 }

@@ -5,33 +5,27 @@
 import { Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
-import { addFoundCommand } from './found-command.ts';
 import { addInviteCommands } from './invite-commands.ts';
 import { addPlanCommands } from './plan-commands.ts';
+import { proxyOptions } from './proxy-options.ts';
 import { addReaderCommands } from './reader-commands.ts';
-import { reverseProxyOption } from './reverse-proxy-option.ts';
+
+const own = { home: "your node's folder" };
 
 export function nodeCommand(): Command {
   const node = new Command('node').description(
     "run your company's server (node) in a network; it admits members, keeps the blockchain and stores encrypted data",
   );
-  homeCommand(node, 'up', 'create or start the node, and print its address', { home: "the node's folder" })
-    .option(
-      '--found',
-      'create a network that your company runs alone; if the folder already holds a network with one operator, turn it into a node that serves members on a single port',
-    )
+  proxyOptions(
+    homeCommand(node, 'up', 'create or start the node, and print its address; `service install` keeps it running', {
+      home: "the node's folder",
+    }),
+  )
+    .option('--found', 'create a new network, which your company runs alone at first')
     .option('--name <text>', "your company's name")
     .option('--host <name>', 'host name or IP address at which other machines reach the node (default: only this machine)')
     .option('--port <number>', 'the port to which members connect (initially 17800, or 443 with --reverse-proxy)')
     .option('--validator-port <number>', "the port for other companies' validators (initially 17801)")
-    .option('--listen <address>', "the local ADDRESS:PORT on which to listen, if a router or proxy forwards the members' connections to it")
-    .addOption(reverseProxyOption())
-    .option(
-      '--certificate <file>',
-      'a public TLS certificate, in PEM format (default: the node creates a certificate, whose fingerprint is part of its address)',
-    )
-    .option('--private-key <file>', 'the private key of that certificate')
-    .option('--direct', 'let members connect directly again: remove the saved --listen, --reverse-proxy and --certificate settings')
     .option('--no-start', 'only create the node and print its address')
     .addOption(metricsOption())
     .addOption(
@@ -41,10 +35,17 @@ export function nodeCommand(): Command {
       ).hideHelp(),
     )
     .action(async (options) => (await import('./up-action.ts')).up(options));
-  addFoundCommand(node);
-  homeCommand(node, 'status', "show the state of each company's node, and whether the network keeps working if you switch yours off", {
-    home: "your node's folder",
-  }).action(async (options) => (await import('./status-action.ts')).status(options));
+  homeCommand(node, 'found', 'propose to create a network together with other companies; each company must approve the proposal once', own)
+    .argument('<addresses...>', "the addresses of the other companies' nodes, as `node up` prints them")
+    .option('--name <name>', "the network's name (default: the founders' names)")
+    .option('--no-wait', 'exit as soon as the proposal is made; your running node does the remaining steps')
+    .action(async (addresses, options) => (await import('./found-action.ts')).found(addresses, options));
+  homeCommand(
+    node,
+    'status',
+    "show the state of each company's node, and whether the network keeps working if you switch yours off",
+    own,
+  ).action(async (options) => (await import('./status-action.ts')).status(options));
   node
     .command('role', { hidden: true })
     .description('run one role of a node; `node up` and the systemd units use this command')

@@ -5,14 +5,15 @@
  */
 import { type Command, Option } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
-import { reverseProxyOption } from './reverse-proxy-option.ts';
+import { proxyOptions } from './proxy-options.ts';
 
+const own = { home: "your node's folder" };
 const handOverHelp =
   "if you are the only operator so far: confirm that you permanently give up sole control of the network; the companies' authority services then decide by majority";
 
 export function addPlanCommands(node: Command): void {
   const planCommand = (name: string, description: string) =>
-    homeCommand(node, name, description, { home: "your node's folder" })
+    homeCommand(node, name, description, own)
       .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
       .option('--no-wait', 'exit as soon as the proposal is made; once it is approved, the running nodes carry it out');
 
@@ -30,32 +31,20 @@ export function addPlanCommands(node: Command): void {
     .option('--hand-over', handOverHelp)
     .action(async (company, options) => (await import('./plan-actions.ts')).remove(company, options));
 
-  planCommand('move', "give your running node a new address and certificate, and ask the network's companies to approve the change")
+  proxyOptions(
+    planCommand('move', "give your running node a new address and certificate, and ask the network's companies to approve the change"),
+  )
     .requiredOption('--host <name>', 'the new host name or IP address')
     .option('--new-certificate', 'replace the certificate that the node created for itself, even if the host name stays the same')
     .option('--port <number>', 'a new port for members')
     .option('--validator-port <number>', "a new port for other companies' validators")
-    .option('--listen <address>', "the local ADDRESS:PORT on which to listen, if a router or proxy forwards the members' connections to it")
-    .addOption(reverseProxyOption())
-    .option('--certificate <file>', 'a public TLS certificate, in PEM format')
-    .option('--private-key <file>', 'the private key of that certificate')
-    .option('--direct', 'let members connect directly again: remove the saved --listen, --reverse-proxy and --certificate settings')
     .action(async (options) => (await import('./plan-actions.ts')).move(options));
 
-  homeCommand(
-    node,
-    'close-old-ports',
-    'close the ports that your network used before `node up --found` moved its services to a single port',
-    {
-      home: "your node's folder",
-    },
-  )
+  homeCommand(node, 'close-old-ports', 'close the ports of single services, after `node up --found` has turned them into a node', own)
     .option('--lock-out-older-members', 'go ahead although members with an older Vouchsafe will be unable to connect until they update')
     .action(async (options) => (await import('./plan-actions.ts')).closeOldPorts(options));
 
-  homeCommand(node, 'ceremony', 'propose a ceremony, in which all nodes together make new keys for creating and checking proofs', {
-    home: "your node's folder",
-  })
+  homeCommand(node, 'ceremony', 'propose a ceremony, in which all nodes together make new keys for creating and checking proofs', own)
     .argument(
       '[file]',
       "a public file for the ceremony's first phase: powersOfTau28_hez_final_17.ptau or ppot_0080_17.ptau; without a file, the nodes make phase 1 too",

@@ -2,10 +2,12 @@
  * Defines `vouchsafe node close-chain` and `vouchsafe node auditor add|list|remove`, which control who can read the network's blockchain.
  * A *closed* chain can be read only by members, services, and the auditors to whom an operator has given an access file.
  */
+
 import type { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 
-const actions = () => import('./reader-actions.ts');
+const actions = lazyActions(() => import('./reader-actions.ts'));
 const own = { home: "your node's folder" };
 
 export function addReaderCommands(node: Command): void {
@@ -16,7 +18,7 @@ export function addReaderCommands(node: Command): void {
     own,
   )
     .option('--lock-out-older-members', 'go ahead although the listed members will be unable to trade until they update Vouchsafe')
-    .action(async (options) => (await actions()).closeChain(options));
+    .action(actions.closeChain);
 
   const auditor = node
     .command('auditor')
@@ -25,9 +27,9 @@ export function addReaderCommands(node: Command): void {
     .requiredOption('--for <name>', "the auditor's name")
     .requiredOption('--out <file>', 'the file to write, such as audit.vouchsafe-access')
     .option('--days <number>', 'days until the access ends', '30')
-    .action(async (options) => (await actions()).addAuditor(options));
-  homeCommand(auditor, 'list', 'list the auditors who have access', own).action(async (options) => (await actions()).listAuditors(options));
+    .action(actions.addAuditor);
+  homeCommand(auditor, 'list', 'list the auditors who have access', own).action(actions.listAuditors);
   homeCommand(auditor, 'remove', "take back an auditor's access", own)
     .argument('<auditor>', 'id of the auditor')
-    .action(async (id, options) => (await actions()).removeAuditor(id, options));
+    .action(actions.removeAuditor);
 }

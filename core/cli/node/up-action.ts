@@ -20,7 +20,7 @@ import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, print, printEvent, printFields, printLog } from '../output/output.ts';
+import { addResult, print, printEvent, printFields, printLog, printToTerminal } from '../output/output.ts';
 import { firewallLines, nextStep } from './next-step.ts';
 import { runUntilStopped } from './until-stopped.ts';
 
@@ -65,6 +65,7 @@ export async function up(options: UpOptions): Promise<void> {
     const node = await startNode({ home, lock, log, metrics, roles: keysFolder === undefined ? 'processes' : { keysFolder } });
     printEvent('node-ready', result, 'The node is running.');
     await describe(home, card);
+    printToTerminal(`To keep the node running, also after a restart, stop it and run: ${command('service install', home)}`);
     return node;
   });
 }

@@ -5,6 +5,14 @@ export function command(args: string, home: string): string {
   return `vouchsafe ${args} --home ${shellWord(home)}`;
 }
 
+/** Says that lasting work needs `vouchsafe run`, and how to keep that running. `work` begins the sentence. */
+export function whileRunning(work: string, home: string): string[] {
+  return [
+    `${work} while this runs: ${command('run', home)}`,
+    `To keep it running, also after a restart: ${command('service install', home)}`,
+  ];
+}
+
 /** Quotes an argument for a POSIX shell, unless it is a plain path. */
 export function shellWord(text: string): string {
   return /^[\p{L}\p{N}_./~@:+-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

@@ -34,7 +34,8 @@ import {
   printPromises,
   printTrackRecord,
 } from '../listings/listing-text.ts';
-import { command } from '../output/command-hints.ts';
+import { printDifferences } from '../output/app-differences.ts';
+import { command, whileRunning } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printMessage, warn } from '../output/output.ts';
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
@@ -166,7 +167,12 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
     !options.original
   )
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
-  const listing = await withMember(options, (call) => call('catalogue.add', { datasetId, title, keywords }));
+  const listing = await withMember(options, async (call) => {
+    // If this look-up fails, `catalogue.add` reports the reason.
+    const earlier = await call('catalogue.own', { datasetId }).catch(() => null);
+    printDifferences({ entry: earlier !== null && (title === undefined || keywords.length === 0) });
+    return call('catalogue.add', { datasetId, title, keywords });
+  });
   addResult('listing add', { ...listing, datasetId });
   print('All members now see:');
   printListing(listing, options.home);
@@ -194,8 +200,13 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
       needsApproval: askMe,
       acceptUnsealed: options.acceptUnsealed,
     } as const;
+    printDifferences({
+      chart: earlier === undefined && options.preview === undefined,
+      listingProofs: earlier?.priced.everyReading === false && !asked.checkOnDelivery,
+    });
+    // On a network of version 1, `listing.add` reports that the network needs an upgrade.
+    if (options.original && !(await call('version1.owns', {}))) await warnOfOriginal(call, datasetId, earlier === undefined);
     const added = await call('listing.add', asked, { onProgress: printProgress });
-    await warnOfOriginal(call, datasetId);
     return { listed: added, names: await listingPartyNames(call, added) };
   });
 
@@ -205,16 +216,17 @@ async function addPriced(datasetId: Hex, price: string, options: AddOptions): Pr
   printListing(listed, home);
   printPromises(listed.priced);
   printBuyers(listed, names);
-  printMessage(`Buyers get their offers while this runs: ${command('run', home)}`);
+  printMessage(...whileRunning('Buyers get their offers', home));
 }
 
-async function warnOfOriginal(call: Call, datasetId: Hex): Promise<void> {
+/** A new listing includes the original file, and a running one keeps what it has. */
+async function warnOfOriginal(call: Call, datasetId: Hex, isNew: boolean): Promise<void> {
   const { original } = await call('listing.suggest', { datasetId });
-  if (!original?.isIncluded || original.beyond.length === 0) return;
+  if (original === null || !(isNew || original.isIncluded)) return;
   warn(
-    `Buyers also get the original file "${original.name}", which holds more than the table:`,
+    `Buyers also get the original file "${original.name}"${original.beyond.length > 0 ? ', which holds more than the table:' : '.'}`,
     ...original.beyond.map((description) => `  ${english(description)}`),
-    'To prevent that, end the listing with listing remove, and add it again with --no-original.',
+    'To sell only the table, as the app does, use --no-original. If the listing is running, first end it with listing remove.',
   );
 }
 

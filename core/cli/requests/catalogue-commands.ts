@@ -2,13 +2,16 @@
  * Defines `vouchsafe catalogue|listing|terms ...`. Buyers use `catalogue` to search the data that is on sale.
  * Owners use `listing` to put a dataset there, usually at a fixed price, and `terms` to attach terms of use to it.
  */
+
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { alsoUnder } from '../help/command-names.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
+import { addOrderCommands } from '../subscriptions/subscription-commands.ts';
 
-const actions = () => import('./catalogue-actions.ts');
+const actions = lazyActions(() => import('./catalogue-actions.ts'));
 
 export function catalogueCommands(): Command[] {
   const catalogue = new Command('catalogue').description('search the datasets and feeds that owners have listed, and buy a dataset');
@@ -19,13 +22,13 @@ export function catalogueCommands(): Command[] {
     .option('--to <day>', 'only entries with data on or before this day (UTC)')
     .option('--max-price <coins>', 'only entries with a price of at most this')
     .addOption(new Option('--kind <kind>', 'only datasets, or only feeds').choices(['dataset', 'feed']))
-    .action(async (words, options) => (await actions()).list(words, options));
+    .action(actions.list);
   homeCommand(catalogue, 'show', 'show a listing, or how one of your datasets appears or would appear in the catalogue')
     .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
-    .action(async (datasetId, options) => (await actions()).show(datasetId, options));
+    .action(actions.show);
   homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
     .argument('<owner>', 'address of the owner, from the catalogue or an offer')
-    .action(async (owner, options) => (await actions()).sales(owner, options));
+    .action(actions.sales);
 
   const listing = new Command('listing').description('put your datasets into the catalogue, and sell them at a fixed price');
   homeCommand(
@@ -37,6 +40,7 @@ export function catalogueCommands(): Command[] {
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')
     .option('--keyword <words...>', 'keywords that help buyers find the dataset', [])
     .option('--price <coins>', 'sell the dataset automatically at this price; 0 is free')
+    .optionsGroup('With --price:')
     .option('--description <text>', 'a description of the data')
     .addOption(new Option('--preview <level>', 'what buyers see of the readings before they pay').choices(['chart', 'rows', 'none']))
     .option(
@@ -45,28 +49,30 @@ export function catalogueCommands(): Command[] {
     )
     .option('--no-original', 'sell only the table; otherwise buyers also get the imported file')
     .option('--check-on-delivery', "prove only the dataset's statistics in advance; the individual readings are checked after delivery")
+    .addOption(acceptUnsealedOption())
+    .optionsGroup('Who may buy, with --price:')
     .addOption(new Option('--ask-me', 'sell only to buyers whom you approve').conflicts('public'))
     .addOption(new Option('--unlisted', 'show and sell it only to those who have the link').conflicts('public'))
     .option('--public', 'sell to every member (default for a new listing)')
-    .addOption(acceptUnsealedOption())
-    .action(async (datasetId, options) => (await actions()).add(datasetId, options));
+    .action(actions.add);
   homeCommand(listing, 'remove', 'remove your dataset from the catalogue, and end its listing')
     .argument('<dataset>', 'id of the dataset or the listing')
-    .action(async (datasetId, options) => (await actions()).remove(datasetId, options));
+    .action(actions.remove);
   homeCommand(listing, 'approve', 'approve a buyer for a listing that you created with --ask-me')
     .argument('<listing>', 'id of the listing or its dataset')
     .argument('<buyer>', 'address of the buyer, from `listing show`')
     .option('--refuse', 'make no more offers to this buyer')
-    .action(async (id, buyer, options) => (await actions()).approve(id, buyer, options));
+    .action(actions.approve);
   homeCommand(
     listing,
     'deposits',
     'show or limit how many of your coins are locked as deposits, which guarantee the offers that your listings and feeds make',
   )
     .option('--limit <coins>', 'the maximum for all deposits together (initially 100)')
-    .action(async (options) => (await actions()).deposits(options));
+    .action(actions.deposits);
   alsoUnder(listing, catalogue, ['show']);
   alsoUnder(catalogue, listing, ['add', 'remove', 'approve', 'deposits']);
+  addOrderCommands(catalogue);
 
   const terms = new Command('terms').description("attach terms of use to a dataset, or read another owner's terms");
   homeCommand(terms, 'set', 'set the terms for later offers of a dataset')
@@ -74,9 +80,9 @@ export function catalogueCommands(): Command[] {
     .addOption(new Option('--licence <name>', 'a standard licence').choices(licenceNames).conflicts(['file', 'none']))
     .addOption(new Option('--file <file>', 'a text file with your own terms').conflicts('none'))
     .option('--none', 'remove the terms')
-    .action(async (datasetId, options) => (await actions()).setTerms(datasetId, options));
+    .action(actions.setTerms);
   homeCommand(terms, 'show', 'print terms of use')
     .argument('<id>', 'the hash of the terms, from an offer or the catalogue, or the id of one of your datasets')
-    .action(async (id, options) => (await actions()).showTerms(id, options));
+    .action(actions.showTerms);
   return [catalogue, listing, terms];
 }

@@ -1,5 +1,5 @@
 /**
- * Defines the buyer's commands, `vouchsafe request|purchase ...`. A buyer (*consumer* in the code) publishes a request (*requirement*) with
+ * Defines `vouchsafe request ...`. A buyer (*consumer* in the code) publishes a request (*requirement*) with
  * the conditions that data must meet, and then buys one of the owners' offers. To resume an interrupted command, the user runs it again.
  */
 
@@ -7,16 +7,12 @@ import { Command } from 'commander';
 import { requestDefaults } from '../../base/defaults.ts';
 import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
-import { purchaseCommand } from '../trades/purchase-commands.ts';
+import { lazyActions } from '../lazy-actions.ts';
 
-const own = () => import('./request-actions.ts');
-const open = () => import('./open-request-actions.ts');
+const own = lazyActions(() => import('./request-actions.ts'));
+const open = lazyActions(() => import('./open-request-actions.ts'));
 
-export function consumerCommands(): Command[] {
-  return [requirementCommand(), purchaseCommand()];
-}
-
-function requirementCommand(): Command {
+export function requirementCommand(): Command {
   const requirement = new Command('request').alias('requirement').description('publish requests for data, and see their offers');
   withConditions(
     homeCommand(requirement, 'publish', 'publish a request that describes the data you need; no money is locked until you buy'),
@@ -37,17 +33,15 @@ function requirementCommand(): Command {
     .addOption(ignoredOption('--deliver-hours <number>'))
     .addOption(ignoredOption('--confirm-hours <number>'))
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) publishes the request, by number', '0')
-    .action(async (options) => (await own()).publish(options));
+    .action(own.publish);
   const onRequest = (name: string, description: string) =>
     homeCommand(requirement, name, description).argument('<request>', 'id of the request');
-  onRequest('continue', 'resume publishing a request after an interruption').action(async (id, options) =>
-    (await own()).resume(id, options),
-  );
-  homeCommand(requirement, 'list', 'list your requests').action(async (options) => (await own()).list(options));
+  onRequest('continue', 'resume publishing a request after an interruption').action(own.resume);
+  homeCommand(requirement, 'list', 'list your requests').action(own.list);
   homeCommand(requirement, 'browse', 'list the open requests of all buyers')
     .alias('open')
     .option('--can-meet', 'list only the requests that one of your datasets meets, the best fit first')
-    .action(async (options) => (await open()).listOpen(options));
+    .action(open.listOpen);
   onRequest('offers', 'list the offers made for a request').action(async (id, options) =>
     (await import('./request-offers-action.ts')).listOffers(id, options),
   );
@@ -58,33 +52,27 @@ function requirementCommand(): Command {
     .argument('<file>', 'the file to write')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
     .action(async (id, file, options) => (await import('../trades/received-actions.ts')).exportAll(id, file, options));
-  onRequest('show', 'show one request of any buyer').action(async (id, options) => (await open()).show(id, options));
-  onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));
-  onRequest('discard', 'delete a request that is not published yet').action(async (id, options) => (await own()).discard(id, options));
+  onRequest('show', 'show one request of any buyer').action(open.show);
+  onRequest('close', 'close your request before its deadline').action(own.close);
+  onRequest('discard', 'delete a request that is not published yet').action(own.discard);
   withConditions(homeCommand(requirement, 'check', "check that a request's conditions do not contradict each other; nothing is published"))
     .option('--check-on-delivery', 'show how the conditions are checked if you publish with this option')
     .option('--sample <files...>', 'also check that each of these files meets the conditions')
-    .action(async (options) => (await own()).check(options));
-  withConditions(homeCommand(requirement, 'prices', 'show what buyers paid lately for similar requests')).action(async (options) =>
-    (await open()).prices(options),
-  );
+    .action(own.check);
+  withConditions(homeCommand(requirement, 'prices', 'show what buyers paid lately for similar requests')).action(open.prices);
   homeCommand(requirement, 'past', 'list the latest requests of all buyers, also ended ones, with their paid sales')
     .argument('[words...]', 'show only requests that contain all of these words')
     .option('--limit <number>', 'list at most this many requests', '50')
-    .action(async (words, options) => (await open()).past(words, options));
-  onRequest('matches', 'show how well each of your datasets fits a request').action(async (id, options) =>
-    (await open()).matches(id, options),
-  );
+    .action(open.past);
+  onRequest('matches', 'show how well each of your datasets fits a request').action(open.matches);
   homeCommand(requirement, 'wanted', 'count the open requests that your datasets meet')
     .argument('<datasets...>', 'ids of the datasets')
-    .action(async (ids, options) => (await open()).wanted(ids, options));
+    .action(open.wanted);
   homeCommand(requirement, 'fund', 'has no effect: the price is locked when you buy', { hidden: true })
     .argument('<request>', 'id of the request')
     .argument('<coins>', 'amount, such as 5')
-    .action(async (_, __, options) => (await own()).fund(options));
-  onRequest('reclaim', 'version 1 only: take back unused locked money after the deadline').action(async (id, options) =>
-    (await own()).reclaim(id, options),
-  );
+    .action((_, __, options) => own.fund(options));
+  onRequest('reclaim', 'version 1 only: take back unused locked money after the deadline').action(own.reclaim);
   return requirement;
 }
 
@@ -92,12 +80,16 @@ function withConditions(command: Command): Command {
   return command
     .option('--file <file>', 'the conditions as JSON, for up to eight columns (docs/spec/proofs.md, section 7)')
     .option('--title <title>', 'title of the request')
+    .option('--keyword <words...>', 'keywords that describe the request; they are not checked', [])
+    .optionsGroup('Conditions on the values:')
     .option('--column <name>', 'name of the column')
     .option('--unit <unit>', 'unit of the bounds, such as bar, kWh or °C', '')
     .option('--between <bounds...>', 'lower and upper bound for every value, such as -1 3.5')
     .option('--mean <bounds...>', 'lower and upper bound for the mean; write "any" for no bound')
     .option('--median <bounds...>', 'lower and upper bound for the median, such as 60 80, or 60 any')
     .option('--percentile <values...>', 'a percentile with its lower and upper bound, such as 95 any 100')
+    .option('--max-empty <percent>', 'largest allowed share of empty cells; by default, none may be empty')
+    .optionsGroup('Quality tests:')
     .option('--max-flat <readings>', 'never flat for more than this many readings')
     .option('--flat-tolerance <step>', 'with --max-flat: steps up to this size count as flat')
     .option('--min-deviation <number>', 'smallest allowed standard deviation')
@@ -106,11 +98,11 @@ function withConditions(command: Command): Command {
     .option('--min-in-range <values...>', 'a percentage and two bounds: 99 0 110 asks for at least 99% of the readings from 0 to 110')
     .option('--min-above <values...>', 'a count and a value: 50 90 asks for at least 50 readings above 90')
     .option('--min-below <values...>', 'a count and a value: 50 10 asks for at least 50 readings below 10')
-    .option('--max-empty <percent>', 'largest allowed share of empty cells; by default, none may be empty')
+    .optionsGroup('Conditions on rows and times:')
     .option('--max-gap <duration>', 'longest allowed time without a row, such as 10min')
     .option('--min-rows <number>', 'minimum number of rows', '1')
     .option('--time-from <time>', 'earliest allowed date or time of a row, by default in UTC')
     .option('--time-to <time>', 'latest allowed date or time of a row; a date includes that day')
     .option('--min-days <number>', 'minimum number of days from the first row to the last', '0')
-    .option('--keyword <words...>', 'keywords that describe the request; they are not checked', []);
+    .optionsGroup('');
 }

@@ -3,6 +3,7 @@
  * The data is a dataset, or the continuous readings of a machine (a feed or a source).
  * The owner sends an invitation file, and confirms the partner before anything is delivered.
  */
+
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
@@ -21,6 +22,7 @@ import { durationArgument, nameArgument, parseColumns } from '../feeds/feed-opti
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, endArgument, idByPrefix, parseCoins, timeArgument } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
+import { printDifferences } from '../output/app-differences.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
@@ -57,6 +59,11 @@ export async function add(data: string, options: AddOptions): Promise<void> {
     addResult('share add', plan);
     warn(...plan.warnings.map(english));
     print(`Columns: ${plan.columns.join(', ')}`, ...plan.becomesPublic.map(english), ...limitLines(plan), '');
+    printDifferences({
+      titles: choice.series?.some(({ title }) => title === undefined) === true,
+      times: choice.datasetId === undefined && (options.from ?? options.until) !== undefined,
+      admission: (options.networkHome ?? options.admission) === undefined,
+    });
     if (path === undefined) {
       if (plan.needsConsent !== null) warn(`${english(plan.needsConsent)} To agree, add --public-conditions.`);
       return print(...dataLines(plan), 'Nothing was shared.');

@@ -3,13 +3,15 @@
  * The owner writes an invitation file with `add`, the partner uses `accept`, and the owner then checks the partner's identity with
  * `confirm`. A free share is *sealed* by default, which means that even the network's operator cannot read it.
  */
+
 import { Command, Option } from 'commander';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { destinationOptions } from '../subscriptions/destination-options.ts';
 
-const owner = () => import('./share-actions.ts');
-const partner = () => import('./invitation-actions.ts');
+const owner = lazyActions(() => import('./share-actions.ts'));
+const partner = lazyActions(() => import('./invitation-actions.ts'));
 
 export function shareCommand(): Command {
   const share = new Command('share').description("share data with one partner, accept a partner's invitation, or end a share");
@@ -19,9 +21,17 @@ export function shareCommand(): Command {
     .argument('<data>', 'id of a dataset, or name of a feed or source; write source:NAME if a feed has the same name')
     .requiredOption('--with <name>', 'your name for the partner, which only you see')
     .option('--out <file>', 'the invitation to write, such as maker.vouchsafe-share (required, except with --dry-run)')
+    .option('--price <coins>', "the price of the dataset, or of one period (default: free, or the price of the feed's other partners)")
+    .option('--dry-run', 'only say what would be shared, who could read it, and what other members could see')
+    .optionsGroup('Which data:')
     .option('--from <time>', 'share only readings from this date or time on (default: all that you have)')
     .option('--until <time>', 'share only readings up to and including this date, or before this time (default: no end)')
-    .option('--price <coins>', "the price of the dataset, or of one period (default: free, or the price of the feed's other partners)")
+    .option('--columns <names...>', 'only these columns of a dataset, or these series of a source')
+    .option('--original', 'when you share a whole dataset: also send the original file')
+    .option('--period <length>', 'when you share a source: how much time each delivery covers (default: 1h)')
+    .option('--every <length>', 'when you share a source: combine the readings into one row per interval of this length, such as 1min')
+    .option('--take <value>', 'how to combine the readings of each interval: mean, min, max or last')
+    .optionsGroup('What others can see:')
     .option(
       '--unsealed',
       "send a free share without the extra encryption (sealing), so the network's operator can read the data; use this if the partner or the network has an older Vouchsafe",
@@ -30,15 +40,9 @@ export function shareCommand(): Command {
       '--public-conditions',
       'agree that every member can see what you promise about the data (the conditions), with column names and limits; the readings stay private',
     )
-    .option('--columns <names...>', 'only these columns of a dataset, or these series of a source')
-    .option('--original', 'when you share a whole dataset: also send the original file')
     .option('--ranges', 'for a dataset: promise that the values lie within rough ranges; every member can see these ranges')
-    .option('--period <length>', 'when you share a source: how much time each delivery covers (default: 1h)')
-    .option('--every <length>', 'when you share a source: combine the readings into one row per interval of this length, such as 1min')
-    .option('--take <value>', 'how to combine the readings of each interval: mean, min, max or last')
-    .addOption(acceptUnsealedOption())
-    .option('--dry-run', 'only say what would be shared, who could read it, and what other members could see');
-  invitationOptions(add).action(async (data, options) => (await owner()).add(data, options));
+    .addOption(acceptUnsealedOption());
+  invitationOptions(add).action(owner.add);
   const accept = homeCommand(
     share,
     'accept',
@@ -54,12 +58,11 @@ export function shareCommand(): Command {
     .option('--terms <hash>', 'agree to the terms of use with this hash')
     .option('--pseudonym <index>', 'which of your accounts receives the share, by number (default: 0)')
     .option('--wait <seconds>', 'how long to wait for your membership to be approved, and for a shared dataset to arrive', '0')
-    .option('--name <name>', "if you are new to the network: your real name, which only the network's operators see")
-    .option('--contact <text>', 'if you are new to the network: how the operator reaches you', 'none given')
-    .option(
-      '--network-code <code>',
-      "if you are new to the network: the network's code, which the owner or the operator tells you by phone",
-    )
+    .optionsGroup('If you are new to the network:')
+    .option('--name <name>', "your real name, which only the network's operators see")
+    .option('--contact <text>', 'how the operator reaches you', 'none given')
+    .option('--network-code <code>', "the network's code, which the owner or the operator tells you by phone")
+    .optionsGroup('For a delegate:')
     .addOption(
       new Option(
         '--delegate <delegate>',
@@ -67,10 +70,8 @@ export function shareCommand(): Command {
       ).conflicts(['into', 'pseudonym']),
     )
     .option('--out <file>', "with --delegate: the file to write, which you then accept in the delegate's home");
-  destinationOptions(accept).action(async (file, options) => (await partner()).accept(file, options));
-  homeCommand(share, 'list', 'list what you share, who has asked for it, and what is shared with you').action(async (options) =>
-    (await owner()).list(options),
-  );
+  destinationOptions(accept).action(partner.accept);
+  homeCommand(share, 'list', 'list what you share, who has asked for it, and what is shared with you').action(owner.list);
   named('confirm', 'confirm that the member who accepted the invitation is your partner; no data is sent until you do')
     .addOption(new Option('--code <code>', 'the code that the partner tells you by phone').conflicts(['name', 'again']))
     .addOption(
@@ -84,19 +85,20 @@ export function shareCommand(): Command {
       '--since-backup',
       'after a restore: also send the readings since the backup, even if you had paused (default: they are never sent)',
     )
-    .action(async (shareId, options) => (await owner()).confirm(shareId, options));
+    .action(owner.confirm);
   const save = named('save', 'save the invitation file again').requiredOption('--out <file>', 'the file to write');
-  invitationOptions(save).action(async (shareId, options) => (await owner()).save(shareId, options));
-  named('end', 'end a share, and list what was delivered').action(async (shareId, options) => (await owner()).end(shareId, options));
+  invitationOptions(save).action(owner.save);
+  named('end', 'end a share, and list what was delivered').action(owner.end);
   homeCommand(share, 'leave', 'stop receiving a share, and forget its invitation; you keep the data')
     .argument('<share>', 'id or title of the share')
-    .action(async (shareId, options) => (await partner()).leave(shareId, options));
+    .action(partner.leave);
   return share;
 }
 
 /** Adds the options for what an invitation carries beside the share. */
 function invitationOptions(command: Command): Command {
   return command
+    .optionsGroup('The invitation:')
     .option('--sender <name>', 'your name in the invitation, or "" for none (default: the name with which you joined)')
     .addOption(
       new Option(

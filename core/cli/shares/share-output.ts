@@ -11,7 +11,7 @@ import { shownObstacle } from '../../features/shares/operations/share-obstacle.t
 import { type InvitationView, limitsOfSealing, type SharePlanView, type ShareView } from '../../features/shares/operations/shares.ts';
 import { describeConfirmedName } from '../../platform/operations/confirmed-names.ts';
 import { describeTime } from '../input/arguments.ts';
-import { command } from '../output/command-hints.ts';
+import { command, whileRunning } from '../output/command-hints.ts';
 import { coins } from '../output/formats.ts';
 import { describeMachineState } from '../output/health-text.ts';
 import { print } from '../output/output.ts';
@@ -60,7 +60,7 @@ export function printShare(view: ShareView, home: string): void {
   const next: Record<ShareView['state'], string[]> = {
     invited: [`When your partner tells you its code, run: ${confirm('--code CODE')}`],
     asking: [`Ask your partner for its code by phone, and run: ${confirm('--code CODE')}`],
-    active: view.delivery?.cause === 'delivered' ? [] : [`Data is sent only while this runs: ${command('run', home)}`],
+    active: view.delivery?.cause === 'delivered' ? [] : whileRunning('Data is sent only', home),
     restored: [`This home was restored from a backup, so the share sends no data. To resume sending, run: ${confirm('--again')}`],
     ending: [
       `Your partner can still fetch the deliveries that were already offered (${view.openOffers}). To withdraw them, run: ${command(`share end ${shareId}`, home)}`,
@@ -112,12 +112,12 @@ export function printInvitation(view: InvitationView, home: string, step = 'shar
 
 function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: InvitationView, home: string, step: string): string[] {
   const resumeHint = `Then repeat ${step}, or leave this running: ${command('run', home)}`;
-  const whileRunning = `Deliveries arrive only while this runs: ${command('run', home)}`;
+  const arrival = whileRunning('Deliveries arrive only', home);
   const phone = isConfirmed
     ? []
     : ['Tell the owner your code by phone, unless you have done so. No data is sent until the owner has confirmed you.'];
   const meanwhile = isConfirmed ? `To get the data, repeat ${step}, or leave this running: ${command('run', home)}` : resumeHint;
-  const forFeed = isConfirmed ? whileRunning : `Then leave this running: ${command('run', home)}`;
+  const forFeed = isConfirmed ? arrival : [`Then leave this running: ${command('run', home)}`];
   const priceFlags = price === '0' ? '' : ` --price ${coins(price)}${kind === 'feed' ? ' --budget COINS' : ''}`;
   const steps: Record<InvitationView['state'], string[]> = {
     joining: ['The operator must approve your application first.', resumeHint],
@@ -127,8 +127,8 @@ function nextSteps({ state, kind, price, terms, code, isConfirmed, delivered }: 
       ...(terms === null ? [] : [describeTerms(terms.hash as Hex, home)]),
       `Nothing is ordered yet. To agree, repeat ${step} with:${priceFlags}${terms === null ? '' : ` --terms ${terms.hash}`}`,
     ],
-    waiting: code === null ? [resumeHint] : [...phone, kind === 'feed' ? forFeed : meanwhile],
-    receiving: [whileRunning],
+    waiting: code === null ? [resumeHint] : [...phone, ...(kind === 'feed' ? forFeed : [meanwhile])],
+    receiving: arrival,
     delivered: [],
     ended: [`The owner has ended this share. ${delivered > 0 ? 'You keep what was delivered.' : 'Nothing was delivered to you.'}`],
     stopped: [`To ask for the data again, repeat ${step}.`],

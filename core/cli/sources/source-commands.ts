@@ -2,34 +2,42 @@
  * Defines `vouchsafe source ...`. A *source* collects readings from an OPC UA server, an MQTT broker, a folder, or a *listener* that
  * accepts InfluxDB writes. It stores them in the home, with one *series* per sensor. A *feed* can then sell these series.
  */
+
 import { Argument, Command, Option } from 'commander';
 import { sourceDefaults } from '../../base/defaults.ts';
 import { listChoices } from '../../base/list-choices.ts';
 import { addSourceImportCommand } from '../feeds/feed-commands.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 
-const actions = () => import('./source-actions.ts');
-const machineActions = () => import('./machine-actions.ts');
-const repairActions = () => import('./repair-actions.ts');
-const ruleActions = () => import('./rule-actions.ts');
+const actions = lazyActions(() => import('./source-actions.ts'));
+const machineActions = lazyActions(() => import('./machine-actions.ts'));
+const repairActions = lazyActions(() => import('./repair-actions.ts'));
+const ruleActions = lazyActions(() => import('./rule-actions.ts'));
 
 const machineUrls = 'opc.tcp://HOST:PORT for an OPC UA server, or mqtts://HOST/TOPIC for a broker (also mqtt://, wss:// or ws://)';
+
+const onSource = (parent: Command, name: string, description: string) =>
+  homeCommand(parent, name, description).argument('<name>', 'name of the source');
 
 /** Adds the options for logging in at a machine. */
 function withAccess(command: Command, certificate = 'the user certificate for logging in at the machine (PEM or DER)'): Command {
   return command
+    .optionsGroup('Logging in:')
     .option('--user <name>', 'log in at the machine with this name; the command asks for the password')
     .option('--password-fd <number>', "read the machine's password from this file descriptor, after the passphrase")
     .option('--certificate <file>', certificate)
     .option('--private-key <file>', 'private key of the certificate (PEM)')
+    .option('--client-id <id>', "the client id, if the broker requires a certain one; '' removes it")
+    .option('--alpn <protocol>', "the protocol to name in a broker's TLS handshake, such as x-amzn-mqtt-ca; '' removes it")
+    .optionsGroup('Trusting the server:')
     .option(
       '--authority <file>',
       "the certificate of a certificate authority (CA); a server is trusted if this CA has issued the server's certificate",
     )
     .option('--fingerprint <sha256>', "trust the server's certificate with this fingerprint (default: ask at the terminal)")
     .option('--unencrypted', 'allow an unencrypted OPC UA connection, or allow sending the password to an MQTT broker unencrypted')
-    .option('--client-id <id>', "the client id, if the broker requires a certain one; '' removes it")
-    .option('--alpn <protocol>', "the protocol to name in a broker's TLS handshake, such as x-amzn-mqtt-ca; '' removes it")
+    .optionsGroup('')
     .option(
       '--time-field <name>',
       "where each reading's time comes from: the name of a field in a broker's JSON messages, `arrival` (when it is received) or `auto`; for OPC UA also the `source` or `server` timestamp",
@@ -67,25 +75,20 @@ export function sourceCommand(): Command {
     add,
     'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM), needed if other computers can reach it',
   );
-  withChoice(add).action(async (name, url, options) => (await actions()).add(name, url, options));
+  withChoice(add).action(actions.add);
   addMachineCommands(source);
-  homeCommand(source, 'list', 'show your sources').action(async (options) => (await actions()).list(options));
-  homeCommand(source, 'show', 'show a source with its latest values, gaps and problems')
-    .argument('<name>', 'name of the source')
+  homeCommand(source, 'list', 'show your sources').action(actions.list);
+  onSource(source, 'show', 'show a source with its latest values, gaps and problems')
     .argument('[words...]', 'show only series that contain all of these words')
-    .action(async (name, searchTerms, options) => (await actions()).show(name, searchTerms, options));
+    .action(actions.show);
   addRuleCommand(source);
   addRepairCommands(source);
-  homeCommand(
+  onSource(
     source,
     'token',
     'replace the access token with which programs write to an influx:// source; the old token stops working at once',
-  )
-    .argument('<name>', 'name of the source')
-    .action(async (name, options) => (await actions()).token(name, options));
-  homeCommand(source, 'remove', 'remove a source and delete its readings; datasets that were made from them stay')
-    .argument('<name>', 'name of the source')
-    .action(async (name, options) => (await actions()).remove(name, options));
+  ).action(actions.token);
+  onSource(source, 'remove', 'remove a source and delete its readings; datasets that were made from them stay').action(actions.remove);
   addSourceImportCommand(source);
   return source;
 }
@@ -93,12 +96,11 @@ export function sourceCommand(): Command {
 function addRuleCommand(source: Command): void {
   const lists =
     "how to read long lists in a message: as samples that begin or end at the message's time, as one series for each position, or not at all";
-  homeCommand(
+  onSource(
     source,
     'rule',
     'choose which fields of a message hold the time, the sensor and the quality, and try the choice on live messages',
   )
-    .argument('<name>', 'name of the source')
     .requiredOption(
       '--for <topic>',
       'what the rule applies to: an MQTT topic, a topic filter with + or #, a series, an OPC UA variable, or an InfluxDB measurement',
@@ -119,39 +121,36 @@ function addRuleCommand(source: Command): void {
     .option('--wait <seconds>', 'wait at most this long for a message', '60')
     .option('--no-test', 'save the rule without waiting for a message; at a broker, --for must be a topic or filter')
     .option('--remove', 'remove the rule')
-    .action(async (name, options) => (await ruleActions()).rule(name, options));
+    .action(ruleActions.rule);
 }
 
 function addRepairCommands(source: Command): void {
   const answers =
     'keep: change nothing, and dismiss the warning; split: give each sensor or file its own series; replace: the file is a correction';
-  homeCommand(source, 'answer', 'answer the questions that `source show` lists')
-    .argument('<name>', 'name of the source')
+  onSource(source, 'answer', 'answer the questions that `source show` lists')
     .addArgument(new Argument('<answer>', answers).choices(['keep', 'split', 'replace']))
     .option('--series <name>', 'answer only for this series or file (default: all)')
     .option('--problem <code>', 'answer only this kind of question (default: all)')
-    .action(async (name, answer, options) => (await repairActions()).answer(name, answer, options));
-  homeCommand(source, 'reset', 'discard the readings of a series, and restart it with the type and unit of its next reading')
-    .argument('<name>', 'name of the source')
+    .action(repairActions.answer);
+  onSource(source, 'reset', 'discard the readings of a series, and restart it with the type and unit of its next reading')
     .requiredOption('--series <name>', 'the series; it must not be part of a feed')
     .requiredOption(
       '--discard-readings',
       'confirm that the stored readings of the series will be deleted; to keep them, first save them as a dataset with `source import`',
     )
-    .action(async (name, options) => (await repairActions()).reset(name, options));
-  homeCommand(
+    .action(repairActions.reset);
+  onSource(
     source,
     'continue',
     'take the readings of a series from another topic or variable, because its sensor has moved; its feeds keep running',
   )
-    .argument('<name>', 'name of the source')
     .requiredOption('--series <name>', 'the existing series to continue; it keeps its name')
     .option(
       '--from <series>',
       "the series in which the sensor's readings now arrive; if it is a new OPC UA variable, first pick it with `source change`",
     )
     .option('--undo', 'undo this, and read the series from its original topic or variable again')
-    .action(async (name, options) => (await repairActions()).continueSeries(name, options));
+    .action(repairActions.continueSeries);
 }
 
 function addMachineCommands(source: Command): void {
@@ -162,12 +161,12 @@ function addMachineCommands(source: Command): void {
     .option('--under <id>', 'show only what lies below this item')
     .option('--limit <count>', 'show at most this many items (default: 200)')
     .option('--wait <seconds>', "listen for a broker's messages for this long (default: 5)")
-    .action(async (target, searchTerms, options) => (await machineActions()).browse(target, searchTerms, options));
+    .action(machineActions.browse);
   withAccess(homeCommand(source, 'watch', "show a machine's live values; nothing is stored"))
     .argument('<where>', where)
     .argument('[ids...]', "ids from `source browse` (default: the source's values, or the first 200)")
     .option('--seconds <count>', 'stop after this time (default: at Ctrl-C)')
-    .action(async (target, ids, options) => (await machineActions()).watch(target, ids, options));
+    .action(machineActions.watch);
   const change = homeCommand(source, 'change', "change a source's address, login, certificate or values; its readings and feeds stay");
   withChoice(
     withAccess(change, 'the user certificate for logging in at a machine; for an influx:// source, its TLS certificate chain (PEM)'),
@@ -180,8 +179,8 @@ function addMachineCommands(source: Command): void {
     .option('--no-rebirth', 'stop asking Sparkplug nodes to describe their values again (a "rebirth")')
     .option('--no-unencrypted', 'require encryption again')
     .option('--all', "take all values under a broker's topic again")
-    .action(async (name, options) => (await actions()).change(name, options));
+    .action(actions.change);
   homeCommand(source, 'certificate', "show this home's certificate, which an OPC UA server's administrator must trust")
     .option('--out <file>', 'save it to this file, in DER unless the name ends in .pem')
-    .action(async (options) => (await machineActions()).certificate(options));
+    .action(machineActions.certificate);
 }

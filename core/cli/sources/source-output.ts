@@ -7,7 +7,7 @@ import { english } from '../../base/sentence.ts';
 import { holdsFileBack } from '../../dataset/readings/readings.ts';
 import type { RuleView } from '../../features/sources/operations/machines.ts';
 import type { ProblemView, SourceView } from '../../features/sources/operations/sources.ts';
-import { command, shellWord } from '../output/command-hints.ts';
+import { command, shellWord, whileRunning } from '../output/command-hints.ts';
 import { iso } from '../output/formats.ts';
 import { print, warn } from '../output/output.ts';
 
@@ -109,5 +109,5 @@ export function printTrouble({ name, state, obstacle, machine }: SourceView, hom
   else if (obstacle !== null) warn(...[obstacle.what, obstacle.consequence, obstacle.remedy].map(english));
   if (machine?.failedStep === 'certificate' || machine?.failedStep === 'password')
     warn(`Confirm a new certificate, or give a new login with --user: ${command(`source change ${shellWord(name)}`, home)}`);
-  if (state === 'stopped') warn(`The source takes readings only while this runs: ${command('run', home)}`);
+  if (state === 'stopped') warn(...whileRunning('The source takes readings only', home));
 }

@@ -7,6 +7,7 @@ import { bucketOptions } from '../input/bucket-options.ts';
 
 export function destinationOptions(command: Command): Command {
   command
+    .optionsGroup('The table of received data:')
     .option(
       '--compact',
       'merge the small files of the Delta table into larger ones; a script that reads all files in the folder directly may then see rows twice',
@@ -20,6 +21,7 @@ export function destinationOptions(command: Command): Command {
       '--no-keep-days',
       'never delete the second copy of the received data, which Vouchsafe keeps in your home folder to repair the table (the default)',
     )
-    .option('--endpoint <url>', 'if the table is at s3://bucket/path: the URL of the S3-compatible service');
-  return bucketOptions(command);
+    .optionsGroup('For a table in a bucket:')
+    .option('--endpoint <url>', 'the URL of the S3-compatible service that has s3://bucket/path');
+  return bucketOptions(command).optionsGroup('');
 }

@@ -5,10 +5,11 @@
 
 import { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
 import { destinationOptions } from './destination-options.ts';
 
-const actions = () => import('./subscription-actions.ts');
-const orderActions = () => import('./order-actions.ts');
+const actions = lazyActions(() => import('./subscription-actions.ts'));
+const orderActions = lazyActions(() => import('./order-actions.ts'));
 const into = [
   '--into <folder>',
   'where to write the received data: a folder or s3://bucket/path for a Delta Lake table, or a file whose name ends in .csv',
@@ -47,11 +48,11 @@ export function subscriptionCommand(): Command {
     )
     .option('--pay-again', 'buy periods even if another computer that acts for you (a delegate) has already bought them')
     .option(...into)
-    .action(async (listing, options) => (await actions()).add(listing, options));
-  homeCommand(subscription, 'list', 'list your subscriptions').action(async (options) => (await actions()).list(options));
+    .action(actions.add);
+  homeCommand(subscription, 'list', 'list your subscriptions').action(actions.list);
   about('show', 'show the cost and the periods of a subscription, and any new version of the feed that you can accept')
     .option('--period <time>', 'show only the period that contains this time, with the coverage and gaps of each column')
-    .action(async (id, options) => (await actions()).show(id, options));
+    .action(actions.show);
   const change = about('change', 'change the budget, the end or the folder of a subscription')
     .option('--budget <coins>', 'the maximum cost of all periods together, including those that you have already paid for')
     .option('--until <time>', 'when the subscription ends: buy only the periods that end by this date or time')
@@ -59,15 +60,15 @@ export function subscriptionCommand(): Command {
       '--into <folder>',
       'write the received data to this table from now on; earlier deliveries that are missing from this table are added too',
     )
-    .action(async (id, options) => (await actions()).change(id, options));
+    .action(actions.change);
   about('accept', 'accept the new version of the feed that `subscription show` describes; earlier spending still counts towards any budget')
     .argument('<version>', 'number of the new version')
     .option('--price <coins>', 'agree to this price for each period; needed if the price changes')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the terms change')
     .option('--budget <coins>', 'the maximum cost of all periods together; needed if the feed was free')
-    .action(async (id, version, options) => (await actions()).accept(id, version, options));
+    .action(actions.accept);
   exportOptions(about('export', 'write the received data to one file; the table of the subscription stays as it is')).action(
-    async (id, file, options) => (await actions()).exportTimeRange(id, file, options),
+    actions.exportTimeRange,
   );
   homeCommand(
     subscription,
@@ -79,23 +80,21 @@ export function subscriptionCommand(): Command {
   const continueFound = about('continue', 'continue a subscription that `subscription found` lists, with the same price, budget and end')
     .option('--link <link>', 'the link of the feed, if it is unlisted')
     .option(...into)
-    .action(async (id, options) => (await actions()).continueFound(id, options));
+    .action(actions.continueFound);
   for (const command of [add, change, continueFound]) destinationOptions(command);
-  about('resume', 'resume a subscription that was paused because a delivery failed its check').action(async (id, options) =>
-    (await actions()).act('resume', id, options),
-  );
-  about('stop', 'stop a subscription permanently; periods that you have already bought are still delivered').action(async (id, options) =>
-    (await actions()).act('stop', id, options),
-  );
+  const step = (name: 'resume' | 'stop', description: string) =>
+    about(name, description).action((id, options) => actions.act(name, id, options));
+  step('resume', 'resume a subscription that was paused because a delivery failed its check');
+  step('stop', 'stop a subscription permanently; periods that you have already bought are still delivered');
   return subscription;
 }
 
 export function addOrderCommands(catalogue: Command): void {
   accepting(homeCommand(catalogue, 'buy', 'buy a listed dataset, receive it, check it and pay'))
     .option('--wait <seconds>', "how long to wait for the owner's offer; the order stays open afterwards", '120')
-    .action(async (listing, options) => (await orderActions()).buy(listing, options));
-  homeCommand(catalogue, 'orders', 'list your orders of listed datasets').action(async (options) => (await orderActions()).list(options));
+    .action(orderActions.buy);
+  homeCommand(catalogue, 'orders', 'list your orders of listed datasets').action(orderActions.list);
   homeCommand(catalogue, 'cancel', 'cancel an order, if the dataset has not been bought yet')
     .argument('<request>', "id of the order's request")
-    .action(async (requestId, options) => (await orderActions()).cancel(requestId, options));
+    .action(orderActions.cancel);
 }

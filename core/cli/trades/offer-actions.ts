@@ -85,9 +85,10 @@ export function check(requestId: string, datasetId: string, options: OfferOption
       print('The data cannot be offered yet, because it is unclear whether its units match the request.');
     else print('The data does not meet the request, so no proof can be made.');
     if (!holds) return addResult('offer check', { passingPart: await hintAtPart(call, asked, dryRun, options.home) });
-    const { provingSeconds } = await call('offer.contents', asked);
-    addResult('offer check', { provingSeconds });
-    printProving(provingSeconds, dryRun.words);
+    const contents = await call('offer.contents', asked);
+    addResult('offer check', { provingSeconds: contents.provingSeconds });
+    printContents(contents, asked.part !== undefined);
+    printProving(contents.provingSeconds, dryRun.words);
     if (options.preview !== undefined) await showPlanned(call, asked, options.preview);
     await printBeforeFirstTrade(call);
   });

@@ -26,12 +26,11 @@ export function printContents({ columns, rows, period, asked, original, notes }:
   const beyond = original?.beyond.map((description) => `    ${english(description)}`) ?? [];
   const more = [
     ...(unasked.length > 0 ? [`  Columns that were not requested: ${titleList(unasked)}.`] : []),
-    ...(original && unasked.length + beyond.length > 0
-      ? [`  The original file "${original.name}"${beyond.length > 0 ? ', with:' : '.'}`]
-      : []),
+    ...(original ? [`  The original file "${original.name}"${beyond.length > 0 ? ', with:' : '.'}`] : []),
     ...beyond,
   ];
-  if (more.length > 0) warn('The buyer gets more than was asked for:', ...more, 'To offer only what was asked, use --only-asked.');
+  if (more.length > 0)
+    warn('The buyer gets more than was asked for:', ...more, 'To offer only what was asked, as the app does, use --only-asked.');
 }
 
 /** Says how long the missing proofs will take, and that proved quality tests become public. */

@@ -1,35 +1,30 @@
 /**
  * Defines `vouchsafe offer ...`, with which an owner checks a dataset against a buyer's request, offers it, and collects the payment.
- * `ownerCommands` also includes `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again.
+ * To resume an interrupted command, the user runs it again.
  */
 
 import { Command, Option } from 'commander';
-import { datasetCommand } from '../datasets/dataset-commands.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
 import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
-import { addProtectionCommand } from './protection-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
+import { addProtectionCommand, onOffer } from './trade-commands.ts';
 
-const offerActions = () => import('./offer-actions.ts');
+const offerActions = lazyActions(() => import('./offer-actions.ts'));
 const previewOption = (description: string) => new Option('--preview <level>', description).choices(['chart', 'rows']);
 
-export function ownerCommands(): Command[] {
-  return [datasetCommand(), offerCommand()];
-}
-
-function offerCommand(): Command {
+export function offerCommand(): Command {
   const offer = new Command('offer').description('check your data against a request, and offer it');
-  homeCommand(offer, 'check', 'dry run: show which conditions of a request your data meets; nothing is sent')
-    .argument('<request>', 'id of the request')
-    .argument('<dataset>', 'id of the dataset')
-    .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+  const answering = (name: string, description: string) =>
+    homeCommand(offer, name, description)
+      .argument('<request>', 'id of the request')
+      .argument('<dataset>', 'id of the dataset')
+      .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)');
+  answering('check', 'dry run: show which conditions of a request your data meets; nothing is sent')
     .option('--only-asked', 'check only the requested columns and period')
     .addOption(previewOption('also show the preview that the buyer would see'))
-    .action(async (requestId, datasetId, options) => (await offerActions()).check(requestId, datasetId, options));
-  homeCommand(offer, 'make', 'prove that a dataset meets a request, and offer it with a deposit')
-    .argument('<request>', 'id of the request')
-    .argument('<dataset>', 'id of the dataset')
-    .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+    .action(offerActions.check);
+  answering('make', 'prove that a dataset meets a request, and offer it with a deposit')
     .option(
       '--only-asked',
       'offer only the requested columns and period, without the original file; they are published as a new dataset (a part)',
@@ -42,15 +37,14 @@ function offerCommand(): Command {
     .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
     .addOption(ignoredOption('--short-windows'))
-    .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
-  homeCommand(offer, 'preview', 'show the preview of an offer that you got or made')
-    .argument('<offer>', 'id of the offer')
-    .action(async (offerId, options) => (await import('./preview-actions.ts')).showPreview(offerId, options));
-  homeCommand(offer, 'continue', 'resume an interrupted offer, or see how it ended')
-    .argument('<offer>', 'id of the offer')
+    .action(offerActions.make);
+  onOffer(offer, 'preview', 'show the preview of an offer that you got or made').action(async (offerId, options) =>
+    (await import('./preview-actions.ts')).showPreview(offerId, options),
+  );
+  onOffer(offer, 'continue', 'resume an interrupted offer, or see how it ended')
     .addOption(acceptUnsealedOption())
-    .action(async (offerId, options) => (await offerActions()).resume(offerId, options));
-  homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
+    .action(offerActions.resume);
+  homeCommand(offer, 'list', 'list your offers and their next steps').action(offerActions.list);
   addProtectionCommand(offer, 'owner');
   homeCommand(offer, 'earnings', 'show what you earned in each month, or list the paid sales of one period')
     .argument('[period]', 'a month such as 2026-03, or a year')
@@ -62,8 +56,8 @@ function offerCommand(): Command {
     post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
   } as const;
   for (const [step, description] of Object.entries(steps))
-    homeCommand(offer, step, description)
-      .argument('<offer>', 'id of the offer')
-      .action(async (offerId, options) => (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options));
+    onOffer(offer, step, description).action(async (offerId, options) =>
+      (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options),
+    );
   return offer;
 }

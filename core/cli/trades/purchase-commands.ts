@@ -5,49 +5,38 @@
 
 import { Command } from 'commander';
 import { homeCommand } from '../homes/home-command.ts';
-import { addProtectionCommand } from './protection-command.ts';
+import { lazyActions } from '../lazy-actions.ts';
+import { addProtectionCommand, onOffer } from './trade-commands.ts';
 
-const purchaseActions = () => import('./purchase-actions.ts');
-const receivedActions = () => import('./received-actions.ts');
+const purchaseActions = lazyActions(() => import('./purchase-actions.ts'));
+const receivedActions = lazyActions(() => import('./received-actions.ts'));
 
 export function purchaseCommand(): Command {
   const purchase = new Command('purchase').description('buy a verified offer, receive the data, check it, pay');
   const step = (name: 'fetch' | 'accept' | 'receive' | 'confirm', description: string) =>
-    homeCommand(purchase, name, description)
-      .argument('<offer>', 'id of the offer')
-      .action(async (offerId, options) => (await purchaseActions()).resume(name, offerId, options));
+    onOffer(purchase, name, description).action((offerId, options) => purchaseActions.resume(name, offerId, options));
   step('fetch', 'download and check the encrypted file; nothing is paid');
   step('accept', 'buy an offer: its price is set aside (locked) until the sale ends, and you receive and check the data')
     .option('--terms <hash>', 'agree to the terms of use with this hash; needed if the offer has any')
     .option('--owner-name <name>', "buy only if the owner has exactly this name, confirmed by the network's operators");
   step('receive', 'decrypt the data that you have bought, and check that it matches the fingerprint that its owner recorded');
   step('confirm', 'receive the data, then pay the owner with the coins that were locked when you accepted the offer');
-  homeCommand(purchase, 'save', "save a copy of the owner's original file, which you received with the data")
-    .argument('<offer>', 'id of the offer')
+  onOffer(purchase, 'save', "save a copy of the owner's original file, which you received with the data")
     .argument('<file>', 'the file to write')
-    .action(async (offerId, file, options) => (await receivedActions()).save(offerId, file, options));
-  homeCommand(purchase, 'export', 'write the received data as a table: .csv, .xlsx or .parquet, with a datapackage.json beside it')
-    .argument('<offer>', 'id of the offer')
+    .action(receivedActions.save);
+  onOffer(purchase, 'export', 'write the received data as a table: .csv, .xlsx or .parquet, with a datapackage.json beside it')
     .argument('<file>', 'the file to write')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
     .option('--as-requested', 'give the requested columns the names and units of your request')
-    .action(async (offerId, file, options) => (await receivedActions()).exportTo(offerId, file, options));
-  homeCommand(purchase, 'list', 'list your purchases and their next steps').action(async (options) =>
-    (await purchaseActions()).list(options),
-  );
-  homeCommand(purchase, 'received', 'list the data that you have received').action(async (options) =>
-    (await receivedActions()).list(options),
-  );
-  homeCommand(purchase, 'check', 'check again that received data is what the owner recorded')
-    .argument('<offer>', 'id of the offer')
-    .action(async (offerId, options) => (await receivedActions()).check(offerId, options));
+    .action(receivedActions.exportTo);
+  homeCommand(purchase, 'list', 'list your purchases and their next steps').action(purchaseActions.list);
+  homeCommand(purchase, 'received', 'list the data that you have received').action(receivedActions.list);
+  onOffer(purchase, 'check', 'check again that received data is what the owner recorded').action(receivedActions.check);
   addProtectionCommand(purchase, 'consumer');
-  homeCommand(purchase, 'origin', 'show the owner, request, price, terms of use and rounding of received data')
-    .argument('<offer>', 'id of the offer')
-    .action(async (offerId, options) => (await receivedActions()).origin(offerId, options));
-  homeCommand(purchase, 'delete', 'delete received data from this home permanently; files that you saved stay')
-    .argument('<offer>', 'id of the offer')
-    .action(async (offerId, options) => (await receivedActions()).deleteData(offerId, options));
+  onOffer(purchase, 'origin', 'show the owner, request, price, terms of use and rounding of received data').action(receivedActions.origin);
+  onOffer(purchase, 'delete', 'delete received data from this home permanently; files that you saved stay').action(
+    receivedActions.deleteData,
+  );
   homeCommand(purchase, 'spending', 'show what you paid in each month, or list the paid purchases of one period')
     .argument('[period]', 'a month such as 2026-03, or a year')
     .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('consumer', period, options));
@@ -56,13 +45,9 @@ export function purchaseCommand(): Command {
     notDelivered: 'version 1 only: report that nothing arrived, pay a deposit, and ask the owner to deliver on chain',
     refund: 'get your locked coins back after a sale has missed its deadline',
   } as const;
-  for (const [name, description] of Object.entries(steps))
-    homeCommand(
-      purchase,
-      name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`),
-      description,
-    )
-      .argument('<offer>', 'id of the offer')
-      .action(async (offerId, options) => (await import('./ending-actions.ts')).takeStep(name as keyof typeof steps, offerId, options));
+  for (const [step, description] of Object.entries(steps))
+    onOffer(purchase, step === 'notDelivered' ? 'not-delivered' : step, description).action(async (offerId, options) =>
+      (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options),
+    );
   return purchase;
 }

@@ -122,7 +122,8 @@ describe('two people with two homes', () => {
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
-    expect(await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`)).toContain('The data meets the request.');
+    const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`, moreThanAsked());
+    expect(checked).toContain('The data meets the request.');
     const made = await ada.does(
       `offer make ${requirement} ${dataset} --short-windows`,
       moreThanAsked('--short-windows has no effect: .*\n'),

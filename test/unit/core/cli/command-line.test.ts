@@ -1,10 +1,11 @@
 /** Tests the help texts of all commands. Also checks that simple commands load few modules. */
 
-import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
+import { otherSetUps } from '../../../../core/cli/help/command-help.ts';
 import { ownSubcommands } from '../../../../core/cli/help/command-names.ts';
+import { examples } from '../../../../core/cli/help/examples.ts';
 import { vouchsafe } from '../../../kit/commands/command-line.ts';
 import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
 import { projectRoot, readProjectFile } from '../../../tidy/project.ts';
@@ -30,11 +31,11 @@ it('lists what has no effect in the reference, but not in the help', () => {
   expect(commandReference(commandLine())).toContain('| `--bond <coins>` | has no effect');
 });
 
-it('--help fits 50 lines of 80 columns, and begins with sharing', () => {
+it('--help fits 50 lines of 80 columns, and begins with the trade', () => {
   const lines = firstPage.trimEnd().split('\n');
   expect(lines.length).toBeLessThanOrEqual(50);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  expect(lines.find((line) => line.endsWith(':'))).toBe('Share data:');
+  expect(lines.filter((line) => line.endsWith(':')).slice(0, 2)).toEqual(['Sell data:', 'Buy data:']);
 });
 
 it('--help uses a term of the glossary only if it explains the term', () => {
@@ -53,8 +54,8 @@ it('--help has only valid commands and examples', async () => {
   expect(firstCommands).toContain('share');
   expect(firstCommands).toContain('fleet');
   expect(commandLine().commands.map((command) => command.name())).toEqual(expect.arrayContaining(firstCommands));
-  const examples = [...firstPage.matchAll(/\$ vouchsafe (.+)/g)].map(([, line = '']) => chosenBy(line));
-  expect(await Promise.all(examples)).toEqual(['dataset import', 'share add']);
+  const chosen = [...firstPage.matchAll(/\$ vouchsafe (.+)/g)].map(([, line = '']) => chosenBy(line));
+  expect(await Promise.all(chosen)).toEqual(['demo', 'node up']);
 });
 
 it('--help-all lists every command', async () => {
@@ -77,7 +78,7 @@ it.each([
   ['dataset discard 123', 'dataset remove 123', '--home'],
 ])('"%s" has the same help, error and exit status as "%s"', async (name, alias, homeOption) => {
   for (const [options, code, text] of [
-    ['--help', 0, '\nJSON: '],
+    ['--help', 0, '\nCommon options:\n'],
     [`${homeOption} nowhere --json`, 1, '"remedy"'],
   ] as const) {
     const ended = await vouchsafe(`${name} ${options}`.split(' '));
@@ -116,11 +117,52 @@ it.each(['--help', 'dataset --help', 'dataset import', 'network mistyped'])('loa
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
-it.each(['fees --help', 'help fees'])('ends the help with the JSON fields, without loading their schemas, for: %s', async (line) => {
-  expect((await vouchsafe(line.split(' '))).output).toMatch(/\n\nJSON: limit, chargesFees\.\n$/);
-  const chunks = (await loadedBy(line.split(' '))).map((url) => readFileSync(new URL(url), 'utf8'));
-  expect(chunks.some((code) => code.includes('JSON: limit'))).toBe(true);
-  expect(chunks.some((code) => code.includes('ZodObject'))).toBe(false);
+it('leaves the JSON fields to the reference', async () => {
+  expect((await vouchsafe(['fees', '--help'])).output).not.toContain('chargesFees');
+  expect(readProjectFile('docs/commands.md')).toContain('JSON: `limit`, `chargesFees`.');
+});
+
+it('names every option in the reference, in the section of its command or among the common options', () => {
+  const program = commandLine();
+  const sections = commandReference(program).split('\n## ');
+  const section = (name: string) => sections.find((text) => text.startsWith(`${name}\n`)) ?? '';
+  const missing = runnableCommands(program).flatMap(({ name, command }) => {
+    const named = `${section(name)} ${section('Common options')}`.match(/--[\w-]+/g);
+    return command.options.filter(({ long = '' }) => !named?.includes(long)).map(({ long }) => `${name} ${long}`);
+  });
+  expect(missing).toEqual([]);
+});
+
+it('puts the required options first, and the common ones last', async () => {
+  const { output } = await vouchsafe(['share', 'add', '--help']);
+  const headings = output.match(/^\w.*:$/gm);
+  expect(headings?.slice(0, 4)).toEqual(['Arguments:', 'Required options:', 'Options:', 'Which data:']);
+  const common = output.slice(output.indexOf('Common options:'), output.indexOf('\nExample'));
+  expect(common.match(/(?<=^ {2}(?:-h, )?)--[\w-]+/gm)).toEqual(['--home', '--passphrase-fd', '--passphrase-file', '--json', '--help']);
+});
+
+it('has an example for thirty commands', () => {
+  expect(Object.keys(examples)).toHaveLength(30);
+});
+
+it.each(Object.keys(examples))('ends the help of "%s" with an example that the parser accepts', async (name) => {
+  const { output } = await vouchsafe([...name.split(' '), '--help']);
+  const [, line = ''] = /\nExample.*:\n {2}vouchsafe (.+)\n$/.exec(output) ?? [];
+  expect(await chosenBy(line)).toBe(name);
+});
+
+it.each(Object.entries(otherSetUps))('shows what "%s" has for other set-ups only with --help-all', async (name, rare) => {
+  const listed = async (option: string) => {
+    const { code, output } = await vouchsafe([...name.split(' '), option]);
+    expect(code).toBe(0);
+    return rare.filter((each) => new RegExp(`^ {2}${each}[ |]`, 'm').test(output));
+  };
+  expect(await listed('--help')).toEqual([]);
+  expect(await listed('--help-all')).toEqual(rare);
+});
+
+it('suggests a subcommand that only --help-all shows', async () => {
+  expect((await vouchsafe(['network', 'creat'])).errors).toMatch(/Did you mean .*create/);
 });
 
 it('lists datasets without loading the chain client, service clients or prover', async () => {

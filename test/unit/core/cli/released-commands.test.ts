@@ -8,9 +8,8 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { fullName } from '../../../../core/cli/help/command-names.ts';
-import { fieldsOf, unwrapped } from '../../../../core/cli/json/json-help.ts';
 import { schemaOf } from '../../../kit/commands/json-fields.ts';
-import { spellings } from './command-reference.ts';
+import { fieldsOf, spellings, unwrapped } from './command-reference.ts';
 
 /** Words are separated by spaces. `1` stands for any value, and `1 2` for several. */
 interface ReleasedCommand {

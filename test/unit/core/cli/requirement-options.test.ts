@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, assert, expect, onTestFinished, test, vi } from 'vitest';
-import { consumerCommands } from '../../../../core/cli/requests/consumer-commands.ts';
+import { requirementCommand } from '../../../../core/cli/requests/consumer-commands.ts';
 import {
   type PublishOptions,
   parseTerms,
@@ -17,7 +17,7 @@ afterEach(() => vi.restoreAllMocks());
 
 /** Parses the options in the same way as the command does. Returns the requirement and the text that was written to standard error. */
 async function asked(options: string, range = '--between -5 9 ') {
-  const publish = consumerCommands()[0]?.commands.find((command) => command.name() === 'publish');
+  const publish = requirementCommand().commands.find((command) => command.name() === 'publish');
   assert(publish !== undefined);
   expect(publish.parseOptions(`--column level ${range}${options}`.split(' ')).unknown).toEqual([]);
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true).mockClear();
