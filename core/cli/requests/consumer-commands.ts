@@ -1,6 +1,6 @@
 /**
- * Defines `vouchsafe request ...`. A buyer (*consumer* in the code) publishes a request (*requirement*) with
- * the conditions that data must meet, and then buys one of the owners' offers. To resume an interrupted command, the user runs it again.
+ * Defines `vouchsafe request ...`. A buyer (*consumer* in the code) publishes a request (*requirement*) with the conditions that data must
+ * meet, and then buys one of the owners' offers. To resume an interrupted command, the user runs it again.
  */
 
 import { Command } from 'commander';

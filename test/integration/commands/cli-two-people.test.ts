@@ -79,7 +79,8 @@ describe('two people with two homes', () => {
     const file = `--network ${at('elsewhere', 'network.json')}`;
     expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
     await carl.does(`join ${file} --name Carl --roles consumer`);
-    await person('rita', 'a passphrase of Rita').does(`join ${file} --name Rita --roles owner`);
+    const rita = person('rita', 'a passphrase of Rita');
+    expect(await rita.does(`join ${file} --name Rita`)).toMatch(/^Unlike the app, this command applies for both roles/);
     await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
     const applications = await network(`pkg list --network-home ${at('network')}`);
     const decide = async (step: string, name: string, state: string) => {
