@@ -40,8 +40,8 @@ A home stores these kinds of [encrypted document](formats-files.md#encrypted-doc
 ## Members
 
 - **Belongs to** names the record with the same id, and what happens when that record is deleted. A dataset is unused if no offer, part or copy outlasts it.
-- **Phrase** says what a [restore from the recovery phrase](restore.md) does. The program makes some documents again when it needs them. Only a backup holds a lost one.
-- **Network** says what [the reconciliation](reconciliation.md) does after a restore of the network.
+- **Phrase** says what a [restore from the recovery phrase](recovery.md#restoring-from-the-recovery-phrase) does. The program makes some documents again when it needs them. Only a backup holds a lost one.
+- **Network** says what [the reconciliation](recovery.md#after-a-restore-of-the-network) does after a restore of the network.
 
 ${row('Name', 'Content', 'Belongs to', 'Phrase', 'Network')}
 ${row('---', '---', '---', '---', '---')}

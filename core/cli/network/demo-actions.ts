@@ -216,7 +216,7 @@ class Report implements StoryListener {
 
   stage(number: number, title: string): void {
     this.#close();
-    this.#stage = number === 0 ? title : `Stage ${number}: ${title}`;
+    this.#stage = number === 0 ? title : `Step ${number}: ${title}`;
     this.#stageBegun = performance.now();
     printMessage('', this.#stage);
   }

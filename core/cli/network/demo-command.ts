@@ -6,7 +6,7 @@ import { Command, Option } from 'commander';
 
 export function demoCommand(): Command {
   return new Command('demo')
-    .description('run a whole trade: a real file goes from an owner to a buyer in ten stages')
+    .description('run a whole trade: a real file goes from an owner to a buyer in eight steps')
     .option('--data <file>', 'CSV file (default: the sample of 22,695 machine temperatures)')
     .option('--column <name>', 'the column that the request asks for')
     .option('--between <bounds...>', 'lower and upper bound for every value', ['0', '110'])

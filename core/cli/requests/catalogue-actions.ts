@@ -168,7 +168,7 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
   )
     throw argumentInvalid('these options need --price; use --price 0 to share the dataset for free');
   const listing = await withMember(options, async (call) => {
-    const earlier = await call('catalogue.own', { datasetId }).catch(() => null); // the next call reports the failure
+    const earlier = (await call('version1.owns', {})) ? null : await call('catalogue.own', { datasetId });
     printDifferences({ entry: earlier !== null && (title === undefined || keywords.length === 0) });
     return call('catalogue.add', { datasetId, title, keywords });
   });

@@ -34,7 +34,7 @@ export function catalogueCommands(): Command[] {
   homeCommand(
     listing,
     'add',
-    'put a published dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms',
+    'put a dataset into the catalogue; all members then see its title, columns, period, row count, keywords and terms',
   )
     .argument('<dataset>', 'id of the dataset')
     .option('--title <title>', 'title of the entry (default: the name of the dataset)')

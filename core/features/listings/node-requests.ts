@@ -1,4 +1,4 @@
-/** Sends listings and their previews to one storage node, and fetches them (docs/spec/listings.md). The caller checks signatures and hashes. */
+/** Sends listings and their previews to one storage node, and fetches them (docs/spec/catalogue.md). Callers check signatures and hashes. */
 import { isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { nullIfAbsent } from '../../platform/clients/missing-route.ts';

@@ -1,6 +1,6 @@
 /**
  * Besides what it proves, an offer's JSON description has fields that the owner merely states: the hash of the terms of use, the number of
- * rows and the time range, the rounding, and the removed outliers. This file writes and parses those fields (docs/spec/listings.md).
+ * rows and the time range, the rounding, and the removed outliers. This file writes and parses those fields (docs/spec/catalogue.md).
  */
 
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 /**
- * An owner's import can round columns, and an offer discloses this in its field `rounding` (docs/spec/listings.md). This file encodes and
+ * An owner's import can round columns, and an offer discloses this in its field `rounding` (docs/spec/catalogue.md). This file encodes and
  * decodes that field, and finds undisclosed rounding in the delivered table. The offer is public, so the field has no titles and no units.
  */
 import { z } from 'zod';

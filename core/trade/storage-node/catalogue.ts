@@ -1,5 +1,5 @@
 /**
- * Stores and serves the catalogue and the owners' terms of use at a storage node, or proxy (docs/spec/listings.md).
+ * Stores and serves the catalogue and the owners' terms of use at a storage node, or proxy (docs/spec/catalogue.md).
  * A catalogue entry is an owner's signed JSON description of a dataset, stored in the field `words`.
  * An entry with empty text withdraws the dataset. Only members and other proxies can read the catalogue and the terms.
  */

@@ -1,5 +1,5 @@
 /**
- * Issues the tickets with which members wait for news, and counts the changes that concern each ticket (docs/spec/channels.md).
+ * Issues the tickets with which members wait for news, and counts the changes that concern each (docs/spec/background-work.md).
  * Nothing here is stored. After a restart, each member gets a new ticket, and reads everything again.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';

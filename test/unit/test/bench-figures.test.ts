@@ -43,7 +43,9 @@ test('another program counts by its worst stretch', () => {
 });
 
 test('the page has each figure once, and the benchmarks report exactly those', () => {
-  const rows = [...readProjectFile('docs/benchmarks.md').matchAll(/^\| ([^|]+) \|[^|]+\|[^|]+\| `[^|]+` \|[^|]+\|$/gm)].map(([, name]) => name);
+  const rows = [...readProjectFile('docs/benchmarks.md').matchAll(/^\| ([^|]+) \|[^|]+\|[^|]+\| `[^|]+` \|[^|]+\|$/gm)].map(
+    ([, name]) => name,
+  );
   const code = projectFiles().filter((file) => file.startsWith('test/bench/'));
   const reported = code.flatMap((file) => [...readProjectFile(file).matchAll(/\bfigure\(\s*(['"])(.+?)\1[,)]/g)].map(([, , name]) => name));
   expect(rows).toContain('One proof of 3,024 readings');

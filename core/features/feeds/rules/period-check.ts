@@ -1,7 +1,7 @@
 /**
  * A feed sells a machine's readings period by period, and promises conditions such as a range of values.
  * This file checks a period's table against one version of those conditions, just as the proof will.
- * If the table fails, it describes the reading or the gap that is the cause (rule O9 in docs/spec/listings.md).
+ * If the table fails, it describes the reading or the gap that is the cause (rule O9 in docs/spec/catalogue.md).
  * A column's `facts` are its statistics, such as its minimum, and each claim sets a bound on one of them.
  */
 import { listed, type Sentence, say } from '../../../base/sentence.ts';

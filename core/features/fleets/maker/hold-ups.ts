@@ -1,6 +1,6 @@
 /**
  * Explains why some machines of a fleet deliver nothing. Until a buyer has paid an owner a feed's price at least once, the owner keeps only
- * one offer open for that buyer (rule O4 in docs/spec/listings.md). If the buyer's program does not buy that offer, the owner's other
+ * one offer open for that buyer (rule O4 in docs/spec/catalogue.md). If the buyer's program does not buy that offer, the owner's other
  * machines get no offers. This file finds such machines for the fleet's view.
  */
 import type { Hex } from '../../../base/bytes.ts';

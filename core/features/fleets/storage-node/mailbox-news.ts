@@ -1,4 +1,4 @@
-/** Notifies the members who wait for news when a mailbox changes that they have opened or read (docs/spec/background-work.md#traffic-at-rest). */
+/** Notifies the members who wait for news when a mailbox changes that they have opened or read (docs/spec/background-work.md). */
 import type { Hex } from '../../../base/bytes.ts';
 import type { NewsSource } from '../../../trade/storage-node/news-tickets.ts';
 import { MAILBOXES_MAX } from '../rules/mailboxes/limits.ts';

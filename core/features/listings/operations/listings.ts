@@ -1,6 +1,6 @@
 /**
  * A listing offers a dataset, or a feed (a machine's readings, period by period), at a fixed price, where 0 means free
- * (docs/spec/listings.md). This file declares the calls with which owners publish listings, and buyers search and order them.
+ * (docs/spec/catalogue.md). This file declares the calls with which owners publish listings, and buyers search and order them.
  * Each call has a request schema and a response schema. The app runs `vault` calls in the process that holds the member's keys.
  * See operation.ts for the details.
  */

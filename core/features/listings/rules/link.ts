@@ -1,5 +1,5 @@
 /**
- * Writes and parses the `vouchsafe://listing/...` link to a listing, which is a dataset or feed with a price (docs/spec/listings.md).
+ * Writes and parses the `vouchsafe://listing/...` link to a listing, which is a dataset or feed with a price (docs/spec/catalogue.md).
  * If the listing is hidden from the catalogue, its link also holds the secret that decrypts it, and must never be logged.
  */
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,6 +1,6 @@
 /**
  * A listing is a dataset or a feed (a machine's readings, sold period by period) with a price. This file defines its format, and signs,
- * encrypts and opens it (docs/spec/listings.md). The owner signs each version, and the storage nodes keep them all. An unlisted listing is
+ * encrypts and opens it (docs/spec/catalogue.md). The owner signs each version, and the storage nodes keep them all. An unlisted listing is
  * encrypted, so that only those who have its link can read it.
  * Invariant: a listing's id is a hash of the owner's address and a salt, so nobody else can sign a listing with that id.
  */

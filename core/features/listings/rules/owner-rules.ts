@@ -1,7 +1,7 @@
 /**
  * An owner's program answers requests for its listings (datasets or feeds with a price) automatically. Each offer costs the owner a proof
  * and fees, and locks a deposit. These pure functions therefore decide which requests get an offer, and how many open offers a buyer may
- * have. They are the rules O1 to O7 in docs/spec/listings.md. Times are in seconds.
+ * have. They are the rules O1 to O7 in docs/spec/catalogue.md. Times are in seconds.
  * The functions take the rules as a parameter, so that a test can show what happens without one of them.
  */
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,7 +1,7 @@
 /**
  * A feed sells a machine's readings period by period.
  * Its track record shows buyers how reliable it is: for each of the last 30 days, how many periods were ordered, were delivered, and failed
- * their check. This file computes the track record from the feed's sales (docs/spec/listings.md#a-feeds-track-record).
+ * their check. This file computes the track record from the feed's sales (docs/spec/catalogue.md#a-feeds-track-record).
  */
 
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,6 +1,6 @@
 /**
  * The HTTP bodies of `POST /v2/listing-versions`. A listing (a dataset or feed with a price) gets a new version with each change.
- * With this call, a client asks a storage node for the newest version numbers of many listings at once (docs/spec/listings.md).
+ * With this call, a client asks a storage node for the newest version numbers of many listings at once (docs/spec/catalogue.md).
  */
 import { z } from 'zod';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';

@@ -1,5 +1,5 @@
 /**
- * The owner's side of listings, which are datasets or feeds with a price (docs/spec/listings.md). `Selling` runs two background tasks. One
+ * The owner's side of listings, which are datasets or feeds with a price (docs/spec/catalogue.md). `Selling` runs two background tasks. One
  * sends each version of a listing to the storage nodes, where buyers find it. The other works in rounds, and answers the buyers' requests
  * with offers. Shares, which give data to invited partners, are delivered through listings too.
  */

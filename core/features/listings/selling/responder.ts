@@ -1,6 +1,6 @@
 /**
  * Automatically makes offers to the buyers who have ordered an owner's listings, that is, its datasets and feeds with a price
- * (docs/spec/listings.md). Each round goes through all buyers, withdraws stale offers, and drafts new ones within the owner's limits.
+ * (docs/spec/catalogue.md). Each round goes through all buyers, withdraws stale offers, and drafts new ones within the owner's limits.
  * Each offer then runs as an ordinary background job. A round stores no progress of its own.
  * It compares the order book (book.ts) and the stored offers with the rules, so it is safe to repeat.
  * Each offer locks a deposit, the owner's guarantee. A feed is offered one period (time slice) at a time.

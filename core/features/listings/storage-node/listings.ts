@@ -1,5 +1,5 @@
 /**
- * Stores and serves listings and their previews at a storage node, or proxy (docs/spec/listings.md). A listing is an owner's signed
+ * Stores and serves listings and their previews at a storage node, or proxy (docs/spec/catalogue.md). A listing is an owner's signed
  * description, with a price, of a dataset or a feed (a machine's ongoing readings). A `sealed` listing is encrypted, and is not public. The
  * owner changes or ends a listing by publishing a new version, so a stored version never changes.
  */

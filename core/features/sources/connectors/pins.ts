@@ -1,6 +1,6 @@
 /**
  * The schema of a *pin*, which an OPC UA source stores for each variable that the owner has selected.
- * A server may renumber its nodes, so the pin records the variable's browse path, by which the source finds it again (docs/spec/messages.md).
+ * A server may renumber its nodes, so the pin records the variable's browse path, by which the source finds it again (docs/spec/sources.md).
  */
 
 import { z } from 'zod';

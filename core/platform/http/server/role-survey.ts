@@ -1,4 +1,4 @@
-/** Asks a node's roles for their state, from which the front makes each waiting member's news (docs/spec/background-work.md#traffic-at-rest). */
+/** Asks a node's roles for their state, from which the front makes each waiting member's news (docs/spec/background-work.md). */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { type MarkerTable, markerTableSchema, type News, newsPaths, ROLE_TIMEOUT_MS } from '../../rules/nodes/news.ts';

@@ -1,5 +1,5 @@
 /**
- * Holds the members' requests for news at a node's front (docs/spec/channels.md). They share one survey of the roles, and reach no role.
+ * Holds the members' requests for news at a node's front (docs/spec/background-work.md). They share one survey, and reach no role.
  * Invariant: each answer comes from a survey that began after its request had arrived.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';

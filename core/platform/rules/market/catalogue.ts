@@ -1,6 +1,6 @@
 /**
  * The catalogue lets buyers browse descriptions of datasets. Owners sign its entries, and the storage nodes (proxies) keep them.
- * This file defines, signs and checks an entry, which holds the description of one dataset (docs/spec/listings.md).
+ * This file defines, signs and checks an entry, which holds the description of one dataset (docs/spec/catalogue.md).
  * Invariant: if a dataset has several entries, the one with the highest serial number replaces the others.
  * To remove a description, the owner signs a new, empty entry. Replaying the old entry therefore cannot bring the description back.
  */

@@ -1,6 +1,6 @@
 /**
  * When an owner imports a file, outliers and error codes can be treated as missing values, which no proof covers. An offer or a listing
- * discloses this in its field `outliers`. This file builds that field, and the notes that the buyer sees (docs/spec/listings.md). An offer
+ * discloses this in its field `outliers`. This file builds that field, and the notes that the buyer sees (docs/spec/catalogue.md). An offer
  * is public, so the field has only positions and counts, and no titles or values.
  */
 import { z } from 'zod';

@@ -1,6 +1,6 @@
 /**
  * The terms of use of a dataset. An offer or a catalogue entry contains only their hash, and the storage nodes (proxies) keep their text
- * (docs/spec/listings.md#catalogue-and-terms-of-use).
+ * (docs/spec/catalogue.md#catalogue-and-terms-of-use).
  */
 
 import { sha256 } from '@noble/hashes/sha2.js';

@@ -1,4 +1,4 @@
-/** The formats of a node's news, which a resting member waits for instead of polling each role (docs/spec/background-work.md#traffic-at-rest). */
+/** The formats of a node's news, which a resting member waits for instead of polling each role (docs/spec/background-work.md). */
 import { z } from 'zod';
 
 export const newsPaths = { wait: '/node/news', ticket: '/v2/news-tickets', markers: '/v2/news-markers' };

@@ -1,5 +1,5 @@
 /**
- * The kind of source that collects readings from an OPC UA server (docs/spec/messages.md). This file validates the settings, in which `picks`
+ * The kind of source that collects readings from an OPC UA server (docs/spec/sources.md). This file validates the settings, in which `picks`
  * are the variables to record. It imports the rest on demand, so that the OPC UA library loads only in the source's child process.
  */
 

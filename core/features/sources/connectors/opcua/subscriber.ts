@@ -1,5 +1,5 @@
 /**
- * The main loop of an OPC UA source (docs/spec/messages.md). It connects to the server, and lets a `Follower` record the variables that the
+ * The main loop of an OPC UA source (docs/spec/sources.md). It connects to the server, and lets a `Follower` record the variables that the
  * owner has selected (`Ticks`). After any failure, it reports the error, pauses, and connects again. `Marks` remembers across connections
  * which readings are still missing.
  */

@@ -1,6 +1,6 @@
 /**
  * Finds the variables that the owner has selected on a machine's OPC UA server, and names the series that stores each one's readings
- * (docs/spec/messages.md). A `Tick` is one selected variable, and its *pick* is its node id in the settings. That id is not enough, because a
+ * (docs/spec/sources.md). A `Tick` is one selected variable, and its *pick* is its node id in the settings. That id is not enough, because a
  * server may give it to another variable. Each tick therefore has a *pin*, which records the variable's browse path, its last known node
  * and its series. A pin is "displaced" if another variable now has its id.
  * Invariant: a node is returned only if it has the path at which it was selected.

@@ -1,5 +1,5 @@
 /**
- * Keeps one waiting request at each company's node (docs/spec/channels.md). The request is no run of a task, because it never comes to rest.
+ * Keeps one waiting request at each company's node (docs/spec/background-work.md). It is no run of a task, because it never rests.
  * An expected failure is not reported: the polls take over, and report what they find.
  */
 import { setTimeout as delay } from 'node:timers/promises';
