@@ -191,7 +191,7 @@ export const canaries: readonly Canary[] = [
       replace: 'flow.limitMs',
     },
     options: '--alarms --seed 1 --events honest/cycling',
-    caughtAs: /"a healthy machine is working" is violated: .*cycling is silent/,
+    caughtAs: /"a healthy machine is working" is violated: .*cycling has an alarm/,
   },
   {
     name: 'a withheld period counts as an idle one',
