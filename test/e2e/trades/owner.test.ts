@@ -154,7 +154,7 @@ test('after a sale, the price arrives in the owner’s balance, and the checklis
 
 test('the search finds requests, settings and people, and the earnings statement shows the name given to the buyer', async () => {
   await search('winter', /Water pressure/);
-  await see('You have offered this dataset');
+  await see('Your offer of this dataset');
   await search('passphrase', /Passphrase/);
   await see('How the key is protected');
   await search('buyer', /Buyer [0-9A-F]{4}/);
