@@ -26,7 +26,10 @@ const networked = [
 ];
 /** A whole trade with real proofs and validators. It is the only test of `networked` that `npm test` runs. */
 const trade = ['test/integration/trades/story-proofs.test.ts'];
-/** These tests take too much processor time for `npm test`. The limit for a file is about one second on a fast core. */
+/**
+ * These tests take too much processor time for `npm test`. The limit for a file is about one second on a fast core.
+ * Some folders are listed whole, because their many files add up.
+ */
 const expensive = [
   'test/assurance/reduction.test.ts',
   'test/circuits/*.test.ts',
@@ -36,9 +39,10 @@ const expensive = [
   'test/property/{codec,consensus-*,crypto-*,evidence*,import*,ledger-*,meaning,poseidon,shared-execution,vote-log,ways-in}.test.ts',
   'test/simulator/{canaries,recovery,restore,scenarios,simulator,subscriptions}.test.ts',
   'test/unit/circuits/groth16-arithmetic.test.ts',
+  'test/unit/core/dataset/readings/messages/*.test.ts',
   'test/unit/core/features/alarms/{alarms,rules/alarm-log}.test.ts',
   'test/unit/core/features/channels/buying/message-check.test.ts',
-  'test/unit/core/features/feeds/{tables/fleet-table,tables/upkeep}.test.ts',
+  'test/unit/core/features/{feeds/selling,feeds/tables,subscriptions}/*.test.ts',
   'test/unit/core/features/fleets/{mailboxes,rules/status,status/reporting/status,status/reporting/machine-status}.test.ts',
   'test/unit/core/features/sources/{connections,connectors/date-wait,connectors/folder/followed-folder}.test.ts',
   'test/unit/core/features/sources/{connectors/folder/history,connectors/influx,connectors/kept-sources,connectors/mqtt}.test.ts',
@@ -57,9 +61,7 @@ const expensive = [
   'test/unit/core/platform/proving/ceremony/jobs.test.ts',
   'test/unit/core/platform/rules/workflows/outbox.test.ts',
   'test/unit/core/platform/system/{full-disk-linux,node-curves}.test.ts',
-  'test/unit/core/platform/tables/{export/joined,folder-sealing,import/bad-input,import/guesses,import/hundred-ways}.test.ts',
-  'test/unit/core/platform/tables/{import/import-limits,import/inspect,import/plant-files,import/scanned-text,import/times-and-units}.test.ts',
-  'test/unit/core/platform/tables/viewer/viewer.test.ts',
+  'test/unit/core/platform/{ledger,monitoring,tables}/**/*.test.ts',
   'test/unit/core/program/backup/backup.test.ts',
   'test/unit/core/program/member/job-steps.test.ts',
   'test/unit/core/program/watched-folder/watched-folder.test.ts',
