@@ -14,7 +14,6 @@ export const otherSetUps: Readonly<Record<string, readonly string[]>> = {
   node: ['close-old-ports'],
   network: ['create', 'start', 'upgrade', 'validators', 'chain-nodes', 'certificates'],
   authorities: ['init', 'node', 'change', 'split'],
-  member: ['approve', 'refuse'],
   offer: ['post'],
   request: ['reclaim'],
   purchase: ['acknowledge', 'not-delivered'],
