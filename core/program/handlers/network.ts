@@ -63,9 +63,9 @@ export function networkHandlers(member: MemberContext): Handlers<'network.' | 'c
       return { name, serial, addresses: hostsAndPorts(chain.rpcUrls) };
     },
     'network.addressesToAllow': () => openHome.addresses.toAllow,
-    'network.allowAddresses': async ({ addresses }) => {
+    'network.allowAddresses': async ({ addresses }, { signal }) => {
       await openHome.addresses.allow(addresses);
-      if (await fetchNewerNetwork(openHome, ({ text }) => host.log(text.what))) host.notify('renewed', {});
+      if (await fetchNewerNetwork(openHome, ({ text }) => host.log(text.what), signal)) host.notify('renewed', {});
       changed('network');
       return {};
     },

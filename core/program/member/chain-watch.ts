@@ -147,9 +147,9 @@ function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudon
 }
 
 /** Looks for a newer network file. One poll is not enough, because the authorities may need some seconds before they serve the file. */
-async function checkForNetworkFile({ openHome, host }: MemberContext, lastFile: LastRead<boolean>): Promise<NextRun> {
+async function checkForNetworkFile({ openHome, host, closing }: MemberContext, lastFile: LastRead<boolean>): Promise<NextRun> {
   const fetchFile = () =>
-    fetchNewerNetwork(openHome, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`));
+    fetchNewerNetwork(openHome, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`), closing);
   if (await lastFile.getUnless(openHome.news.confirmsNetworkFile, fetchFile)) host.notify('renewed', {});
   else await openHome.membership.reportPseudonyms();
   return 'recheck';

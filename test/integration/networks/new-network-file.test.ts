@@ -1,11 +1,13 @@
 /** The operator publishes a new network file while `vouchsafe run` or the app's delegate collects readings. */
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
+import { ServiceConnection } from '../../../core/platform/http/connection/service-connection.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/platform/member/membership/delegates/creation.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
-import { renewedNetwork } from '../../../core/platform/network-file/renewal.ts';
+import { networkIn, renewedNetwork } from '../../../core/platform/network-file/renewal.ts';
 import { addressesDocument } from '../../../core/platform/rules/network/network-addresses.ts';
 import { runMember } from '../../../core/program/member/run/server.ts';
 import { publishNetworkFile } from '../../../core/program/operator/changes/publishing.ts';
@@ -81,4 +83,21 @@ test('the source of `vouchsafe run` stays connected', async () => {
   const running = await runMember({ home: net.owner.home, lock: net.lock }, log, onFailure);
   await writeAcrossRenewal(running, () => expect(log).toHaveBeenCalledWith('network-renewed', {}));
   expect(onFailure).not.toHaveBeenCalled();
+});
+
+test('`vouchsafe run` follows a new file over a link that is too slow for the quick lookup of a command', async () => {
+  const { requestJson } = ServiceConnection.prototype;
+  const slowLink = vi.spyOn(ServiceConnection.prototype, 'requestJson');
+  slowLink.mockImplementation(async function (this: ServiceConnection, request, schema) {
+    if (request.path === '/v2/network') await delay(4000, undefined, { signal: request.signal });
+    return requestJson.call(this, request, schema);
+  });
+  onTestFinished(() => slowLink.mockRestore());
+  await publish('Network behind a satellite');
+  await net.buyer.close();
+  const log = vi.fn();
+  const running = await runMember({ home: net.buyer.home, lock: net.lock }, log, vi.fn());
+  onTestFinished(() => running.stop());
+  await vi.waitFor(() => expect(log).toHaveBeenCalledWith('network-renewed', {}), { timeout: 100_000, interval: 250 });
+  expect((await networkIn(net.buyer.home)).network.name).toBe('Network behind a satellite');
 });

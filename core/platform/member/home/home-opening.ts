@@ -114,9 +114,9 @@ export async function unlockMemberHome(additions: WorldAdditions, config: HomeCo
  * Looks for a newer network file. If the result is true, the caller must reopen the home.
  * An unusable file is only reported, because the user must still be able to withdraw money from the markets of the old file.
  */
-export async function fetchNewerNetwork(openHome: OpenHome, onUnusable: (error: AppError) => void): Promise<boolean> {
+export async function fetchNewerNetwork(openHome: OpenHome, onUnusable: (error: AppError) => void, until?: AbortSignal): Promise<boolean> {
   try {
-    return !openHome.isStandalone && (await openHome.renewNetwork());
+    return !openHome.isStandalone && (await openHome.renewNetwork(undefined, until));
   } catch (error) {
     if (!isAppError(error)) throw error;
     onUnusable(error);

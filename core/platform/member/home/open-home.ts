@@ -252,11 +252,12 @@ export class OpenHome {
    * Looks for a newer network file (the signed list of the network's services and contracts) and stores it.
    * If this method returns true, the caller must reopen the home.
    * @param isNeeded If false, the method gives up after a short timeout. Slow services then cannot delay work that needs no network.
+   * @param until Replaces that timeout, which a slow link would always miss.
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
-  async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
+  async renewNetwork(isNeeded = this.network.markets.length === 0, until?: AbortSignal): Promise<boolean> {
     const { known, options } = await this.#renewal();
-    const signal = isNeeded ? undefined : responseTimeout(RENEWAL_MS);
+    const signal = until ?? (isNeeded ? undefined : responseTimeout(RENEWAL_MS));
     const next = await renewNetworkFile(this.home, known, { ...options, signal });
     return next !== undefined || known.network.serial > this.network.serial;
   }
