@@ -1,6 +1,6 @@
 /** A sole operator invites newcomers, who join on the command line while the operator is away. The tests build on each other. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { readJoiningFile } from '../../../core/features/fleets/rules/joining-file.ts';
 import { AdmissionStore } from '../../../core/network/authority/pkg/admission-store.ts';
 import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
@@ -72,6 +72,18 @@ test('a reused or withdrawn invitation leads to an ordinary application, and one
   expect(await pkg('approve', ...ids, `0x${'00'.repeat(16)}`)).toMatchObject(failure('PKG_APPLICATION_UNKNOWN'));
   expect((await pkg('list')).map(({ state }: { state: string }) => state)).toEqual(['approved', 'pending', 'pending']);
   expect((await pkg('approve', ...ids)).applications).toEqual(ids.map((applicationId) => ({ applicationId, state: 'approved' })));
+});
+
+test('a first enrolment is news for the background task, unless a form waits for it too', async () => {
+  const enrolFirst = async (name: string, callers: number) => {
+    const openHome = await unlockMemberHome({ home: scene.at(name), lock });
+    onTestFinished(() => openHome.close());
+    const areNews = await Promise.all(Array.from({ length: callers }, () => openHome.membership.enrolFirst()));
+    expect(openHome.pseudonyms).toHaveLength(4);
+    return areNews;
+  };
+  expect(await enrolFirst('eve', 1)).toEqual([true]);
+  expect(await enrolFirst('late', 2)).toEqual([false, false]);
 });
 
 test('inviting a list writes one invitation for each company, inside the chosen folder', async () => {

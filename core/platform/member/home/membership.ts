@@ -84,6 +84,7 @@ export class Membership {
   readonly #applying = createQueue();
   readonly #saving = createQueue();
   #identity: Identity;
+  #enrolFirstCalls = 0;
   /** Why the application is not confirmed, or why the last automatic enrolment or renewal failed. A success clears it. */
   problem: { readonly error: AppError; readonly atMs: number } | undefined;
 
@@ -289,12 +290,13 @@ export class Membership {
     });
   }
 
-  /** Enrols the user's first pseudonyms. If the user already has pseudonyms, does nothing and returns false. */
+  /** Enrols the first pseudonyms, unless the user has some. Returns true if it did, and no later caller is waiting to tell the user. */
   enrolFirst(): Promise<boolean> {
+    const call = ++this.#enrolFirstCalls;
     return this.#enrolling(async () => {
       if (this.#identity.pseudonyms.length > 0) return false;
       await this.#enrol(ENROLMENT_BATCH);
-      return true;
+      return call === this.#enrolFirstCalls;
     });
   }
 

@@ -72,7 +72,7 @@ function notifyProblem({ openHome: { membership, clock }, host, changed }: Membe
   host.notify('notice', { about: aboutMembership, title, body: listed([error.sentences.consequence, error.sentences.remedy], ' ') });
 }
 
-/** Enrols the first pseudonyms of an approved member. Returns false if the member already has pseudonyms. */
+/** Enrols the first pseudonyms of an approved member. Returns whether that is news for the user. */
 export function enrolFirst({ openHome, changed }: MemberContext): Promise<boolean> {
   return openHome.membership.enrolFirst().finally(() => changed('identity', 'people'));
 }
