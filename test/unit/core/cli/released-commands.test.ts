@@ -86,6 +86,7 @@ describe.each([
   ['0.3.0', '91ee2ac'],
   ['0.4.0', '502106e'],
   ['0.5.0', 'f609027'],
+  ['0.6.0', 'b475e34'],
 ])('since %s', (_, release) => {
   test.for(Object.entries(commandsOf(release)))('%s keeps its arguments, flags and JSON fields', ([name, promised]) =>
     expectKept(name, promised),
