@@ -166,3 +166,29 @@ test("the app unlocks a customer's profile from 0.5.0, and shows its machine, it
   await queue.getByRole('listitem').filter({ hasText: 'Insurer' }).getByText('Queued', { exact: true }).waitFor();
   await picture(app, 'released-queue');
 });
+
+test('the app unlocks a profile from 0.6.0, shows its dataset and its saved request, and empties its half-filled form', async () => {
+  const folder = newFolder();
+  await openArchive('homes-b475e34.tar.zst', folder);
+  const { app, window } = await unlocked(folder);
+  const { open, row } = handsAt(window);
+  await open('My data');
+  await row(/Outlet/).waitFor();
+  await open('My requests');
+  await row(/Boiler readings.*Draft/).waitFor();
+  await picture(app, 'released-draft');
+  // A form can differ in another version (docs/spec/app.md#drafts).
+  const profileId = (await ask(window, 'app.get', {})).activeProfile;
+  expect(await ask(window, 'draft.list', { profileId })).toEqual({});
+});
+
+test('the app unlocks a profile without a network from 0.6.0, and shows its readings and its preset', async () => {
+  const folder = newFolder();
+  await openArchive('homes-b475e34.tar.zst', folder);
+  const { window } = await unlocked(folder, 'solo-app', 'Cleo');
+  const { open, choose } = handsAt(window);
+  await open('My data');
+  await choose(/Outlet/);
+  await window.getByRole('img', { name: /^outlet.* lies between 2\.5.*3\.5/ }).waitFor();
+  expect(await ask(window, 'preset.list', {})).toMatchObject([{ name: 'Boiler' }]);
+});

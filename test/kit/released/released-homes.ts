@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { circuitFolder } from '../../../circuits/build.ts';
-import { defaultCircuits } from '../../../circuits/catalogue.ts';
+import { releasedCircuits } from '../../../circuits/catalogue.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
@@ -46,7 +46,7 @@ export function withoutAllowance(field: string, value: unknown): unknown {
 
 /** Writes the circuits' programs into a network's folder of artifacts. The archives lack them, because they are large and frozen. */
 export function addCircuitPrograms(artifactFolder: string): void {
-  for (const circuit of defaultCircuits) {
+  for (const circuit of releasedCircuits) {
     const wasm = readFileSync(join(circuitFolder(circuit), 'circuit.wasm'));
     writeFileSync(join(artifactFolder, createHash('sha256').update(wasm).digest('hex')), wasm);
   }

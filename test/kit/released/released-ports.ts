@@ -14,6 +14,7 @@ const lockPorts = {
   'homes-91ee2ac.tar.zst': 19_994,
   'homes-502106e.tar.zst': 19_995,
   'homes-f609027.tar.zst': 19_996,
+  'homes-b475e34.tar.zst': 19_997,
 };
 export type HomesArchive = keyof typeof lockPorts;
 
