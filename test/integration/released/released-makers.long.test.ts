@@ -1,6 +1,6 @@
 /**
- * A maker of 0.4.0 or 0.5.0 invites a customer who runs this program, and the reverse. Each maker hosts the network with its own program.
- * With 0.4.0, each hour is a sale. With 0.5.0, the hours go through a channel. The tests of each direction build on each other.
+ * A maker of 0.4.0 or later invites a customer who runs this program, and the reverse. Each maker hosts the network with its own program.
+ * With 0.4.0, each hour is a sale. Since 0.5.0, the hours go through a channel. The tests of each direction build on each other.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,6 +16,7 @@ import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
 const current: Run = { passphrase: 'a passphrase of a test' };
 const version4: Run = { ...current, checkout: await releasedCheckout('502106e') };
 const version5: Run = { ...current, checkout: await releasedCheckout('f609027') };
+const version6: Run = { ...current, checkout: await releasedCheckout('b475e34') };
 const patiently = { timeout: 600_000, interval: 1000 };
 const firstSeconds = (Math.floor(Date.now() / 3_600_000) - 10) * 3600;
 const template = {
@@ -36,6 +37,8 @@ describe.each([
   ['a new maker and a customer of 0.4.0', current, version4],
   ['a maker of 0.5.0 and a new customer', version5, current],
   ['a new maker and a customer of 0.5.0', current, version5],
+  ['a maker of 0.6.0 and a new customer', version6, current],
+  ['a new maker and a customer of 0.6.0', current, version6],
 ])('%s', (_, makerProgram, customerProgram) => {
   const folder = mkdtempSync(join(tmpdir(), 'released-makers-'));
   const at = (name: string) => join(folder, name);

@@ -16,6 +16,7 @@ const commits = {
   '91ee2ac': '91ee2ac1ea82195653210219ef65f8b34451283e',
   '502106e': '502106e86849b87017046ed183832664fdda5043',
   f609027: 'f609027f9cb35086ecacf050fe21fda4e54841c9',
+  b475e34: 'b475e346b2dc1b7f50287709451c31a3a5a798ad',
 };
 export type Release = keyof typeof commits;
 
