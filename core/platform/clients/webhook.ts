@@ -7,7 +7,7 @@ import { utf8 } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { connectionFault } from '../http/connection/connection-reason.ts';
 import { send } from '../http/connection/outgoing.ts';
-import { parseRetryAfter } from '../http/connection/retry-after.ts';
+import { parseRetryAfter } from '../http/connection/time-headers.ts';
 import { isAllowedUrl } from '../rules/network/network-file.ts';
 import { responseTimeout } from '../system/timeout.ts';
 

@@ -3,7 +3,7 @@
  * The node has not run such a call, so the call can be repeated.
  */
 import { isError, type JsonRpcError, type JsonRpcResult } from 'ethers';
-import { parseRetryAfter } from '../../http/connection/retry-after.ts';
+import { parseRetryAfter } from '../../http/connection/time-headers.ts';
 
 /**
  * We match the message text, because nodes have no common error code for a rate limit.

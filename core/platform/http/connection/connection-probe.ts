@@ -4,6 +4,7 @@
  * Invariant: the probe is an unsigned GET without a body.
  * A response that arrives without a certificate check is used only for the diagnosis.
  */
+
 import { lookup } from 'node:dns/promises';
 import { TLSSocket } from 'node:tls';
 import { aborted } from 'node:util';
@@ -16,6 +17,7 @@ import { authorityName } from '../certificates/certificate-authority.ts';
 import { signatureWindowMs } from '../request-signature.ts';
 import { type ConnectionFault, connectionFault, firewallRemedy, isUnknownIssuer, nameLookupFault } from './connection-reason.ts';
 import { type Destination, newAgent, send } from './outgoing.ts';
+import { parseHttpDate } from './time-headers.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
 export interface ProbedHost extends Destination {
@@ -61,7 +63,7 @@ async function sendProbe(destination: Destination, { signal, timeoutMs }: ProbeO
     return {
       status: statusCode,
       isJson: headers['content-type']?.startsWith('application/json') === true,
-      dateMs: Date.parse(headers.date ?? ''),
+      dateMs: parseHttpDate(headers.date),
       issuer: socket instanceof TLSSocket ? issuerAt(socket) : null,
     };
   } catch (error) {
