@@ -1,7 +1,7 @@
 /**
  * Writes cells for the clipboard. A spreadsheet guesses the type of plain text, so `007` would become 7, and `1-2` a date.
  * The HTML form therefore states each cell's type: in `x:str`, `x:num` and `mso-` styles for Excel, and in `sdnum` and `sdval` for
- * LibreOffice. The plain form is for other programs, and is protected as an exported CSV file is.
+ * LibreOffice. For other programs, both forms put a space before a text that looks like a formula, as an exported CSV file does.
  */
 import { DAY_MS } from '../../core/base/durations.ts';
 import { startsLikeFormula } from '../../core/dataset/table/csv.ts';
@@ -57,8 +57,10 @@ function writeText(text: string) {
   const escaped = text.replaceAll(/[&<>"\t\n\r]|(?<= ) /g, (character) => `&#${character.charCodeAt(0)};`);
   // Excel takes the exact text from `x:str`, where it drops a leading apostrophe.
   const exact = escaped.replace(/^'/, "''");
+  // Other spreadsheets, such as Google Sheets, read the cell's content. They may drop ordinary spaces before a formula.
+  const guard = startsLikeFormula(text.trimStart()) ? '&#160;' : '';
   return {
     plain: /["\t\n\r]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe,
-    html: `<td x:str="${exact}" sdnum="1033;0;@" style="mso-number-format:'\\@';white-space:pre-wrap">${escaped}</td>`,
+    html: `<td x:str="${exact}" sdnum="1033;0;@" style="mso-number-format:'\\@';white-space:pre-wrap">${guard}${escaped}</td>`,
   };
 }

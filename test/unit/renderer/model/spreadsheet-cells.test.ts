@@ -11,8 +11,6 @@ function copied(kind: TypedCell['kind'], text: string) {
 }
 
 test.each([
-  ['=1+1', ' =1+1', '=1+1'],
-  ['@SUM(A1)', ' @SUM(A1)', '@SUM(A1)'],
   ['007', '007', '007'],
   ['1-2', '1-2', '1-2'],
   ['a\t=1+1', '"a\t=1+1"', 'a&#9;=1+1'],
@@ -21,6 +19,13 @@ test.each([
   ['"</td>&lt;', '"""</td>&lt;"', '&#34;&#60;/td&#62;&#38;lt;'],
 ])('the text %j stays one cell of text', (text, plain, content) => {
   expect(copied('text', text)).toEqual({ plain, content, isText: true, value: undefined });
+});
+
+test.each(['=1+1', '+1+1', '-1+1', '@SUM(A1)', ' =1+1'])('the text %j is no formula in either form, and stays exact for Excel', (text) => {
+  const formats = clipboardFormats([[{ kind: 'text', text }]], ',');
+  expect(formats['text/plain']).toBe(` ${text.trimStart()}`);
+  expect(formats['text/html']).toContain(`x:str="${text}"`);
+  expect(copied('text', text).content).toBe(`&#160;${text}`);
 });
 
 test.each([
