@@ -107,6 +107,7 @@ export function DraftNotice() {
 /**
  * Works like `useState` for a field of a form, and survives the lock. Outside a {@link DraftForm}, such as in a dialog, the value ends
  * with the component. `name` must be unique on the route. Do not use this hook for a consent, which the user should give afresh.
+ * Drafts survive an update, so a field needs a new `name` if its value gets another shape or meaning.
  */
 export function useField<Value>(name: string, initial: Value | (() => Value)): [Value, Dispatch<SetStateAction<Value>>] {
   // The field stays with the profile in which it was opened.

@@ -26,7 +26,7 @@ interface DraftPorts {
   /** Returns a copy of the sealing key. @throws AppError `LOCKED` */
   key(): Uint8Array;
   readonly files: ChosenFiles;
-  /** The app's version. A form may differ in another version, so drafts do not survive an update. */
+  /** The app's version, which each draft records. */
   readonly version: string;
   log(line: string): void;
 }
@@ -43,7 +43,7 @@ export class Drafts {
 
   /** Returns a profile's drafts by their names, and deletes those that are too old or unreadable. */
   list(profileId: string | null): Promise<Record<string, string>> {
-    const { folderOf, files, version, log } = this.#ports;
+    const { folderOf, files, log } = this.#ports;
     const key = this.#key();
     return this.#queue(async () => {
       const folder = folderOf(profileId);
@@ -56,7 +56,7 @@ export class Drafts {
           log(`an unreadable draft is deleted: ${error.code}`);
         });
         const draft = draftSchema.safeParse(opened).data;
-        if (draft?.version !== version || draft.savedAtMs < Date.now() - keptMs) {
+        if (draft === undefined || draft.savedAtMs < Date.now() - keptMs) {
           await rm(path, { force: true });
           continue;
         }

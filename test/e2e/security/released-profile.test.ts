@@ -22,11 +22,17 @@ async function openArchive<Contents>(archive: HomesArchive, folder: string): Pro
   return unpack<Contents>(archive, folder);
 }
 
-async function unlocked(folder: string, dataFolder = 'app', profile = 'Bea') {
+/** With `atMs`, the clock of the main process is set to that time before the app is unlocked. */
+async function unlocked(folder: string, dataFolder = 'app', profile = 'Bea', atMs?: number) {
   const running = await launch({ userData: join(folder, dataFolder), keyring: 'none' });
   const { app, window, close } = running;
   onTestFinished(close);
   window.setDefaultTimeout(120_000);
+  if (atMs !== undefined)
+    await app.evaluate((_, shiftMs) => {
+      const { now } = Date;
+      Date.now = () => now() + shiftMs;
+    }, atMs - Date.now());
   await handsAt(window).press('Unlock');
   await givePassphrase(app, 'released-fixture-passphrase');
   await window.getByRole('heading', { name: `Hello, ${profile}` }).waitFor();
@@ -167,19 +173,19 @@ test("the app unlocks a customer's profile from 0.5.0, and shows its machine, it
   await picture(app, 'released-queue');
 });
 
-test('the app unlocks a profile from 0.6.0, shows its dataset and its saved request, and empties its half-filled form', async () => {
+test('the app unlocks a profile from 0.6.0, and shows its dataset, its saved request and its half-filled form', async () => {
   const folder = newFolder();
-  await openArchive('homes-b475e34.tar.zst', folder);
-  const { app, window } = await unlocked(folder);
+  const { archivedAt } = await openArchive<{ archivedAt: string }>('homes-b475e34.tar.zst', folder);
+  // A form's entries are kept for 30 days.
+  const { app, window } = await unlocked(folder, 'app', 'Bea', Date.parse(archivedAt));
   const { open, row } = handsAt(window);
   await open('My data');
   await row(/Outlet/).waitFor();
   await open('My requests');
   await row(/Boiler readings.*Draft/).waitFor();
   await picture(app, 'released-draft');
-  // A form can differ in another version (docs/spec/app.md#drafts).
-  const profileId = (await ask(window, 'app.get', {})).activeProfile;
-  expect(await ask(window, 'draft.list', { profileId })).toEqual({});
+  await window.evaluate(() => location.assign('#/requirements/new'));
+  expect(await window.getByRole('textbox', { name: 'Title' }).inputValue()).toBe('Kiln readings');
 });
 
 test('the app unlocks a profile without a network from 0.6.0, and shows its readings and its preset', async () => {

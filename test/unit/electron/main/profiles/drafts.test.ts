@@ -74,7 +74,7 @@ test('only the files that a draft names can be used again', async () => {
   expect(() => later.get(other.token)).toThrow('no longer selected');
 });
 
-test('a damaged draft and the drafts of another version are deleted', async () => {
+test('a damaged draft is deleted, and the others survive an update', async () => {
   const { folder, logged, start } = newInstallation();
   const { store, saved } = await start();
   store.set('a', 1);
@@ -82,8 +82,8 @@ test('a damaged draft and the drafts of another version are deleted', async () =
   writeFileSync(join(folder, 'ada', 'damaged'), 'x');
   expect((await start()).store.get('a')).toBe(1);
   expect(logged).toEqual(['an unreadable draft is deleted: SEALED_DAMAGED']);
-  expect((await start({ version: '2' })).store.has('a')).toBe(false);
-  expect(readdirSync(join(folder, 'ada'))).toEqual([]);
+  expect((await start({ version: '2' })).store.get('a')).toBe(1);
+  expect(readdirSync(join(folder, 'ada'))).toHaveLength(1);
 });
 
 test('a removed profile gets no folder again', async () => {
