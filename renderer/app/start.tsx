@@ -5,6 +5,7 @@ import { createRoot } from 'react-dom/client';
 import { Router } from 'wouter';
 import { useHashLocation } from 'wouter/use-hash-location';
 import { connect, makeQueryClient } from '../api/client.ts';
+import { watchRepeatedInput } from '../ui/repeated-input.ts';
 import { App } from './app.tsx';
 import { disableSideButtons } from './back-and-forward.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
@@ -14,6 +15,7 @@ if (root === null) throw new Error('The page has no #root element.');
 const queries = makeQueryClient();
 connect(queries);
 disableSideButtons();
+watchRepeatedInput();
 createRoot(root).render(
   <StrictMode>
     <ErrorBoundary>

@@ -7,12 +7,14 @@ import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { chosenLanguage } from '../../electron/language.ts';
 import { changeLanguage } from '../app/texts.ts';
+import { watchRepeatedInput } from '../ui/repeated-input.ts';
 import { loadPrompt } from './bridge.ts';
 import { Question } from './question.tsx';
 
 const root = document.getElementById('root');
 if (root === null) throw new Error('The page has no #root element.');
 const page = createRoot(root);
+watchRepeatedInput();
 
 const dark = matchMedia('(prefers-color-scheme: dark)');
 const applyTheme = () => {

@@ -1,10 +1,11 @@
 /** Text buttons, icon buttons, and links styled as buttons. */
 import { LoaderCircle } from 'lucide-react';
-import type { ReactNode } from 'react';
+import type { MouseEvent, ReactNode } from 'react';
 import { Button as AriaButton } from 'react-aria-components';
 import { Link } from 'wouter';
 import styles from './button.module.css';
 import { classNames } from './class-names.ts';
+import { useSinglePress } from './repeated-input.ts';
 import { Tooltip } from './tooltip.tsx';
 
 export type ButtonKind = 'primary' | 'secondary' | 'quiet' | 'danger';
@@ -14,7 +15,7 @@ export interface ButtonProps {
   readonly kind?: ButtonKind;
   readonly size?: 'normal' | 'small';
   readonly icon?: ReactNode;
-  /** Shows a spinner and ignores further presses. */
+  /** Shows a spinner and ignores further presses. Give it to every button that starts an action, which then also rests after a press. */
   readonly busy?: boolean;
   readonly isDisabled?: boolean;
   readonly autoFocus?: boolean;
@@ -28,22 +29,29 @@ export function Button({
   kind = 'secondary',
   size = 'normal',
   icon,
-  busy = false,
+  busy,
   isDisabled = false,
   autoFocus = false,
   type = 'button',
   label,
   onPress,
 }: ButtonProps) {
+  const { isResting, accept } = useSinglePress(busy !== undefined);
+  // The browser submits a form after the click, which Enter in a field also causes.
+  const guardSubmit = (event: MouseEvent) => {
+    if (!accept()) event.preventDefault();
+  };
   return (
     <AriaButton
       className={classNames(styles.button, styles[kind], size === 'small' && styles.small)}
       isDisabled={isDisabled}
-      isPending={busy}
+      isPending={busy === true}
+      aria-disabled={isResting || undefined}
       autoFocus={autoFocus}
       type={type}
       {...(label === undefined ? {} : { 'aria-label': label })}
-      {...(onPress === undefined ? {} : { onPress: () => onPress() })}
+      {...(type === 'submit' ? { onClickCapture: guardSubmit } : {})}
+      {...(onPress === undefined ? {} : { onPress: () => accept() && onPress() })}
     >
       {busy ? <LoaderCircle className={styles.turning} /> : icon}
       <span className={styles.words}>{children}</span>

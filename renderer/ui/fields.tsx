@@ -343,11 +343,11 @@ export function SearchField({ label, value, onChange, placeholder, autoFocus = f
   );
 }
 
-/** A form that stays on its page when the user submits it. */
+/** A form that stays on its page when the user submits it. It is not submitted while one of its buttons is busy. */
 export function Form({ onSubmit, ...form }: Omit<ComponentProps<'form'>, 'onSubmit'> & { readonly onSubmit: () => void }) {
-  const submit = (event: SubmitEvent) => {
+  const submit = (event: SubmitEvent<HTMLFormElement>) => {
     event.preventDefault();
-    onSubmit();
+    if (event.currentTarget.querySelector('button[data-pending]') === null) onSubmit();
   };
   return <form {...form} onSubmit={submit} />;
 }

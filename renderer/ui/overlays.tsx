@@ -23,6 +23,7 @@ import { classNames } from './class-names.ts';
 import { ErrorLink } from './error-link.tsx';
 import { ErrorPanel } from './feedback.tsx';
 import styles from './overlays.module.css';
+import { isSecondClick } from './repeated-input.ts';
 
 export interface DialogProps {
   readonly isOpen: boolean;
@@ -68,6 +69,7 @@ export function Dialog({ isOpen, onClose, title, lead, size = 'medium', footer, 
         if (!open) onClose();
       }}
       isDismissable={isDismissable}
+      shouldCloseOnInteractOutside={() => !isSecondClick()}
     >
       <Modal className={classNames(styles.modal, styles[size])}>
         <AriaDialog ref={dialog} className={styles.dialog ?? ''}>

@@ -2,35 +2,41 @@
 
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
-import { useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, Form, formatCoins, Row, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Button, Form, Row, Stack, Text, TextField } from '../../ui/index.ts';
+import { usePayment } from '../members/payment.tsx';
 import { useTypedCoins } from '../members/typed-coins.ts';
 import styles from '../network/network.module.css';
 
 export function Funding({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
-  const language = useLanguage();
-  const funding = useTask('ownNetwork.fund');
+  const payment = usePayment(networkId);
+  return (
+    <Stack gap={4}>
+      <Text tone="quiet">{t('fundLead')}</Text>
+      <FundingForm
+        key={payment.formKey}
+        busy={payment.isRunning}
+        onSubmit={(address, wei) => payment.ask({ address, name: address, wei })}
+      />
+      {payment.view}
+    </Stack>
+  );
+}
+
+function FundingForm({ busy, onSubmit }: { readonly busy: boolean; readonly onSubmit: (address: string, wei: string) => void }) {
+  const t = useTexts('network');
   const [address, setAddress] = useState('');
-  const [typed, setTyped] = useState('10');
+  const [typed, setTyped] = useState('');
   const to = typedHex(address, 20);
   const { wei: amount, meaning, advice } = useTypedCoins(typed);
   const isAmount = amount !== null && amount > 0n;
-  const pay = async () => {
-    if (to === null || !isAmount) return;
-    const { isResumed } = await funding.run({ networkId, address: to, amount: amount.toString() });
-    toast({ kind: 'success', text: t(isResumed ? 'fundedEarlier' : 'funded', { amount: formatCoins(amount.toString(), language) }) });
-    setAddress('');
+  const submit = () => {
+    if (to !== null && isAmount) onSubmit(to, String(amount));
   };
   return (
-    <Form
-      onSubmit={() => {
-        pay().catch(() => undefined); // the task holds the error, and TaskProgress shows it
-      }}
-    >
+    <Form onSubmit={submit}>
       <Stack gap={4}>
-        <Text tone="quiet">{t('fundLead')}</Text>
         <div className={styles.funding}>
           <TextField
             label={t('fundAddress')}
@@ -45,16 +51,15 @@ export function Funding({ networkId }: { readonly networkId: string }) {
             value={typed}
             onChange={setTyped}
             suffix={t('coins')}
-            problem={isAmount ? null : (advice ?? t('problem.amount'))}
+            problem={isAmount || typed === '' ? null : (advice ?? t('problem.amount'))}
           />
         </div>
         <Row gap={2} wrap>
-          <Button kind="primary" type="submit" isDisabled={to === null || !isAmount} busy={funding.running}>
+          <Button kind="primary" type="submit" isDisabled={to === null || !isAmount} busy={busy}>
             {t('fundSend')}
           </Button>
           {isAmount && <Text tone="quiet">{meaning}</Text>}
         </Row>
-        <TaskProgress task={funding} />
       </Stack>
     </Form>
   );

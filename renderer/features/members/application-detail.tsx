@@ -5,13 +5,14 @@ import { useState } from 'react';
 import type { IssuedAdmissionView } from '../../../core/network/operations/admissions.ts';
 import type { ApplicationView } from '../../../core/network/operations/operator-views.ts';
 import { useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Copyable, Count, DetailPane, formatCoins, KeyValueList, Menu, Notice, Stack, TaskProgress, Time, toast } from '../../ui/index.ts';
+import { useTexts } from '../../app/texts.ts';
+import { Copyable, Count, DetailPane, KeyValueList, Menu, Notice, Stack, TaskProgress, Time, toast } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import { RequestedRole } from '../roles/requested-role.tsx';
 import { CoinsForm } from './coins-form.tsx';
 import { Decision } from './decision.tsx';
 import { InvitationNotes } from './invitations.tsx';
+import { usePayment } from './payment.tsx';
 import { PseudonymLimitDialog } from './pseudonym-limit.tsx';
 import { RequestedName } from './requested-name.tsx';
 import { MemberState, Roles } from './roles.tsx';
@@ -27,12 +28,11 @@ interface DetailProps {
 
 export function ApplicationDetail({ networkId, application, invitations, onClose }: DetailProps) {
   const t = useTexts('members');
-  const language = useLanguage();
   const { applicationId, name, contact, roles, state, submittedAtMs, pseudonyms, address, publicName, publicNameState } = application;
   const [asked, setAsked] = useState<'refuse' | 'revoke' | null>(null);
   const [isLimitOpen, setLimitOpen] = useState(false);
   const deciding = useTask('ownNetwork.decide');
-  const funding = useTask('ownNetwork.fund');
+  const payment = usePayment(networkId);
   const decide = (outcome: Outcome, reason: string, startingCoins = '0') => {
     setAsked(null);
     deciding.run({ networkId, applicationId, outcome, reason, startingCoins }).then(
@@ -40,12 +40,6 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
       () => undefined, // TaskProgress shows the error
     );
   };
-  const send = (to: string, amount: string) =>
-    funding.run({ networkId, address: to, amount }).then(
-      ({ isResumed }) =>
-        toast({ kind: 'success', text: t(isResumed ? 'sentEarlier' : 'sent', { name, amount: formatCoins(amount, language) }) }),
-      () => undefined, // TaskProgress shows the error
-    );
   const ending = state === 'pending' ? 'refuse' : state === 'approved' ? 'revoke' : null;
   const menu = ending && (
     <Menu
@@ -79,11 +73,11 @@ export function ApplicationDetail({ networkId, application, invitations, onClose
         )}
         {state === 'approved' && address !== null && (
           <Disclosure title={t('send.title')}>
-            <CoinsForm step="send" busy={funding.running} onSubmit={(wei) => void send(address, wei)} />
+            <CoinsForm key={payment.formKey} step="send" busy={payment.isRunning} onSubmit={(wei) => payment.ask({ address, name, wei })} />
           </Disclosure>
         )}
         <TaskProgress task={deciding} />
-        <TaskProgress task={funding} />
+        {payment.view}
         <Disclosure title={t('details')}>
           <KeyValueList
             items={[

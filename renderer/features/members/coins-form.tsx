@@ -20,11 +20,11 @@ export function CoinsForm({
   readonly onSubmit: (wei: string) => void;
 }) {
   const t = useTexts('members');
-  const [typed, setTyped] = useState('100');
+  const [typed, setTyped] = useState(step === 'approve' ? '100' : '');
   const { wei, meaning, advice } = useTypedCoins(typed, recipients);
   const isValid = wei !== null && wei <= weiMax && (wei > 0n || step === 'approve');
   const submit = () => {
-    if (isValid && recipients > 0 && !busy) onSubmit(String(wei));
+    if (isValid && recipients > 0) onSubmit(String(wei));
   };
   return (
     <Form onSubmit={submit}>
@@ -34,7 +34,7 @@ export function CoinsForm({
           value={typed}
           onChange={setTyped}
           help={t(`${step}.help`)}
-          problem={isValid ? null : (advice ?? t('noAmount'))}
+          problem={isValid || (typed === '' && step === 'send') ? null : (advice ?? t('noAmount'))}
         />
         <Row>
           <Button kind="primary" type="submit" isDisabled={recipients === 0 || !isValid} busy={busy}>

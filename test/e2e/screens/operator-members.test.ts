@@ -115,10 +115,17 @@ test('the operator sends coins to a member by name, and is told if they finished
   await screen.type({ Coins: '25.000' });
   await screen.sees('You will send 25 coins.');
   await screen.press('Send coins');
+  await screen.sees('Send these coins?');
+  await screen.check('operator-send-coins');
+  expect(screen.calls('ownNetwork.fund')).toEqual([]);
+  await confirm(screen, 'Send coins');
   await screen.sees('You have sent 25 coins to Ada.');
+  await expect.poll(() => screen.window.getByRole('textbox', { name: 'Coins' }).inputValue()).toBe('');
   await expectCalls(screen, 'ownNetwork.fund', { address: ada.address, amount: String(25n * COIN) });
   await screen.respond({ 'ownNetwork.fund': { isResumed: true } });
+  await screen.type({ Coins: '25' });
   await screen.press('Send coins');
+  await confirm(screen, 'Send coins');
   await screen.sees('Your interrupted payment of 25 coins to Ada is finished. No second payment was sent.');
 });
 
@@ -132,6 +139,7 @@ test('a payment waits for other companies, and its proposer adds a reason', asyn
   await clickText(screen, 'Send more coins');
   await screen.type({ Coins: '7' });
   await screen.press('Send coins');
+  await confirm(screen, 'Send coins');
   await screen.sees('Other companies must approve');
   await screen.respond({ 'ownNetwork.proposals': [own] });
   await screen.goTo('/authorities');
@@ -168,7 +176,9 @@ test('coins go only to a well-formed address', async () => {
   expect(await screen.button('Send coins').isDisabled()).toBe(true);
   await screen.type({ Address: ada.address ?? '' });
   await screen.press('Send coins');
-  await screen.sees('Your interrupted payment of 4 coins is finished. No second payment was sent.');
+  await screen.check('operator-send-to-address');
+  await confirm(screen, 'Send coins');
+  await screen.sees(`Your interrupted payment of 4 coins to ${ada.address} is finished. No second payment was sent.`);
   await expectCalls(screen, 'ownNetwork.fund', { address: ada.address, amount: String(4n * COIN) });
 });
 
