@@ -6,7 +6,7 @@
  */
 
 import type { ErrorCode } from './error-codes/index.ts';
-import { english, type LocalizedText, type Sentence, sentenceOf } from './sentence.ts';
+import { english, type LocalizedText, listed, type Sentence, sentenceOf } from './sentence.ts';
 
 /** Facts that help the user to act on an error, such as a line number, a size or a path. They must never include a secret. */
 export type ErrorData = Readonly<Record<string, string | number | boolean | null>>;
@@ -45,6 +45,17 @@ export class AppError<Code extends ErrorCode = ErrorCode> extends Error {
 
 export function isAppError(error: unknown, code?: ErrorCode): error is AppError {
   return error instanceof AppError && (code === undefined || error.code === code);
+}
+
+/**
+ * Corrects the error of an action that failed after its first lasting effect, such as a sent transaction. The code that threw the error
+ * did not know about that effect. `consequence` replaces the error's own, and `nextStep` follows its remedy. Other errors stay unchanged.
+ */
+export function afterEffect(error: unknown, { consequence, nextStep }: { consequence: Sentence; nextStep?: Sentence }): unknown {
+  if (!isAppError(error)) return error;
+  const { code, sentences, data, cause } = error;
+  const remedy = nextStep === undefined ? sentences.remedy : listed([sentences.remedy, nextStep], ' ');
+  return new AppError(code, { what: sentences.what, consequence, remedy }, { data, cause });
 }
 
 /** The error with which cancelled work ends. */

@@ -3,7 +3,7 @@
  * The outbox (core/platform/rules/workflows/outbox.ts) decides which transactions to send, and stores each one before it is sent.
  */
 import { isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, afterEffect, isAppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { say, sentenceOf, verbatim } from '../../../base/sentence.ts';
 import { notifySlowService } from '../../http/connection/slow-services.ts';
@@ -25,7 +25,7 @@ import { abiOf } from '../contracts/contract-artifacts.ts';
 import { allowedGas, higherGasLimit } from '../verified/gas-estimates.ts';
 import { defaultFeeLimit, feeFields, feeTooHigh, firstBid, gasPrices, most } from './fees.ts';
 import { mayBeRecorded, occupiesNonce } from './transaction-broadcast.ts';
-import { finalReceipt, insufficientFunds, receiptPace, signed } from './transaction-delivery.ts';
+import { finalReceipt, insufficientFunds, mayHaveTakenEffect, receiptPace, signed } from './transaction-delivery.ts';
 
 /** The margin that we add to the gas estimate. The chain's state may change between the simulation and the real execution. */
 const GAS_MARGIN_PERCENT = 25n;
@@ -147,7 +147,8 @@ export class EthersTransactionSender implements TransactionSender {
     } catch (error) {
       if (isError(error, 'INSUFFICIENT_FUNDS'))
         throw insufficientFunds(transaction.from, say`a transaction that was signed earlier`, error, mayBeRecorded);
-      throw chainFailure(error);
+      const failure = chainFailure(error);
+      throw isAppError(failure, 'CHAIN_UNREACHABLE') ? afterEffect(failure, { consequence: mayHaveTakenEffect }) : failure;
     }
   }
 

@@ -225,13 +225,14 @@ async function replacement(
   return undefined;
 }
 
+export const mayHaveTakenEffect = say`The transaction may have taken effect. Vouchsafe keeps it as pending, and does not send a second transaction for the same step.`;
+
 function outcomeUnknown(hash: Hex): AppError {
   return new AppError(
     'CHAIN_OUTCOME_UNKNOWN',
     {
       what: say`The chain node does not say what became of the transaction ${hash}.`,
-      consequence:
-        'The transaction may have taken effect. Vouchsafe keeps it as pending, and does not send a second transaction for the same step.',
+      consequence: mayHaveTakenEffect,
       remedy: 'Repeat the step later. If this continues, ask the network operator for a chain node that keeps all blocks and receipts.',
     },
     { data: { hash } },
