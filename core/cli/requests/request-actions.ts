@@ -4,11 +4,11 @@
  * Requests of the older protocol version 1 are passed to the `version1` module.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { afterEffect, isAppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
-import { english } from '../../base/sentence.ts';
+import { english, verbatim } from '../../base/sentence.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
-import type { RequestOf } from '../../platform/operations/table.ts';
+import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { hasTests, type Requirement } from '../../proofs/conditions/requirement.ts';
 import { trySample } from '../../proofs/conditions/sample-trial.ts';
 import { isMet } from '../../proofs/conditions/trial.ts';
@@ -38,22 +38,39 @@ export async function publish(options: PublishOptions): Promise<void> {
   await withMember(options, async (call) => {
     const words = await readRequirement(options);
     const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
-    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...parseTerms(options), draft: true });
-    const checkOnDelivery = terms.checkOnDelivery === true;
-    const tests = hasTests(words) ? (await call('requirement.check', { words, checkOnDelivery })).tests : undefined;
-    addResult('request publish', { requestId, checkOnDelivery, tests: tests?.check });
-    print(`requirement ${requestId}`);
-    printConditions(words, { checkOnDelivery, tests: tests?.check ?? null });
-    if (tests?.reason) warn(english(tests.reason));
-    printTerms(terms, words);
-    if (lacksCoins)
-      printMessage(
-        `Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`,
-      );
-    printMessage(`If this is interrupted, go on with: ${command(`request continue ${requestId}`, options.home)}`);
-    await printBeforeFirstTrade(call);
-    await finish(call, requestId, options.home);
+    const drafted = await draft(call, { words, pseudonymIndex, ...parseTerms(options), draft: true });
+    const { requestId, isResumed } = drafted;
+    const continuing = command(`request continue ${requestId}`, options.home);
+    addResult('request publish', { requestId });
+    try {
+      await reportDraft(call, words, drafted);
+      printMessage(`If this is interrupted, go on with: ${continuing}`);
+      await printBeforeFirstTrade(call);
+      await finish(call, requestId, options.home);
+    } catch (error) {
+      throw afterEffect(error, {
+        consequence: verbatim('The request is saved, and may still be published, for example by `vouchsafe run`.'),
+        nextStep: verbatim(`To give this request up, use \`vouchsafe request discard\`. To finish it, run: ${continuing}`),
+      });
+    }
+    if (isResumed)
+      printMessage('The same request was interrupted earlier, and is finished now. To publish a second one, repeat the command.');
   });
+}
+
+async function reportDraft(call: Call, words: Requirement, drafted: ResponseOf<'requirement.publish'>): Promise<void> {
+  const { requestId, terms, lacksCoins } = drafted;
+  const checkOnDelivery = terms.checkOnDelivery === true;
+  const tests = hasTests(words) ? (await call('requirement.check', { words, checkOnDelivery })).tests : undefined;
+  addResult('request publish', { checkOnDelivery, tests: tests?.check });
+  print(`requirement ${requestId}`);
+  printConditions(words, { checkOnDelivery, tests: tests?.check ?? null });
+  if (tests?.reason) warn(english(tests.reason));
+  printTerms(terms, words);
+  if (lacksCoins)
+    printMessage(
+      `Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`,
+    );
 }
 
 /**

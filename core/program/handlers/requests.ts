@@ -4,9 +4,10 @@
  * It is first saved as a draft, and then published by a job in the agenda, the member's queue of background jobs.
  */
 
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError, afterEffect, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { DAY_SECONDS } from '../../base/durations.ts';
+import { say } from '../../base/sentence.ts';
 import { orderIn } from '../../features/listings/rules/order.ts';
 import type { CallContext } from '../../platform/hosting/link.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
@@ -16,6 +17,7 @@ import { closeRequest } from '../../trade/buyer/requests/close-request.ts';
 import { listOwnRequests, loadOwnRequest, requestJob, requestView, storedRequestView } from '../../trade/buyer/requests/own-requests.ts';
 import { requireOwnRequest, saveRequestDraft } from '../../trade/buyer/requests/publish-request.ts';
 import { checkRequest } from '../../trade/buyer/requests/request-check.ts';
+import { findUnreported, unreportedDocument } from '../../trade/buyer/requests/unreported-requests.ts';
 import { timeNow } from '../../trade/market/requests/views.ts';
 import { requirementDescriptionView } from '../../trade/operations/requests.ts';
 import { requestDocument } from '../../trade/rules/request-workflow.ts';
@@ -44,12 +46,33 @@ export function requestHandlers(member: MemberContext) {
   } satisfies Partial<Handlers>;
 }
 
-/** Saves a request, and publishes it unless it is only a draft. @throws AppError `EXCLUSIVITY_TOO_SHORT` */
-async function publish(member: MemberContext, request: RequestOf<'requirement.publish'>, context: CallContext) {
+/** Saves a request, and publishes it unless it is only a draft. Repeating a call that has failed continues that call's request. */
+async function publish(member: MemberContext, { draft, ...request }: RequestOf<'requirement.publish'>, context: CallContext) {
   const { openHome } = member;
   requireUpgraded(openHome);
-  const { price, pseudonymIndex, checkOnDelivery } = request;
   const now = context.isCommand ? await openHome.trade.timeSeconds() : await timeNow(member);
+  const lacksCoins = draft === true && (await balanceOf(member, request.pseudonymIndex)) < BigInt(request.price);
+  const input = JSON.stringify(request);
+  const earlier = await findUnreported(openHome, input, now);
+  const work = earlier ?? (await saveDraft(member, request, now, context));
+  await openHome.documents.save(unreportedDocument(work.requestId), { version: 1, input });
+  member.changed('requirements');
+
+  const isResumed = earlier !== undefined;
+  if (draft) return { ...storedRequestView(member, work, now), lacksCoins, isResumed };
+  try {
+    return { ...(await resume(member, work.requestId, context)), isResumed };
+  } catch (error) {
+    throw afterEffect(error, {
+      consequence: say`The request is saved, and may still be published.`,
+      nextStep: say`To finish this request, leave the form as it is and press "Publish" again. That does not publish a second request.`,
+    });
+  }
+}
+
+/** @throws AppError `EXCLUSIVITY_TOO_SHORT` */
+async function saveDraft({ openHome }: MemberContext, request: RequestOf<'requirement.publish'>, now: bigint, context: CallContext) {
+  const { price, pseudonymIndex, checkOnDelivery } = request;
   const deadline = Number(now) + request.days * DAY_SECONDS;
   if (request.exclusiveUntil !== undefined && request.exclusiveUntil <= deadline)
     throw new AppError(
@@ -66,18 +89,14 @@ async function publish(member: MemberContext, request: RequestOf<'requirement.pu
   // `words` holds the request's title and conditions.
   // Input from the app is parsed again to clean it, because text that was pasted into a form can contain invisible characters.
   const requirement = context.isCommand ? request.words : requirementDescriptionView.parse(request.words);
-  const lacksCoins = request.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
-  const work = await saveRequestDraft(
+  return saveRequestDraft(
     openHome,
     requirement,
     { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery },
     pseudonymIndex,
-    // On the command line, no draft is saved while offline.
-    // Otherwise a script would repeat its failed command, and the request would be published twice.
+    // On the command line, no draft is saved while offline, because a script expects that its failed command has done nothing.
     { worksOffline: !context.isCommand },
   );
-  member.changed('requirements');
-  return request.draft ? { ...storedRequestView(member, work, now), lacksCoins } : resume(member, work.requestId, context);
 }
 
 async function balanceOf({ openHome }: MemberContext, pseudonymIndex: number): Promise<bigint> {
@@ -90,7 +109,9 @@ async function resume(member: MemberContext, requestId: Hex, context: CallContex
   requireUpgraded(member.openHome);
   await requireOwnRequest(member.openHome, requestId);
   await member.agenda.attend(requestJob(requestId), context);
-  return requestView(member, requestId);
+  const view = await requestView(member, requestId);
+  await member.openHome.documents.remove(unreportedDocument(requestId));
+  return view;
 }
 
 /** Deletes a draft. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_NOT_A_DRAFT` */
@@ -102,6 +123,7 @@ async function discard(member: MemberContext, requestId: Hex) {
   await member.agenda.remove(requestJob(requestId));
   await requireDraft(member, requestId);
   await member.openHome.documents.remove(requestDocument(requestId));
+  await member.openHome.documents.remove(unreportedDocument(requestId));
   member.changed('requirements');
   return {};
 }

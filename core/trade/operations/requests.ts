@@ -218,8 +218,12 @@ export const requestOperations = {
       /** Only saves the draft, which `requirement.continue` then publishes. */
       draft: z.boolean().optional(),
     }),
-    /** `lacksCoins` is set for a draft. It says that the buyer's balance is less than the price. */
-    requirementView.extend({ lacksCoins: z.boolean().optional() }),
+    requirementView.extend({
+      /** Set for a draft. It says that the buyer's balance is less than the price. */
+      lacksCoins: z.boolean().optional(),
+      /** Whether this is the request of an earlier call with the same input, which failed or was interrupted. */
+      isResumed: z.boolean().optional(),
+    }),
     { renewsMembership: true },
   ),
   'requirement.continue': vault.task(requirementRef, requirementView, { renewsMembership: true }),

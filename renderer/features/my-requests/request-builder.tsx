@@ -186,11 +186,11 @@ function usePublication() {
   const task = useTask('requirement.publish');
   const discard = useDiscardForm();
   const publish = async (request: PublishRequest): Promise<void> => {
-    const { requestId, publishedInBlock } = await task.run(request);
+    const { requestId, publishedInBlock, isResumed } = await task.run(request);
     discard();
     // While the network is offline, the app queues the request and sends it later.
     // Report success only if the request is already in a block.
-    if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
+    if (publishedInBlock !== null) toast({ kind: 'success', text: t(isResumed ? 'publishedEarlier' : 'published') });
     openNext(`/requirements/${requestId}`);
   };
   return {

@@ -33,6 +33,15 @@ test('a price above the balance causes a warning, but the request can still be p
   await expectCalls(screen, 'requirement.publish', { price: String(50_000n * COIN) });
 });
 
+test('publishing an interrupted request again says that no second request was made', async () => {
+  const screen = await showRequest({ 'At least': '0', 'At most': '110', Price: '5' });
+  const request = recorded('buyer', 'requirement.get', { requestId: ids.openRequest });
+  await screen.respond({ 'requirement.publish': { ...request, isResumed: true } });
+  await screen.press('Publish');
+  await screen.agree('Publish');
+  await screen.sees('No second request was made.');
+});
+
 test('if data does not meet a request, the app shows each failed condition and has no Offer button', async () => {
   const requestId = ids.openRequest;
   const dryRun = recorded('owner', 'offer.dryRun', { requestId });

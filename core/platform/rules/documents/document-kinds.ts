@@ -184,6 +184,8 @@ export const memberKinds = {
   'catalogue-taken-back': { belongsTo: 'home', afterPhrase: 'made-again', afterNetwork: 'kept' },
   /** A request, and how far it is published. */
   'request-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back' },
+  /** The input of a request whose publication the user has not seen succeed. The same input continues that request. */
+  'unreported-request-': { belongsTo: 'home', afterPhrase: 'lost', afterNetwork: 'kept' },
   /** A purchase, and how far it has come. */
   'bought-': { belongsTo: 'home', afterPhrase: 'rebuilt', afterNetwork: 'stepped-back', inArchive: 'record' },
   /** Which columns of a purchase answer its request. */
