@@ -6,7 +6,9 @@
  */
 
 import { Wallet } from 'ethers';
+import { afterEffect, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
 import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
 import { Majority, openMajority } from '../../network/company/majority.ts';
@@ -20,11 +22,20 @@ import { sendOrder } from '../../platform/chain/validators/membership-orders.ts'
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import type { PkgClient } from '../../platform/clients/pkg.ts';
 import { callSchema } from '../../platform/rules/authorities/calls.ts';
-import { type Documents, documentFamily } from '../../platform/rules/documents/documents.ts';
+import { type Documents, documentFamily, hasDocument } from '../../platform/rules/documents/documents.ts';
 import type { Network } from '../../platform/rules/network/network-file.ts';
-import { paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
+import { hasTransfer, paymentName, resumeTransfer, sendTransfer, type TransferPorts } from './transfers.ts';
 
 const paymentDocument = documentFamily('payment-', callSchema);
+
+const unfinishedPayment = {
+  consequence: say`The payment may have been made, or may still be made.`,
+  nextStep: say`To finish this payment, send the same amount to the same account again. That does not pay twice.`,
+};
+const proposedPayment = {
+  consequence: say`The proposal is saved, and the coins are sent automatically once it is approved.`,
+  nextStep: say`Do not send the coins again, because that could propose a second payment.`,
+};
 
 interface PowersParts {
   readonly provider: ChainProvider;
@@ -67,13 +78,20 @@ export class OperatorPowers {
 
   /** Pays `wei` from the treasury. If an identical payment was interrupted, finishes that payment instead, and sets `isResumed`. */
   pay(account: Hex, wei: bigint): Promise<{ readonly isResumed: boolean }> {
+    const { documents } = this.#parts;
+    const proposal = paymentDocument(paymentName(account, wei));
     return this.mutex(async () => {
-      if (await resumeTransfer(this.transfers, account, wei)) return { isResumed: true };
-      const majority = await this.majority();
-      if (majority !== null)
-        return majority.makeOnce(paymentEffect(account, wei), this.#parts.documents, paymentDocument(paymentName(account, wei)));
-      await sendTransfer(this.transfers, account, wei);
-      return { isResumed: false };
+      try {
+        if (await resumeTransfer(this.transfers, account, wei)) return { isResumed: true };
+        const majority = await this.majority();
+        if (majority !== null) return await majority.makeOnce(paymentEffect(account, wei), documents, proposal);
+        await sendTransfer(this.transfers, account, wei);
+        return { isResumed: false };
+      } catch (error) {
+        const isUnfinished = (await hasTransfer(documents, account, wei)) || (await hasDocument(documents, proposal));
+        if (isUnfinished) throw afterEffect(error, unfinishedPayment);
+        throw isAppError(error, 'AUTHORITIES_WAITING') ? afterEffect(error, proposedPayment) : error;
+      }
     });
   }
 

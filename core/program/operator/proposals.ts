@@ -3,9 +3,9 @@
  * This module prepares such proposals for display, with the companies' comments, and attaches our operator's reason to a new proposal.
  */
 
-import { isAppError } from '../../base/app-error.ts';
+import { afterEffect, isAppError } from '../../base/app-error.ts';
 import { isHex } from '../../base/bytes.ts';
-import { type LocalizedText, say } from '../../base/sentence.ts';
+import { type LocalizedText, listed, say } from '../../base/sentence.ts';
 import type { ProposalView } from '../../network/operations/operator-views.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import type { Approval } from '../../platform/rules/authorities/approvals.ts';
@@ -33,7 +33,12 @@ export async function withReason<Result>(authority: AuthorityOperatorClient, rea
     return await action;
   } catch (error) {
     if (reason !== '' && isAppError(error, 'AUTHORITIES_WAITING') && isHex(error.data.proposal))
-      await authority.decide(error.data.proposal, 'approved', reason);
+      await authority.decide(error.data.proposal, 'approved', reason).catch((failure: unknown) => {
+        if (!isAppError(failure)) throw failure;
+        // The failure's own advice is to repeat the action, which could make a second proposal.
+        const consequence = listed([error.sentences.consequence, say`Your reason may be missing from it.`, failure.sentences.what], ' ');
+        throw afterEffect(error, { consequence });
+      });
     throw error;
   }
 }

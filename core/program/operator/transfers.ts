@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { transactionFailed } from '../../platform/chain/transactions/ethers-transaction-sender.ts';
 import { REPLACEMENTS_MAX, type Replacing, type SignedTransaction, type TransactionFate } from '../../platform/rules/chain/chain.ts';
-import { type Documents, documentFamily, type StoredDocument } from '../../platform/rules/documents/documents.ts';
+import { type Documents, documentFamily, hasDocument, type StoredDocument } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength, hexUpTo } from '../../platform/rules/membership/enrolment.ts';
 
 export const transferSchema = z.strictObject({
@@ -30,6 +30,8 @@ export interface TransferPorts {
 /** Returns the part of a document's name that identifies a payment by its recipient and amount. */
 export const paymentName = (to: Hex, wei: bigint): string => `${to.slice(2).toLowerCase()}-${wei.toString(36)}`;
 const documentOf = (to: Hex, wei: bigint) => transferDocument(paymentName(to, wei));
+
+export const hasTransfer = (documents: Documents, to: Hex, wei: bigint): Promise<boolean> => hasDocument(documents, documentOf(to, wei));
 
 /** Finishes an interrupted transfer of this amount to this account. Returns false if there is none, or if it had no effect. */
 export async function resumeTransfer(ports: TransferPorts, to: Hex, wei: bigint): Promise<boolean> {

@@ -129,7 +129,7 @@ test("the restored node takes Birch's place, and the two companies make a paymen
 
   const payee = async () => (await homes.json('ada', 'identity', 'show')).pseudonyms[1];
   const payment = ['network', 'fund', (await payee()).address, '3'];
-  expect((await vouchsafe([...payment, '--home', alder.home], lock)).errors).toContain('AUTHORITIES_WAITING');
+  expect((await vouchsafe([...payment, '--home', alder.home], lock)).errors).toMatch(/AUTHORITIES_WAITING.*Do not send the coins again/s);
   await homes.run(restored, ...payment);
   await expect.poll(payee, patiently).toMatchObject({ coins: '3' });
 });
