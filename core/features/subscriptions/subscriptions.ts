@@ -4,6 +4,7 @@
  * holds the records of the fleets, which group several feeds into one table (docs/spec/subscriptions.md).
  */
 
+import { afterEffect } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { createQueue } from '../../base/task-queue.ts';
@@ -197,7 +198,10 @@ export class Subscriptions implements Feature<'subscription.'> {
       // Remove the subscription again. The user sees that it has failed, so it must not start buying later.
       await subscription.close();
       await openHome.documents.remove(subscriptionDocument(record.subscriptionId));
-      throw error;
+      if (!(await openHome.outbox.pending()).some((step) => step.startsWith('publish-'))) throw error;
+      throw afterEffect(error, {
+        consequence: say`The subscription was not saved, and buys nothing. Its request may still be published, and is replaced if you subscribe again.`,
+      });
     }
     this.all.unshift(subscription);
     this.#byListing.set(subscription.listingId, [subscription, ...this.ofListing(subscription.listingId)]);

@@ -143,6 +143,15 @@ export class Order {
     return this.#save({ isCancelled: true });
   }
 
+  /** Takes back the cancellation of an order that failed while it was published, if its request has reached the chain all the same. */
+  async resumeIfInterrupted(): Promise<void> {
+    if (!this.record.isCancelled) return;
+    await this.task.mutex(async () => {
+      const request = await this.#member.openHome.documents.load(requestDocument(this.#newestRequest));
+      if (request?.state === 'proved' && (await this.#read()).isOpen) await this.#save({ isCancelled: false });
+    });
+  }
+
   get #newestRequest(): Hex {
     return this.record.successors?.at(-1) ?? this.record.requestId;
   }

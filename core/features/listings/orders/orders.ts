@@ -98,9 +98,12 @@ export class Orders implements Feature<'order.'> {
     if (listing.feed !== null) throw cannotBuy('LISTING_IS_FEED', say`This listing is a feed.`, say`Subscribe to it instead.`);
 
     const stored = this.#ofListing(listing.listingId);
+    // A failed order can have left a signed request or payment. Send it first, because the order's state is read from the chain.
+    if (stored.length > 0) await member.openHome.outbox.finish(signal);
     for (const order of stored) {
-      const { state, offerId } = await order.view();
       const isSameVersion = order.record.listing.version === listing.version;
+      if (isSameVersion) await order.resumeIfInterrupted();
+      const { state, offerId } = await order.view();
       if (state === 'buying' || (state === 'waiting' && isSameVersion)) return order;
       if (state === 'paid' && offerId !== null && (await canSupplyData(member, offerId))) return order;
       if (state !== 'waiting') continue;
