@@ -46,7 +46,7 @@ export function Button({
       className={classNames(styles.button, styles[kind], size === 'small' && styles.small)}
       isDisabled={isDisabled}
       isPending={busy === true}
-      aria-disabled={isResting || undefined}
+      {...(isResting ? { 'aria-disabled': true } : {})}
       autoFocus={autoFocus}
       type={type}
       {...(label === undefined ? {} : { 'aria-label': label })}
