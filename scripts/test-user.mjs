@@ -6,6 +6,7 @@
 import {
   chmodSync,
   copyFileSync,
+  existsSync,
   linkSync,
   lstatSync,
   mkdirSync,
@@ -59,10 +60,12 @@ export function readableProject(folder) {
 
 /** Returns `folder` if the test user can read its `parts`. Otherwise copies them to `copy`, and returns that. */
 export async function readableFolder(folder, copy, parts = ['.']) {
-  const sources = parts.map((part) => path.join(folder, part));
+  // Recorded screens need only some of the built folders.
+  const present = parts.filter((part) => existsSync(path.join(folder, part)));
+  const sources = present.map((part) => path.join(folder, part));
   const { code, output } = await asTestUser(['find', '-H', ...sources, '!', '-type', 'l', '!', '-readable', '-print', '-quit']);
   if (code === 0 && output === '') return folder;
-  for (const part of parts) copyReadable(realpathSync(path.join(folder, part)), path.join(copy, part));
+  for (const part of present) copyReadable(realpathSync(path.join(folder, part)), path.join(copy, part));
   return copy;
 }
 
