@@ -24,6 +24,7 @@ import { addServiceCommands } from './hosting/service-commands.ts';
 import { webhookCommand } from './hosting/webhook-commands.ts';
 import { expandHomeFolder } from './input/home-folder.ts';
 import { completeIds } from './input/id-prefixes.ts';
+import { warnOfIgnoredOptions } from './input/ignored-options.ts';
 import { addHomeVariable, addPassphraseFiles, unsetEmptyVariables } from './input/shared-options.ts';
 import { withInvitedFleets } from './invited-fleets/invited-commands.ts';
 import { invocation, type Terminal, withTerminal } from './invocation.ts';
@@ -149,7 +150,9 @@ export const runEmbedded = (args: readonly string[], terminal: Terminal): Promis
 async function run(args: readonly string[]): Promise<void> {
   unsetEmptyVariables();
   try {
-    await commandLine().parseAsync(args, { from: 'user' });
+    const program = commandLine();
+    warnOfIgnoredOptions(program);
+    await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) await endUnparsed(error, args);
     else fail(error);

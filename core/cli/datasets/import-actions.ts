@@ -21,7 +21,7 @@ import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print, printFields, printMessage, warn, warnIgnored, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
-import { type ImportFlags, parseImportOptions, readingLines } from './import-flags.ts';
+import { type ImportFlags, parseImportOptions, readingLines, warnOfRepeatedColumns } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 
@@ -66,6 +66,7 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
 /** Returns a preset's options, overridden by the flags. */
 function withFlags(saved: ImportOptions, flags: ImportFlags): ImportOptions {
   const typed = parseImportOptions(flags);
+  warnOfRepeatedColumns(flags);
   return withExplicit(withOptions(saved, typed), typed);
 }
 

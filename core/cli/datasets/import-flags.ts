@@ -4,6 +4,7 @@ import { clocks, dateOrders, encodings, type ImportOptions, importOptionsSchema 
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
+import { warn } from '../output/output.ts';
 
 type ListFlag = 'reading' | 'missing' | 'time' | 'sensor' | 'split' | 'quality' | 'code' | 'kind' | 'unit' | 'rename' | 'outliers';
 /** The options whose flags have other names, or take no text. */
@@ -88,6 +89,13 @@ export function parseImportOptions(options: ImportFlags): ImportOptions {
   );
   if (!read.success) throw argumentInvalid(usageMessages[read.error.issues[0]?.path[0] as FlagName]);
   return options.start === undefined ? read.data : { ...read.data, start: startArgument(options.start, read.data) };
+}
+
+/** Warns if an option such as `--unit COLUMN=UNIT` gives different values to one column. */
+export function warnOfRepeatedColumns(flags: ImportFlags): void {
+  for (const name of ['code', 'kind', 'unit', 'rename', 'outliers'] as const)
+    for (const [column, { length }] of Map.groupBy(new Set(flags[name]), (pair) => pair.slice(0, pair.lastIndexOf('='))))
+      if (length > 1) warn(`An earlier --${name} for "${column}" has no effect: only the last one counts.`);
 }
 
 /** Parses the values of an option such as `--unit COLUMN=UNIT`. A value without a column stays undefined, which the schema refuses. */

@@ -14,8 +14,9 @@ import { textFile } from '../../platform/system/text-file.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
+import { warnIfTyped } from '../input/ignored-options.ts';
 import { command } from '../output/command-hints.ts';
-import { addResult, formatMs, printMessage, setExitCode, warn, warnIgnored } from '../output/output.ts';
+import { addResult, formatMs, printMessage, setExitCode, warn } from '../output/output.ts';
 import { limitLines, printInvitation } from '../shares/share-output.ts';
 import { type AcceptingOptions, acceptListing } from '../subscriptions/listing-consent.ts';
 import { parseLimits, subscribe } from '../subscriptions/subscription-actions.ts';
@@ -52,8 +53,10 @@ export async function add(name: string, feed: string, options: AddOptions): Prom
       printMessage(`The table already has this machine's data until ${formatMs(fromMs)}. Earlier periods are not ordered again.`);
     const start = fromMs === null ? {} : { fromMs: Math.max(fromMs, limits.fromMs ?? Date.now()) };
     if (subscriptionId !== null)
-      for (const flag of ['budget', 'from', 'until', 'price', 'terms'] as const)
-        warnIgnored(`--${flag}`, options[flag], `you already subscribe to this feed; see: vouchsafe subscription show ${subscriptionId}`);
+      warnIfTyped(
+        ['--budget', '--from', '--until', '--pay-again', '--price', '--terms', '--pseudonym'],
+        `you already subscribe to this feed; see: vouchsafe subscription show ${subscriptionId}`,
+      );
 
     if (invitation !== undefined) await acceptInvitation(call, invitation, options);
     else if (subscriptionId === null)

@@ -41,6 +41,8 @@ export async function limits(name: string, options: LimitOptions): Promise<void>
     ...remove.map((column) => ({ column, bounds: { low: null, high: null } })),
     ...set.map(parseRange),
   ];
+  for (const [column, { length }] of Map.groupBy(changes, (change) => change.column))
+    if (length > 1) warn(`One change of "${column}" has no effect: the last --set overrides all others, and --remove overrides --reset.`);
   const inForce = await withMember(options, (call) => call('fleet.limits', { name: nameArgument(name), machine, changes }));
   addEntries('fleet limits', inForce);
   const rows = inForce.map(({ column, unit, low, high, origin }) => [

@@ -3,6 +3,7 @@
  * one table for all machines. The command first checks the code that the maker gives by phone, which shows that the invitation is genuine.
  * It then joins the network if needed, and adds the customer's machines.
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
@@ -22,6 +23,7 @@ import { nameArgument } from '../feeds/feed-options.ts';
 import { answerNeeded, showSeries } from '../feeds/template-columns.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, timeArgument } from '../input/arguments.ts';
+import { warnIfTyped } from '../input/ignored-options.ts';
 import { ask, canAsk, confirms } from '../input/questions.ts';
 import { join } from '../member/person-actions.ts';
 import { mustJoin } from '../member/standalone-home.ts';
@@ -49,6 +51,8 @@ export async function supply(typed: string, given: SupplyOptions): Promise<void>
   const isFile = typed.endsWith(`.${NETWORK_INVITATION_EXTENSION}`) || (existsSync(typed) && !statSync(typed).isDirectory());
   const invitation = isFile ? await textFile(typed, verbatim('the invitation')) : undefined;
   const options = { ...given, isNewHome: invitation !== undefined && (await mustJoin(given.home)) };
+  if (!options.isNewHome) warnIfTyped(['--name', '--contact'], 'you have joined the network already');
+  if (!isFile) warnIfTyped(['--code'], 'it applies only to an invitation file');
 
   if (invitation !== undefined && options.isNewHome) {
     const { from = null, invitee = null, template, fleet, admission } = readFleetInvitation(invitation);
@@ -148,6 +152,7 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
     options.past || (asksPast && (await confirms('Also send the earlier readings that the source has stored? Press Enter for no.')));
   const fromMs = sendsPast ? 0 : options.fromMs;
   const named = { supply: view.supplyId, source };
+  const alreadyAdded = 'the machine is added already. To change what it sends, use `fleet supplied correct`';
   const unaccepted = dryRun ? { invitation: options.invitation } : {};
 
   for (const [index, machine] of names.map((name) => nameArgument(name)).entries()) {
@@ -155,6 +160,8 @@ async function addMachines(call: Call, accepted: SupplyView, options: Adding): P
     const isSupplied = view.machines.some(({ name, state }) => nameKey(name) === nameKey(machine) && state !== 'ended');
     if (isSupplied && flags.columns === undefined) {
       printMessage(`You have already added the machine ${machine}.`);
+      if (index === 0) warnIfTyped(['--unit', '--without', '--difference'], alreadyAdded);
+      if (names.length === 1) warnIfTyped(['--past', '--from'], alreadyAdded);
       continue;
     }
     const columns = await matchMachine(call, view.template, view.template.columns, { ...named, ...unaccepted, machine }, flags);

@@ -14,7 +14,7 @@ import type { RestoreProgress } from '../../program/recovery/restore/restore.ts'
 import { backlogDocument, backlogWarning } from '../../trade/datasets/restore-backlog.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../homes/unlock.ts';
 import { command as commandLine, shellWord } from '../output/command-hints.ts';
-import { addResult, print, printFields, printMessage, warn } from '../output/output.ts';
+import { addResult, print, printFields, printMessage, warn, warnIgnored } from '../output/output.ts';
 
 interface BackupOptions {
   readonly backupPassphraseFd?: string;
@@ -75,6 +75,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
   const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
   const lock = await newLockOf(options, 'New passphrase for the home: ');
   const summary = await restoreBackup(file, passphrase, options.home, lock, { sameValidators: options.sameValidators });
+  if (summary.kind === 'person') warnIgnored('--same-validators', options.sameValidators, "a member's home has no validators");
   addResult('backup restore', { ...summary, file, home: options.home });
   printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
 

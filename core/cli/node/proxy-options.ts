@@ -1,5 +1,6 @@
 /** The options of `node up` and `node move` for a node behind a router or reverse proxy, or with a public certificate. */
 import type { Command } from 'commander';
+import { collect } from '../input/ignored-options.ts';
 
 export function proxyOptions(command: Command): Command {
   return command
@@ -8,7 +9,7 @@ export function proxyOptions(command: Command): Command {
     .option(
       '--reverse-proxy <list>',
       'IP addresses or ranges of your reverse proxies, such as 127.0.0.1,172.30.0.0/24; they must have a public TLS certificate and forward to 127.0.0.1:17800, or to the address of --listen',
-      joinRepeated,
+      collect,
     )
     .option(
       '--certificate <file>',
@@ -20,4 +21,3 @@ export function proxyOptions(command: Command): Command {
 }
 
 /** If the option is repeated, its values form one list. */
-const joinRepeated = (value: string, earlier?: string) => (earlier === undefined ? value : `${earlier},${value}`);

@@ -28,7 +28,7 @@ export interface EndpointFlags extends ReachOptions {
   readonly port?: string;
   readonly validatorPort?: string;
   readonly listen?: string;
-  readonly reverseProxy?: string;
+  readonly reverseProxy?: readonly string[];
   readonly direct?: boolean;
 }
 
@@ -77,7 +77,7 @@ export function parseEndpoints(flags: EndpointFlags) {
     port: portOf(flags.port, '--port'),
     validatorPort: portOf(flags.validatorPort, '--validator-port'),
     listen: flags.listen === undefined ? undefined : listenAddress(flags.listen),
-    reverseProxy: flags.reverseProxy,
+    reverseProxy: flags.reverseProxy?.join(','),
     direct: flags.direct,
   };
 }

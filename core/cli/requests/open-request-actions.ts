@@ -12,6 +12,7 @@ import type { Requirement } from '../../proofs/conditions/requirement.ts';
 import type { MatchView, RequirementView } from '../../trade/operations/requests.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32, wholeNumber } from '../input/arguments.ts';
+import { warnIfTyped } from '../input/ignored-options.ts';
 import { command } from '../output/command-hints.ts';
 import { coins } from '../output/formats.ts';
 import { addEntries, addResult, formatSeconds, print, printMessage } from '../output/output.ts';
@@ -141,6 +142,10 @@ export async function past(searchTerms: readonly string[], options: HomeOptions 
 
 export async function prices(options: HomeOptions & ConditionOptions): Promise<void> {
   const words = await readRequirement(options);
+  warnIfTyped(
+    ['--title', '--min-rows', '--min-days', '--max-gap', ...(options.file === undefined ? ['--time-from', '--time-to'] : [])],
+    'requests count as similar if they share a column name, a keyword or a kind of unit',
+  );
   const found = await withMember(options, (call) => call('market.prices', { words }));
   const [low, median, high] = found === null ? [null, null, null] : [found.low, found.median, found.high].map(coins);
   addResult('request prices', { sales: found?.sales ?? 0, low, median, high });

@@ -13,7 +13,7 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { shellWord } from '../output/command-hints.ts';
 import { isoOrNull } from '../output/formats.ts';
-import { addEntries, addResult, print, printEvent, printStream, warn } from '../output/output.ts';
+import { addEntries, addResult, print, printEvent, printStream, warn, warnIgnored } from '../output/output.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { certificateLines, isUrl, type MachineOptions, parseTimeField, readAccess, withConnection } from './machine-options.ts';
 
@@ -41,7 +41,7 @@ export async function browse(where: string, searchTerms: readonly string[], opti
     if ((await kindAt(address))?.discoversByListening) {
       warn(`A broker shows only the topics that get messages. Listening for ${seconds} seconds.`);
       await wait(seconds * 1000);
-    }
+    } else warnIgnored('--wait', options.wait, 'only a broker needs time to show its values');
     return readTree(call, connectionId, { parent: options.under ?? null, search: searchTerms.join(' ') || undefined, limit });
   });
 
