@@ -36,7 +36,7 @@ import {
 } from '../listings/listing-text.ts';
 import { printDifferences } from '../output/app-differences.ts';
 import { command, whileRunning } from '../output/command-hints.ts';
-import { addEntries, addResult, print, printMessage, warn } from '../output/output.ts';
+import { addEntries, addResult, print, printMessage, warn, warnIgnored } from '../output/output.ts';
 import { type PartyNames, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import { previewLines } from '../trades/preview-actions.ts';
@@ -181,7 +181,9 @@ export async function add(dataset: string, options: AddOptions): Promise<void> {
 async function addPriced(datasetId: Hex, price: string, options: AddOptions): Promise<void> {
   const { conditions: file, keyword, askMe, unlisted, home } = options;
   const { readRequirement } = await import('./requirement-options.ts');
-  const promised = file === undefined ? undefined : await readRequirement({ file, unit: '', minRows: '1', minDays: '0', keyword: [] });
+  const onUnknownKeys = (problem: string) => warnIgnored('A part of --conditions', file, problem);
+  const promised =
+    file === undefined ? undefined : await readRequirement({ file, unit: '', minRows: '1', minDays: '0', keyword: [] }, onUnknownKeys);
   const { listed, names } = await withMember(options, async (call) => {
     const [earlier] = (await call('listing.mine', { datasetId })).items;
     const preview = options.preview ?? earlier?.priced.preview ?? 'none';

@@ -7,6 +7,7 @@ import { Command } from 'commander';
 import { requestDefaults } from '../../base/defaults.ts';
 import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
+import { collect } from '../input/ignored-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
 
 const own = lazyActions(() => import('./request-actions.ts'));
@@ -82,7 +83,7 @@ function withConditions(command: Command): Command {
     .option('--title <title>', 'title of the request')
     .option('--keyword <words...>', 'keywords that describe the request; they are not checked', [])
     .optionsGroup('Conditions on the values:')
-    .option('--column <name>', 'name of the column')
+    .option('--column <name>', 'name of the column', collect)
     .option('--unit <unit>', 'unit of the bounds, such as bar, kWh or °C', '')
     .option('--between <bounds...>', 'lower and upper bound for every value, such as -1 3.5')
     .option('--mean <bounds...>', 'lower and upper bound for the mean; write "any" for no bound')

@@ -9,7 +9,7 @@ import { english } from '../../base/sentence.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
 import type { Checks } from '../../proofs/conditions/coverage.ts';
 import { claimsOf, testsOf } from '../../proofs/conditions/further-conditions.ts';
-import { LARGE_ROWS, provingAsked } from '../../proofs/conditions/proving-time.ts';
+import { LARGE_ROWS, lacksMinimumOfRows, provingAsked } from '../../proofs/conditions/proving-time.ts';
 import {
   boundOf,
   type Claim,
@@ -17,6 +17,7 @@ import {
   parseRequirement,
   type Requirement,
   type RequirementSlot,
+  unknownKeys,
 } from '../../proofs/conditions/requirement.ts';
 import { timeSlot } from '../../proofs/conditions/simple-slots.ts';
 import { DAYS_MAX, type TermsView } from '../../trade/operations/requests.ts';
@@ -33,6 +34,7 @@ import {
   timeArgument,
   wholeNumber,
 } from '../input/arguments.ts';
+import { warnIfTyped } from '../input/ignored-options.ts';
 import { printMessage, warn, warnIgnored } from '../output/output.ts';
 import { describeConditions, slotName } from '../trades/trade-text.ts';
 import { type FurtherOptions, parseFurtherConditions } from './condition-options.ts';
@@ -42,7 +44,8 @@ import { describeReadingCheck } from './reading-check-text.ts';
 export interface ConditionOptions extends FurtherOptions {
   readonly file?: string;
   readonly title?: string;
-  readonly column?: string;
+  /** Every `--column` that was typed. */
+  readonly column?: readonly string[];
   readonly unit: string;
   readonly scale?: string;
   readonly width?: string;
@@ -79,7 +82,8 @@ export function parseTerms(options: PublishOptions) {
 }
 
 /** Prints the parsed conditions for the user to check, because a published request cannot be changed. */
-export function printConditions({ title, slots, keywords, named }: Requirement, checks: Checks): void {
+export function printConditions(requirement: Requirement, checks: Checks): void {
+  const { title, slots, keywords, named } = requirement;
   printMessage(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {
     printMessage(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
@@ -87,6 +91,11 @@ export function printConditions({ title, slots, keywords, named }: Requirement, 
   }
   if (keywords.length > 0) printMessage(`  Keywords: ${keywords.join(', ')}`);
   if (named) printMessage('  Only from owners with a confirmed name');
+  if (lacksMinimumOfRows(requirement))
+    warn(
+      'This request has quality tests, but no minimum of rows. A very short dataset can pass such tests even if its sensor is broken.',
+      'A request sets a minimum with --min-rows, or in its file with a claim such as {"fact": "values", "atLeast": "1000"}.',
+    );
 }
 
 export function printTerms(
@@ -108,15 +117,19 @@ export function printTerms(
 
 /**
  * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
+ * `onUnknownKeys` gets a description of the file's unknown keys, and by default refuses the file.
  */
-export async function readRequirement(options: ConditionOptions & Partial<PublishOptions>): Promise<Requirement> {
+export async function readRequirement(
+  options: ConditionOptions & Partial<PublishOptions>,
+  onUnknownKeys: (problem: string) => void = refuse,
+): Promise<Requirement> {
   warnIgnored('--scale', options.scale, 'all decimal places are compared');
   warnIgnored('--width', options.width, 'all numbers have the same width');
   warnIgnored('--offers', options.offers, 'you can buy any number of offers, and the price is locked each time you buy');
   warnIgnored('--bond', options.bond, "the owner's deposit is a tenth of the price");
   for (const step of ['grant', 'deliver', 'confirm'] as const)
     warnIgnored(`--${step}-hours`, options[`${step}Hours`], 'the market sets the time limits');
-  const asked = await parseConditions(options);
+  const asked = await parseConditions(options, onUnknownKeys);
   const requirement = validateRequirement({
     ...asked,
     slots: asked.slots.map(normaliseSlot),
@@ -143,30 +156,37 @@ function withExactTime(claim: Claim): Claim {
   return 'atMost' in claim ? { fact, atMost: text } : { fact, atLeast: text };
 }
 
-async function parseConditions(options: ConditionOptions): Promise<Requirement> {
-  const { column, unit, between, timeFrom, timeTo, minDays, maxGap } = options;
+function refuse(problem: string): never {
+  throw argumentInvalid(problem);
+}
+
+async function parseConditions(options: ConditionOptions, onUnknownKeys: (problem: string) => void): Promise<Requirement> {
+  const { unit, between, timeFrom, timeTo, maxGap } = options;
+  const [column, otherColumn] = new Set(options.column);
   const further = parseFurtherConditions(options);
+  const rows = wholeNumber(options.minRows, '--min-rows');
+  const days = wholeNumber(options.minDays, '--min-days');
   if (options.file !== undefined) {
     // A dropped condition would let the buyer pay for data that it does not want. Released scripts may combine --mean with --file.
-    if (maxGap !== undefined || further.some(({ kind }) => kind !== 'mean'))
+    if (maxGap !== undefined || rows > 1 || days > 0 || further.some(({ kind }) => kind !== 'mean'))
       throw argumentInvalid('with --file, all conditions and quality tests must be in the file');
     const others = { column, unit: unit || undefined, between, mean: options.mean, 'time-from': timeFrom, 'time-to': timeTo };
     for (const [name, value] of Object.entries(others)) warnIgnored(`--${name}`, value, 'the conditions come from --file');
-    const content = await jsonFile(options.file, 'a request');
-    if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
-    return validateRequirement(content);
+    warnIfTyped(['--min-rows', '--min-days'], 'the conditions come from --file');
+    warnIgnored('--keyword', options.keyword[0], 'the keywords come from --file');
+    return readRequestFile(options.file, onUnknownKeys);
   }
 
+  if (otherColumn !== undefined)
+    throw argumentInvalid('--column takes one column. To ask for several columns, write their conditions into a file, and use --file');
   if (column === undefined || (between === undefined ? further.length === 0 : between.length !== 2))
     throw argumentInvalid('a request needs --column NAME and a condition such as --between LOW HIGH, or --file');
-  const days = wholeNumber(minDays, '--min-days');
   const from = timeFrom === undefined ? undefined : timeArgument(timeFrom, '--time-from', 'start');
   const to = timeTo === undefined ? undefined : timeArgument(timeTo, '--time-to', 'end');
   if (from && to && from.atMs > to.atMs) throw argumentInvalid('--time-from must not be after --time-to');
   const time = timeSlot(from?.text, to?.text, days * DAY_SECONDS, maxGap === undefined ? undefined : parseGap(maxGap));
 
   const [low, high] = between?.map((bound) => numberArgument(bound, '--between')) ?? [];
-  const rows = wholeNumber(options.minRows, '--min-rows');
   const claims: Claim[] = [];
   if (low !== undefined && high !== undefined) claims.push({ fact: 'least', atLeast: low }, { fact: 'greatest', atMost: high });
   if (options.maxEmpty === undefined) claims.push({ fact: 'empty', atMost: '0' });
@@ -175,6 +195,16 @@ async function parseConditions(options: ConditionOptions): Promise<Requirement> 
   const tests = further.flatMap(testsOf);
   const number = { asks: column, kind: 'number', unit, claims, ...(tests.length > 0 && { tests }) };
   return validateRequirement({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
+}
+
+async function readRequestFile(file: string, onUnknownKeys: (problem: string) => void): Promise<Requirement> {
+  const content = await jsonFile(file, 'a request');
+  // The schema of version 1 refuses unknown keys by itself.
+  if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
+  const requirement = validateRequirement(content);
+  const keys = unknownKeys(content, requirement);
+  if (keys.length > 0) onUnknownKeys(`the file ${file} has ${keys.length === 1 ? 'an unknown key' : 'unknown keys'}: ${keys.join(', ')}`);
+  return requirement;
 }
 
 /** Converts a version 1 requirement to version 2. */

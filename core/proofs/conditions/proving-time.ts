@@ -31,3 +31,8 @@ export function provingAsked({ slots }: Pick<Requirement, 'slots'>): { readonly 
   const columns = slots.filter(({ kind }) => kind !== 'text').length;
   return { rows, seconds: provingSeconds(rows, { columns, tests: testsAsked({ slots }).length }) };
 }
+
+/** Whether a request has quality tests, but accepts a single row. Few readings pass most tests, even those of a dead sensor. */
+export function lacksMinimumOfRows(requirement: Pick<Requirement, 'slots'>): boolean {
+  return testsAsked(requirement).length > 0 && provingAsked(requirement).rows === 1;
+}

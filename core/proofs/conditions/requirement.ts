@@ -135,6 +135,17 @@ export function parseRequirement(value: unknown): { readonly requirement: Requir
 }
 
 /**
+ * Returns the path of each key that parsing has dropped from `given`, such as `slots.0.test`.
+ * A published request may have keys of a later version, but in a user's own file such a key is most likely a misspelt condition.
+ */
+export function unknownKeys(given: unknown, parsed: object): string[] {
+  if (typeof given !== 'object' || given === null) return [];
+  return Object.entries(given).flatMap(([key, value]) =>
+    Object.hasOwn(parsed, key) ? unknownKeys(value, Reflect.get(parsed, key)).map((path) => `${key}.${path}`) : [key],
+  );
+}
+
+/**
  * Parses the JSON of a published request, and hides `TESTS_KEYWORD`. Returns null if the JSON is malformed.
  * Malformed or unknown tests only set `hasUnknownTests`, because a judge must still check the request's other conditions.
  */

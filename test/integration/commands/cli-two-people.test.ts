@@ -112,6 +112,7 @@ describe('two people with two homes', () => {
     const seen = await ada.does('requirement open');
     expect(seen).toContain('value');
     expect(seen).toMatch(new RegExp(`^${requirement}  5 coins, until `));
+    await carl.does('request check --column value --max-flat 60', /^This request has quality tests, but no minimum of rows\./m);
     await ada.isRefused('requirement publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
     expect(await carl.does(`requirement fund ${requirement} 1`)).toContain('not needed');
     expect(await carl.does(`requirement reclaim ${requirement}`)).toContain('not needed');
@@ -123,6 +124,8 @@ describe('two people with two homes', () => {
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
+    await ada.does(`listing add ${dataset} --accept-unsealed`, /^--accept-unsealed has no effect: the command did not need it.*\n$/);
+    await ada.does(`listing remove ${dataset}`);
     const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`, moreThanAsked());
     expect(checked).toContain('The data meets the request.');
     const made = await ada.does(

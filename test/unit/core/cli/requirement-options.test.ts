@@ -12,6 +12,7 @@ import {
   readRequirement,
 } from '../../../../core/cli/requests/requirement-options.ts';
 import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
+import { parsePublished } from '../../../../core/proofs/conditions/requirement.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -114,6 +115,9 @@ test.each([
   '--median any any',
   '--max-gap 10',
   '--file request.json --max-flat 60',
+  '--file request.json --min-rows 500000',
+  '--file request.json --min-days 365',
+  '--max-flat 60 --column pressure',
   '--min-days 1.5',
   '--mean 1,000 2',
   '--time-from 2026-02-30 --time-to 2026-03-31',
@@ -126,16 +130,63 @@ test('refuses an ambiguous unit, and names its choices', async () => {
   await expect(asked('--unit g')).rejects.toMatchObject({ code: 'ARGUMENT_INVALID', message: expect.stringContaining('"gram"') });
 });
 
-test('reads the units and the days in a file like those in options', async () => {
+async function readFile(content: object, onUnknownKeys?: (problem: string) => void) {
   const folder = mkdtempSync(join(tmpdir(), 'request-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'request.json');
+  writeFileSync(file, JSON.stringify(content));
+  return readRequirement({ ...(await asked('--min-rows 1')).options, file }, onUnknownKeys);
+}
+
+const oil = { asks: 'oil', kind: 'number', unit: 'Cel', claims: [] };
+const flat = { test: 'flat', readings: 60 };
+const request = { version: 2, keywords: [], slots: [oil] };
+
+test.each([
+  ['minRows', { minRows: 1000 }],
+  ['constructor', { constructor: 1 }],
+  ['slots.0.test', { slots: [{ ...oil, test: [flat] }] }],
+  ['slots.1.unit', { slots: [oil, { asks: 'time', kind: 'time', unit: 'd', claims: [] }] }],
+  ['slots.0.claims.0', { slots: [{ ...oil, claims: [{ fact: 'least', atLeast: '0', atmost: '9' }] }] }],
+  ['tolerence', { slots: [{ ...oil, tests: [{ ...flat, tolerence: '1' }] }] }],
+])('refuses a file with an unknown key, and names %s', async (path, part) => {
+  await expect(readFile({ ...request, ...part })).rejects.toMatchObject({
+    code: 'ARGUMENT_INVALID',
+    message: expect.stringContaining(path),
+  });
+});
+
+test('accepts unknown keys in a published request, and reports those in the conditions of a listing', async () => {
+  const later = { ...request, colour: 'red', slots: [{ ...oil, shape: 'round' }] };
+  expect(parsePublished(JSON.stringify(later))).toEqual(request);
+  const problems: string[] = [];
+  expect(await readFile(later, (problem) => problems.push(problem))).toEqual(request);
+  expect(problems).toEqual([expect.stringContaining('unknown keys: slots.0.shape, colour')]);
+});
+
+test('accepts a file with every key that `request list --json` prints', async () => {
+  const listed = { ...request, title: 'Oil', slots: [{ ...oil, tests: [flat] }], named: true, testRecords: `0x${'1'.repeat(40)}` };
+  expect(await readFile(listed)).toEqual(listed);
+});
+
+test.each([
+  ['--max-flat 60', true],
+  ['--median 1 2 --min-rows 1', true],
+  ['--max-flat 60 --min-rows 1000', false],
+  ['--mean 1 2', false],
+])('for %s, the warning about a minimum of rows is %s', async (options, isWarned) => {
+  const { requirement } = await asked(options);
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  printConditions(requirement, { checkOnDelivery: false, tests: 'proved' });
+  expect(vi.mocked(process.stderr.write).mock.calls.join().includes('no minimum of rows')).toBe(isWarned);
+});
+
+test('reads the units and the days in a file like those in options', async () => {
   const slots = [
     { asks: 'Flow', kind: 'number', unit: 'm³/h', claims: [] },
     { asks: 'time', kind: 'time', claims: [{ fact: 'latest', atMost: '2024-03-31' }] },
   ];
-  const file = join(folder, 'request.json');
-  writeFileSync(file, JSON.stringify({ version: 2, slots, keywords: [] }));
-  const requirement = await readRequirement({ ...(await asked('--min-rows 1')).options, file });
+  const requirement = await readFile({ ...request, slots });
   expect(requirement.slots).toMatchObject([{ unit: 'm3/h' }, { claims: [{ atMost: '2024-03-31T23:59:59.999Z' }] }]);
 });
 
