@@ -5,6 +5,7 @@
 
 import { type ReactNode, useState } from 'react';
 import type { Checks } from '../../../core/proofs/conditions/coverage.ts';
+import { lacksMinimumOfRows } from '../../../core/proofs/conditions/proving-time.ts';
 import { hasTests, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/requirement.ts';
 import type { RequirementDescriptionView } from '../../../core/trade/operations/requests.ts';
 import type { LocalizedText } from '../../../electron/language.ts';
@@ -68,6 +69,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const verdict = useFeasibilityCheck(reading.words, draft.checkOnDelivery);
   const { checks, reason } = useChecks(draft);
   const unprovable = reason !== null && hasTests(reading.sketch) && <Notice kind="warning">{localize(reason)}</Notice>;
+  const tooFewRows = lacksMinimumOfRows(reading.sketch) && <Notice kind="warning">{t('minRowsMissing')}</Notice>;
   const publication = usePublication();
   // Empty fields are marked as invalid only after the user has tried to publish.
   const problemAt: ProblemAt = (path) => {
@@ -134,6 +136,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
             {verdict.problem !== null && <Notice kind="danger">{localize(verdict.problem)}</Notice>}
             {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
             {verdict.problem === null && unprovable}
+            {verdict.problem === null && tooFewRows}
           </div>
           <Cost draft={draft} reading={reading} publication={publication} wasTried={wasTried} onPublish={tryToPublish}>
             <Price draft={draft} problemAt={problemAt} onChange={change} />
@@ -143,6 +146,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
       {isAsking && reading.request !== null && (
         <PublishDialog request={reading.request} checks={checks} onClose={() => setAsking(false)} onPublish={publication.begin}>
           {unprovable}
+          {tooFewRows}
         </PublishDialog>
       )}
     </Page>

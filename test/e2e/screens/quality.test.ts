@@ -42,6 +42,23 @@ test('the form says why a network checks tests only on delivery', async () => {
   await screen.sees(/checked on delivery/i);
 });
 
+test('the form and its confirmation warn of tests without a minimum of rows', async () => {
+  const responses = { 'requirement.check': { problem: null, tests: { check: 'proved', reason: null } }, 'market.prices': null } as const;
+  const screen = await show('/requirements/new', { as: 'buyer', responses });
+  const warning = /A very short dataset can pass/;
+  await screen.window.getByLabel('What it measures').fill('oil');
+  expect(await screen.window.getByText(warning).count()).toBe(0);
+  await screen.pick('Add a condition', 'Live sensor');
+  await screen.type({ 'Flat readings in a row, at most': '60', Price: '5' });
+  await screen.sees(warning);
+  await screen.type({ 'Rows, at least': '1000' });
+  await expect.poll(() => screen.window.getByText(warning).count()).toBe(0);
+  await screen.type({ 'Rows, at least': '1' });
+  await screen.check('tests-without-rows');
+  await screen.press('Publish');
+  await screen.window.getByRole('dialog').getByText(warning).waitFor();
+});
+
 test('the operator adds the key', async () => {
   const responses = { 'ownNetwork.qualityKey': { state: 'missing' }, 'ownNetwork.addQualityKey': pending } as const;
   const screen = await show('/authorities', { responses });
