@@ -19,5 +19,3 @@ export function proxyOptions(command: Command): Command {
     .option('--direct', 'let members connect directly again: remove the saved --listen, --reverse-proxy and --certificate settings')
     .optionsGroup('');
 }
-
-/** If the option is repeated, its values form one list. */
