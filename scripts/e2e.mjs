@@ -4,8 +4,8 @@
  * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
  * That user can write only to a temporary folder.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { cp, rm } from 'node:fs/promises';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { timed } from './processor-time.mjs';
@@ -46,7 +46,10 @@ const isolation = [
 const slowFiles = /\/(?:buyers|feeds|fleet|lock|machines|operator|own-files|owner|shares|three-companies|two-installations)\./;
 
 /** Sets up the sample once for all files of a run. */
-const sampleProgram = 'test/e2e/kit/sample-app.ts';
+export const sampleProgram = 'test/e2e/kit/sample-app.ts';
+
+/** An app with its network needs up to 4 GiB. It uses the processor even while it waits, so more apps than cores only add work. */
+export const windowsMax = Math.max(1, Math.min(os.availableParallelism(), Math.floor(os.totalmem() / 2 ** 32)));
 
 /** Runs the end-to-end tests. Resolves to the exit code. */
 export async function runEndToEnd(args) {
@@ -56,52 +59,18 @@ export async function runEndToEnd(args) {
 /** Runs end-to-end tests like {@link runEndToEnd}, but resolves to their results. A `quiet` run does not list the tests that pass. */
 export async function countEndToEnd(args, { quiet = false } = {}) {
   const { files, workers, pictures, options } = parseArguments(args);
-  if (!files.every(isRecorded)) await makeQuickKeys();
-  return inSession(async (folder, runNode) => {
-    const isolated = await canIsolate(folder);
-    if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');
-    const variables = {
-      VOUCHSAFE_E2E_PICTURES: String(pictures),
-      VOUCHSAFE_E2E_QUICK_CACHE: await quickCache(folder),
-    };
+  return withWindows(files, { quiet, pictures, options }, async ({ folder, isolated, setUpSample, runGroup }) => {
     const runStart = new Date().toISOString();
-    // A single file is quicker without a copy of the sample.
-    if (files.filter(usesSample).length > 1) {
-      variables.VOUCHSAFE_E2E_SAMPLE = path.join(folder, 'sample');
-      const { code, ...times } = await timed((onStart) => runNode([sampleProgram], { isolated, variables, onStart }));
-      if (code !== 0) return { passed: 0, failures: ['window tests: the sample was not set up; see the message above'] };
-      recordResult({ run: runStart, file: sampleProgram, passed: true, ...times, setUpSeconds: times.seconds });
-    }
+    if (!(await setUpSample(files))) return { passed: 0, failures: ['window tests: the sample was not set up; see the message above'] };
     const testResults = [];
     let worstCode = 0;
 
-    async function runGroup(group, worker) {
-      const report = path.join(folder, `${encodeURIComponent(group[0])}.json`);
-      const vitest = [
-        'node_modules/vitest/vitest.mjs',
-        'run',
-        ...group,
-        '--configLoader=native',
-        '--project=e2e',
-        '--no-isolate',
-        // The test user cannot write to root's module cache.
-        `--fsModuleCachePath=${path.join(folder, `vitest-${worker}`)}`,
-        quiet ? '--reporter=minimal' : '--reporter=verbose',
-        '--reporter=json',
-        `--outputFile.json=${report}`,
-      ];
-      const keyrings = variables.VOUCHSAFE_E2E_SAMPLE && group.some(usesSample) ? path.join(folder, 'sample', 'keyrings') : undefined;
-      const { code, ...times } = await timed((onStart) =>
-        runNode([...vitest, ...options], { isolated, worker, variables, keyrings, onStart }),
-      );
+    async function runAndRecord(group, worker) {
+      const { code, reports, results } = await runGroup(group, { worker });
       worstCode = Math.max(worstCode, code);
-      const reported = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
-      const results = group.map(
-        (file) => reported.find(({ name }) => name.endsWith(file.replace(/:\d+$/, ''))) ?? { name: file, assertionResults: [] },
-      );
-      testResults.push(...results);
+      testResults.push(...reports);
       if (code > 128) return; // an interrupted file has no verdict
-      for (const result of describeRun(group, results, code, times)) {
+      for (const result of results) {
         if (quiet) console.log(`${result.file}: ${result.passed ? 'passed' : 'failed'}`);
         recordResult({ run: runStart, ...result });
       }
@@ -114,15 +83,76 @@ export async function countEndToEnd(args, { quiet = false } = {}) {
     await Promise.all(
       Array.from({ length: isolated ? workers : 1 }, async (_, worker) => {
         // A code above 128 means a signal, such as Ctrl+C.
-        while (groups.length > 0 && worstCode <= 128) await runGroup(groups.shift(), worker);
+        while (groups.length > 0 && worstCode <= 128) await runAndRecord(groups.shift(), worker);
       }),
     );
     for (const name of groups.flat()) testResults.push({ name, assertionResults: [], message: 'the run ended before this file' });
-    const screenshots = path.join(folder, 'screenshots');
-    if (existsSync(screenshots)) await cp(screenshots, path.join(buildFolder, 'screenshots'), { recursive: true });
     const report = path.join(folder, 'report.json');
     writeFileSync(report, JSON.stringify({ testResults }));
     return countReport('window tests', worstCode, report, args);
+  });
+}
+
+/**
+ * Prepares a session for `files`, and calls `work` with two functions. Their last argument goes to {@link runOnDesktop}.
+ * `setUpSample` must succeed before a group runs. It sets the sample up only once, and only if the group needs it.
+ * `runGroup` runs some of the files in one process.
+ */
+export async function withWindows(files, { quiet = false, pictures = false, options = [] }, work) {
+  if (!files.every(isRecorded)) await makeQuickKeys();
+  return inSession(async (folder, runNode) => {
+    const isolated = await canIsolate(folder);
+    if (!isolated && process.platform === 'linux') console.log('User namespaces are not available, so the test files run one at a time.');
+    const variables = {
+      VOUCHSAFE_E2E_PICTURES: String(pictures),
+      VOUCHSAFE_E2E_QUICK_CACHE: await quickCache(folder),
+    };
+    // A single file is quicker without a copy of the sample.
+    if (files.filter(usesSample).length > 1) variables.VOUCHSAFE_E2E_SAMPLE = path.join(folder, 'sample');
+    const needsSample = (group) => variables.VOUCHSAFE_E2E_SAMPLE !== undefined && group.some(usesSample);
+    const runTimed = (args, desktop) => timed((onStart) => runNode(args, { isolated, variables, onStart, ...desktop }), desktop?.signal);
+    let sample;
+
+    async function makeSample(desktop) {
+      const start = new Date().toISOString();
+      const { code, ...times } = await runTimed([sampleProgram], desktop);
+      if (code === 0) recordResult({ run: start, file: sampleProgram, passed: true, ...times, setUpSeconds: times.seconds });
+      return code === 0;
+    }
+
+    async function setUpSample(group, desktop) {
+      if (!needsSample(group)) return true;
+      sample ??= makeSample(desktop);
+      return sample;
+    }
+
+    async function runGroup(group, desktop) {
+      const report = path.join(folder, `${encodeURIComponent(group[0])}.json`);
+      const vitest = [
+        'node_modules/vitest/vitest.mjs',
+        'run',
+        ...group,
+        '--configLoader=native',
+        '--project=e2e',
+        '--no-isolate',
+        // The test user cannot write to root's module cache.
+        `--fsModuleCachePath=${path.join(folder, `vitest-${desktop.worker}`)}`,
+        quiet ? '--reporter=minimal' : '--reporter=verbose',
+        '--reporter=json',
+        `--outputFile.json=${report}`,
+      ];
+      const keyrings = needsSample(group) ? path.join(folder, 'sample', 'keyrings') : undefined;
+      const { code, ...times } = await runTimed([...vitest, ...options], { ...desktop, keyrings });
+      const reported = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')).testResults : [];
+      const reports = group.map(
+        (file) => reported.find(({ name }) => name.endsWith(file.replace(/:\d+$/, ''))) ?? { name: file, assertionResults: [] },
+      );
+      const screenshots = path.join(folder, 'screenshots');
+      if (existsSync(screenshots)) cpSync(screenshots, path.join(buildFolder, 'screenshots'), { recursive: true });
+      return { code, reports, results: describeRun(group, reports, code, times) };
+    }
+
+    return work({ folder, isolated, setUpSample, runGroup });
   });
 }
 
@@ -145,7 +175,7 @@ function describeRun(files, results, code, { seconds, processorSeconds }) {
   });
 }
 
-function isRecorded(file) {
+export function isRecorded(file) {
   return file.includes('test/e2e/screens/');
 }
 
@@ -165,11 +195,9 @@ function parseArguments(args) {
     .map((name) => `test/e2e/${name.replaceAll(path.sep, '/')}`);
   const matching = (filter) => (/:\d+$/.test(filter) ? [filter] : all.filter((file) => file.includes(filter) || filter.endsWith(file)));
   const files = filters.length === 0 ? all : [...new Set(filters.flatMap(matching))];
-  // An app with its network needs up to 4 GiB. It uses the processor even while it waits, so more apps than cores only add work.
-  const defaultWorkers = Math.max(1, Math.min(os.availableParallelism(), Math.floor(os.totalmem() / 2 ** 32)));
   return {
     files: files.toSorted((one, other) => slowFiles.test(other) - slowFiles.test(one)),
-    workers: workersOption === undefined ? defaultWorkers : Number(workersOption.split('=')[1]),
+    workers: workersOption === undefined ? windowsMax : Number(workersOption.split('=')[1]),
     pictures: args.includes('--pictures'),
     options: commandArgs.slice(filters.length),
   };
@@ -258,7 +286,7 @@ export async function ensureSession() {
  */
 export async function runOnDesktop(
   args,
-  { place, temporary = path.dirname(place), environment, owned, cwd, isolated = false, worker = 0, keyrings, onStart },
+  { place, temporary = path.dirname(place), environment, owned, cwd, isolated = false, worker = 0, keyrings, onStart, stdio },
 ) {
   await ensureSession();
   // Workers that start together would otherwise choose the same free display.
@@ -281,8 +309,8 @@ export async function runOnDesktop(
     XDG_SESSION_TYPE: undefined,
     WAYLAND_DISPLAY: undefined,
   };
-  if (!isRoot) return (await run(command[0], command.slice(1), { env, cwd, onStart })).code;
+  if (!isRoot) return (await run(command[0], command.slice(1), { env, cwd, onStart, stdio })).code;
   await run('chown', [testUser, ...owned]);
   const runuserArgs = ['-u', testUser, '--preserve-environment', '--', ...command];
-  return (await run('runuser', runuserArgs, { env: { ...env, USER: testUser, LOGNAME: testUser }, cwd, onStart })).code;
+  return (await run('runuser', runuserArgs, { env: { ...env, USER: testUser, LOGNAME: testUser }, cwd, onStart, stdio })).code;
 }

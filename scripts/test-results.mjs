@@ -14,15 +14,21 @@ export const checkedCommitVariable = 'VOUCHSAFE_CHECKED_COMMIT';
 
 const timingsFile = path.join(buildFolder, 'test-timings.jsonl');
 
+export const checksFolder = path.join(buildFolder, 'checks');
+
 /** @param {string} commit */
 export function resultsFileOf(commit) {
-  return path.join(buildFolder, 'checks', `${commit}.jsonl`);
+  return path.join(checksFolder, `${commit}.jsonl`);
+}
+
+/** Runs git in the checkout, and returns its output. Throws if git fails. */
+export function git(...args) {
+  const options = { cwd: projectRoot, encoding: 'utf8', maxBuffer: 1 << 26, stdio: 'pipe' };
+  return execFileSync('git', ['--no-optional-locks', ...args], options).trim();
 }
 
 /** Returns the state of the checkout. `lastEditMs` also reveals an edit that was undone. Throws outside a git repository. */
 export function readCheckoutState() {
-  const options = { cwd: projectRoot, encoding: 'utf8', maxBuffer: 1 << 26 };
-  const git = (...args) => execFileSync('git', ['--no-optional-locks', ...args], options).trim();
   const files = git('ls-files', '-z').split('\0').slice(0, -1);
   const editTimes = files.map((file) => statSync(path.join(projectRoot, file), { throwIfNoEntry: false })?.mtimeMs ?? 0);
   return {
@@ -58,7 +64,7 @@ export function readResults(file = timingsFile) {
 }
 
 /** The line break comes first, so a new result never continues a line that was cut off. */
-function append(file, result) {
+export function append(file, result) {
   mkdirSync(path.dirname(file), { recursive: true });
   appendFileSync(file, `${existsSync(file) ? '\n' : ''}${JSON.stringify(result)}`);
 }

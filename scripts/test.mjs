@@ -4,6 +4,7 @@
  * `npm run test:integration` runs the expensive tests and those that need a network, and `npm run test:long` those in *.long.test.ts.
  * With `--node PROGRAM`, each suite runs only its headless tests, through `runOnNode`.
  */
+import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -19,6 +20,12 @@ const vitest = 'node_modules/vitest/vitest.mjs';
 /** The projects of vitest.config.ts that make up each suite. */
 export const projects = { quick: ['quick'], integration: ['expensive', 'integration'], long: ['long'] };
 
+/** The window tests that `npm test` and `npm run test:integration` run. */
+export const windowFiles = {
+  quick: ['test/e2e/app/window.test.ts'],
+  integration: ['test/e2e/app/newcomer.test.ts', 'test/e2e/security/released-profile.test.ts'],
+};
+
 /** Runs the quick suite. With arguments, runs only vitest, which then also finds the integration tests. Resolves to the exit code. */
 export async function runTests(args, runOnNode) {
   if (args.length > 0) return printVerdict([await runVitest([...projects.quick, ...projects.integration], args, { runOnNode })]);
@@ -28,7 +35,7 @@ export async function runTests(args, runOnNode) {
     runCheck('lint', () => lint([])),
     runCheck('typecheck', checkTypes),
     runVitest(projects.quick, []),
-    countEndToEnd(['test/e2e/app/window.test.ts'], { quiet: true }),
+    countEndToEnd(windowFiles.quick, { quiet: true }),
   ]);
   return printVerdict(results);
 }
@@ -37,7 +44,7 @@ export async function runTests(args, runOnNode) {
 export async function runIntegrationTests(args, runOnNode) {
   if (args.length > 0 || runOnNode) return printVerdict([await runVitest(projects.integration, args, { runOnNode })]);
   await prepareWindow();
-  const windowTests = countEndToEnd(['newcomer', 'released-profile', '--maxWorkers=1'], { quiet: true });
+  const windowTests = countEndToEnd([...windowFiles.integration, '--maxWorkers=1'], { quiet: true });
   return printVerdict(await Promise.all([runVitest(projects.integration, []), windowTests]));
 }
 
@@ -80,7 +87,7 @@ async function runCheck(name, check) {
 
 /** Runs vitest, and resolves to its counts. A `quiet` run prints its progress and its failures, instead of a line for each file. */
 export async function runVitest(names, args, { runOnNode = runElectronNode, quiet = args.length === 0 } = {}) {
-  const reportFile = newReportFile(names);
+  const reportFile = newReportFile();
   const reporters = quiet ? ['minimal', './test/kit/runner/progress.ts'] : ['default'];
   const hasOwnProject = args.some((arg) => arg.startsWith('--project'));
   const code = await runOnNode([
@@ -102,7 +109,7 @@ export async function runVitest(names, args, { runOnNode = runElectronNode, quie
 
 /** Resolves to the sorted test files of the named projects, relative to the checkout. */
 export async function listTestFiles(names) {
-  const reportFile = newReportFile(names);
+  const reportFile = newReportFile();
   const code = await runElectronNode([vitest, 'list', '--filesOnly', ...projectOptions(names), `--json=${reportFile}`]);
   if (code !== 0) throw new SetUpError('vitest could not list the test files.', 'No test was run.', 'See the message above.');
   const entries = JSON.parse(readFileSync(reportFile, 'utf8'));
@@ -115,7 +122,7 @@ function projectOptions(names) {
 }
 
 /** Each vitest run writes its own report file, because several runs can be active at the same time. */
-function newReportFile(names) {
+function newReportFile() {
   mkdirSync(buildFolder, { recursive: true });
-  return path.join(buildFolder, `test-report-${process.pid}-${names[0]}.json`);
+  return path.join(buildFolder, `test-report-${randomUUID()}.json`);
 }

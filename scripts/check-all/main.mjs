@@ -4,52 +4,64 @@
  */
 import { parseArgs } from 'node:util';
 import { SetUpError } from '../setup/failure.mjs';
-import { checkedCommitVariable, findCheckedCommit, readCheckoutState, readResults, resultsFileOf } from '../test-results.mjs';
-import { suites } from './suites.mjs';
+import { checkedCommitVariable, readCheckoutState, readResults } from '../test-results.mjs';
+import { readValidResults } from './carry-over.mjs';
+import { runChecks, runsFileOf } from './run.mjs';
+import { ciSelection, isTestPath, selectSuites, suiteNames } from './suites.mjs';
 import { printSummary, summarise } from './summary.mjs';
-
-const suiteNames = suites.map(({ name }) => name);
+import { saveTimes } from './times.mjs';
 
 /** Resolves to the exit code, which is 0 only if every chosen check has passed on this commit. */
 export async function checkAll(args) {
-  const { names, shard, shards, onlyStatus } = parseArguments(args);
+  const { selection, shard, shards, onlyStatus, savesTimes } = parseArguments(args);
   if (process.platform !== 'linux')
     throw new SetUpError('Several checks of a release need Linux.', 'No check was run.', 'Run the command on Linux, or `npm test` here.');
   const state = requireCleanCheckout();
   const { commit } = state;
   process.env[checkedCommitVariable] = JSON.stringify(state);
-  const chosen = [];
-  for (const suite of suites.filter(({ name }) => names.includes(name))) {
-    const checks = (await suite.list()).filter((_, index) => index % shards === shard - 1);
-    chosen.push({ ...suite, checks, budgetMinutes: suite.budgetMinutes / shards });
-  }
-  if (!onlyStatus) await runOpenChecks(chosen, commit);
+  const suites = await selectSuites(selection);
+  requireMatches(selection, suites);
+  const chosen = suites.map((suite) => ({
+    ...suite,
+    checks: suite.checks.filter((_, index) => index % shards === shard - 1),
+    budgetMinutes: suite.budgetMinutes / shards,
+  }));
+  if (!onlyStatus && !savesTimes) await runOpenChecks(chosen, commit);
 
-  const results = readResults(resultsFileOf(commit));
+  const results = readValidResults(commit);
   const summaries = chosen.map((suite) => summarise(suite, results));
-  const isEverything = chosen.length === suites.length && shards === 1;
-  return printSummary(summaries, { commit, isEverything, listsAllMissing: onlyStatus }) ? 0 : 1;
+  const counted = summaries.flatMap((summary) => summary.counted);
+  const runs = [...new Set([commit, ...counted.map((result) => result.commit)])].flatMap((each) => readResults(runsFileOf(each)));
+  const isEverything = suiteNames.every((name) => selection.includes(name)) && shards === 1;
+  const hasPassed = printSummary(summaries, { commit, runs, isEverything, listsAllMissing: onlyStatus });
+  if (savesTimes) saveTimesOfAll(counted, summaries);
+  return hasPassed ? 0 : 1;
 }
 
 async function runOpenChecks(chosen, commit) {
-  // The running program gets the signal too (setup/processes.mjs). This process waits for it, and then prints the summary.
-  const interruption = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
-
+  const results = readValidResults(commit);
+  const open = [];
   for (const suite of chosen) {
-    const { failed, missing } = summarise(suite, readResults(resultsFileOf(commit)));
-    const open = [...missing, ...failed];
-    if (open.length === 0) continue;
-    console.log(`\n${suite.name}: running ${open.length} of ${suite.checks.length} checks`);
-    await suite.run(open, interruption.signal);
-    if (findCheckedCommit() !== commit)
-      throw new SetUpError(
-        'The checkout was changed while the checks ran.',
-        'The results from before the change are kept, and the later ones are not.',
-        `Return to the commit ${commit}, then run the same command again.`,
-      );
-    if (interruption.signal.aborted) return;
+    const { passed } = summarise(suite, results);
+    const checks = suite.checks.filter((check) => !passed.includes(check));
+    if (checks.length === 0) continue;
+    console.log(`${suite.name}: running ${checks.length} of ${suite.checks.length} checks`);
+    open.push({ ...suite, checks });
   }
+  if (open.length > 0) await runChecks(open, commit);
+}
+
+function saveTimesOfAll(results, summaries) {
+  if (summaries.some(({ missing }) => missing.length > 0))
+    throw new SetUpError('Some checks have no result.', 'The times were not saved.', 'Run `npm run check:all` first.');
+  saveTimes(results.filter(({ passed }) => passed));
+  console.log('The times are saved in scripts/check-all/times.json.');
+}
+
+function requireMatches(selection, suites) {
+  const checks = suites.flatMap((suite) => suite.checks);
+  const unknown = selection.filter(isTestPath).find((start) => !checks.some((check) => check.startsWith(start)));
+  if (unknown !== undefined) throw usageError(`No test file begins with "${unknown}".`);
 }
 
 function requireCleanCheckout() {
@@ -69,16 +81,27 @@ function requireCleanCheckout() {
 
 function parseArguments(args) {
   try {
-    const options = { status: { type: 'boolean', default: false }, shard: { type: 'string', default: '1/1' } };
+    const options = {
+      status: { type: 'boolean', default: false },
+      shard: { type: 'string', default: '1/1' },
+      'save-times': { type: 'boolean', default: false },
+    };
     const { values, positionals } = parseArgs({ args, options, allowPositionals: true });
-    const unknown = positionals.find((name) => !suiteNames.includes(name));
+    const words = positionals.flatMap((word) => (word === 'ci' ? ciSelection : word));
+    const unknown = words.find((word) => !suiteNames.includes(word) && !isTestPath(word));
     if (unknown !== undefined) throw new Error(`There is no suite "${unknown}".`);
     const [shard, shards] = values.shard.split('/').map(Number);
     if (!/^[1-9]\d*\/\d+$/.test(values.shard) || shard > shards)
       throw new Error('--shard takes a part and the number of parts, as in 2/4.');
-    return { names: positionals.length > 0 ? positionals : suiteNames, shard, shards, onlyStatus: values.status };
+    const savesTimes = values['save-times'];
+    if (savesTimes && args.length > 1) throw new Error('--save-times takes no other argument.');
+    return { selection: words.length > 0 ? words : suiteNames, shard, shards, onlyStatus: values.status, savesTimes };
   } catch (error) {
-    const usage = `usage: npm run check:all -- [SUITE ...] [--shard PART/PARTS] [--status]\nsuites: ${suiteNames.join(', ')}`;
-    throw new SetUpError(error.message, 'No check was run.', usage);
+    throw usageError(error.message);
   }
+}
+
+function usageError(message) {
+  const usage = 'usage: npm run check:all -- [SUITE | ci | test/PATH ...] [--shard PART/PARTS] [--status] [--save-times]';
+  return new SetUpError(message, 'No check was run.', `${usage}\nsuites: ${suiteNames.join(', ')}`);
 }

@@ -6,7 +6,9 @@ import crypto from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 
 export const workersMax = 6;
-const worker = (Number(process.env.VITEST_POOL_ID ?? 1) - 1) % workersMax;
+/** `npm run check:all` runs several programs with one worker each, and gives each program a slot. */
+const slot = Number(process.env.VOUCHSAFE_TEST_SLOT ?? 0);
+const worker = (slot + Number(process.env.VITEST_POOL_ID ?? 1) - 1) % workersMax;
 
 /** Returns this worker's part of a range of ports. */
 export function workerPorts(from: number, to: number): { readonly first: number; readonly count: number } {

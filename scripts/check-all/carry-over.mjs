@@ -1,0 +1,112 @@
+/**
+ * Finds the results of other commits that also count for this one, because nothing that their check reads has changed.
+ * A check reads every file, apart from the exceptions in `reads`. When in doubt, a check must run again.
+ */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { projectRoot } from '../setup/places.mjs';
+import { checksFolder, git, readResults, resultsFileOf } from '../test-results.mjs';
+import { isTestPath } from './suites.mjs';
+
+const docs = /^docs\/|^[^/]+\.md$|^(?:core|electron)\/(?:.*\/)?README\.md$/;
+/** A changed command in suites.json is a new check, which has no result yet. */
+const tables = /^scripts\/check-all\/(?:suites|times)\.json$/;
+const readersOfAll = /^npm run (?:lint|typecheck)$|^test\/(?:tidy|unit\/scripts)\//;
+
+/** The checks of circuits, contracts and models read only these folders, the runner, and the modules that they import. */
+const namedFolders = [
+  [
+    /^test\/circuits\/|^test\/assurance\/requirement-lines\./,
+    /^(?:circuits|contracts|resources|core\/(?:base|crypto|dataset|platform|proofs)|test\/(?:assurance|circuits|vectors))\//,
+  ],
+  [/^test\/(?:contracts\/forge|assurance\/(?:forge|market-proof))\./, /^(?:contracts|test\/(?:assurance|contracts|vectors))\//],
+  [/^test\/assurance\/consensus-model\./, /^(?:core\/consensus|test\/(?:assurance|simulator))\//],
+];
+const runner = /^[^/]+$|^scripts\/|^test\/kit\/runner\//;
+
+/** A test reads these kinds of files if its code, or that of its helpers, matches. */
+const mentions = {
+  all: /\bprojectFiles\b/,
+  // The npm package and a clone contain the docs.
+  docs: /\bdocs\b|\.md\b|npm pack|'pack'|git clone|'clone'/,
+  // The app's Help shows the docs.
+  help: /\bhelp\b|\bF1\b/i,
+  tests: /\.test\.ts/,
+};
+
+/** Returns the results that count for `commit`, oldest first. Each names the commit on which it ran. */
+export function readValidResults(commit) {
+  const names = existsSync(checksFolder) ? readdirSync(checksFolder) : [];
+  const commits = names.flatMap((name) => /^[\da-f]+(?=\.jsonl$)/.exec(name) ?? []);
+  const results = commits.flatMap((other) => {
+    const changed = listChanges(other, commit);
+    if (changed === undefined) return [];
+    const valid = readResults(resultsFileOf(other)).filter((result) => !changed.some((file) => reads(result.file, file)));
+    return valid.map((result) => ({ ...result, commit: other }));
+  });
+  return results.sort((left, right) => Date.parse(left.run) - Date.parse(right.run));
+}
+
+/** Returns undefined if git has dropped the commit `from`. */
+function listChanges(from, to) {
+  if (git('rev-list', '--ignore-missing', '--max-count=1', from) === '') return undefined;
+  return git('diff', '--name-only', '--no-renames', '-z', from, to).split('\0').filter(Boolean);
+}
+
+/** Returns whether a change of `file` can change the verdict of `check`. */
+export function reads(check, file) {
+  if (check === file || readersOfAll.test(check)) return true;
+  const isTest = file.endsWith('.test.ts') && !isImported(file);
+  if (!isTestPath(check)) {
+    const runsTests = /npm (?:test|run (?:test|e2e))\b/.test(check);
+    if (docs.test(file)) return runsTests || check.includes('npm run package');
+    return isTest ? runsTests : !tables.test(file);
+  }
+  const folders = namedFolders.find(([checks]) => checks.test(check))?.[1];
+  if (docs.test(file)) return hasMention(check, 'all', 'docs') || (check.startsWith('test/e2e/') && hasMention(check, 'help'));
+  if (isTest) return hasMention(check, 'all', 'tests');
+  if (tables.test(file)) return hasMention(check, 'all');
+  return folders === undefined || folders.test(file) || runner.test(file) || listModules(check).has(file);
+}
+
+function hasMention(check, ...kinds) {
+  return listHelpers(check).some((file) => kinds.some((kind) => readModule(file).mentioned.includes(kind)));
+}
+
+/** test/tidy/project.ts only offers to list all files, so it does not count. */
+const listHelpers = memoize((check) => [...followImports(check, isTestPath)].filter((file) => file !== 'test/tidy/project.ts'));
+const listModules = memoize((check) => followImports(check, () => true));
+
+function followImports(first, isWanted) {
+  const files = new Set([first]);
+  for (const file of files) for (const imported of readModule(file).imports) if (isWanted(imported)) files.add(imported);
+  return files;
+}
+
+/** Each relative path in quotes counts as an import, so the programs that a test starts through a URL count too. */
+const readModule = memoize((file) => {
+  const absolute = path.join(projectRoot, file);
+  const isCode = /\.(?:tsx?|m?js)$/.test(file) && statSync(absolute, { throwIfNoEntry: false })?.isFile();
+  const code = isCode ? readFileSync(absolute, 'utf8').replaceAll(/^\s*(?:\/\/|\/\*\*|\* ).*/gm, '') : '';
+  return {
+    imports: [...code.matchAll(/'(\.\.?\/[^'\n]+)'/g)].map(([, relative]) => path.join(path.dirname(file), relative)),
+    mentioned: Object.keys(mentions).filter((kind) => mentions[kind].test(code)),
+  };
+});
+
+const listImported = memoize(() => {
+  const sources = git('ls-files', '-z', 'test', 'scripts').split('\0');
+  return new Set(sources.flatMap((file) => readModule(file).imports));
+});
+
+function isImported(file) {
+  return listImported().has(file);
+}
+
+function memoize(compute) {
+  const values = new Map();
+  return (key) => {
+    if (!values.has(key)) values.set(key, compute(key));
+    return values.get(key);
+  };
+}
