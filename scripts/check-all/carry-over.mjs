@@ -56,7 +56,7 @@ function listChanges(from, to) {
 /** Returns whether a change of `file` can change the verdict of `check`. */
 export function reads(check, file) {
   if (check === file || readersOfAll.test(check)) return true;
-  const isTest = file.endsWith('.test.ts') && !isImported(file);
+  const isTest = file.endsWith('.test.ts') && !listImported().has(file);
   if (!isTestPath(check)) {
     const runsTests = /npm (?:test|run (?:test|e2e))\b/.test(check);
     if (docs.test(file)) return runsTests || check.includes('npm run package');
@@ -83,25 +83,26 @@ function followImports(first, isWanted) {
   return files;
 }
 
-/** Each relative path in quotes counts as an import, so the programs that a test starts through a URL count too. */
 const readModule = memoize((file) => {
   const absolute = path.join(projectRoot, file);
   const isCode = /\.(?:tsx?|m?js)$/.test(file) && statSync(absolute, { throwIfNoEntry: false })?.isFile();
   const code = isCode ? readFileSync(absolute, 'utf8').replaceAll(/^\s*(?:\/\/|\/\*\*|\* ).*/gm, '') : '';
+  const paths = [...code.matchAll(/'(\.\.?\/[^'\n]+|\w[\w/-]*\.(?:ts|mjs))'/g)].map(([, quoted]) => quoted);
   return {
-    imports: [...code.matchAll(/'(\.\.?\/[^'\n]+)'/g)].map(([, relative]) => path.join(path.dirname(file), relative)),
+    imports: paths.flatMap((quoted) => findFiles(path.dirname(file), quoted)),
     mentioned: Object.keys(mentions).filter((kind) => mentions[kind].test(code)),
   };
 });
 
-const listImported = memoize(() => {
-  const sources = git('ls-files', '-z', 'test', 'scripts').split('\0');
-  return new Set(sources.flatMap((file) => readModule(file).imports));
-});
-
-function isImported(file) {
-  return listImported().has(file);
+/** A program that a test starts counts as an import. If its name is not a relative path, it can be any file of that name in test/. */
+function findFiles(folder, quoted) {
+  const relative = path.join(folder, quoted);
+  if (quoted.startsWith('.') || existsSync(path.join(projectRoot, relative))) return [relative];
+  return listTestFolder().filter((file) => `/${file}`.endsWith(`/${quoted}`));
 }
+
+const listTestFolder = memoize(() => git('ls-files', '-z', 'test').split('\0'));
+const listImported = memoize(() => new Set(listTestFolder().flatMap((file) => readModule(file).imports)));
 
 function memoize(compute) {
   const values = new Map();
