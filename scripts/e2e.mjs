@@ -4,8 +4,8 @@
  * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
  * That user can write only to a temporary folder.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cp, rm } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { timed } from './processor-time.mjs';
@@ -112,6 +112,7 @@ export async function withWindows(files, { quiet = false, pictures = false, opti
     const needsSample = (group) => variables.VOUCHSAFE_E2E_SAMPLE !== undefined && group.some(usesSample);
     const runTimed = (args, desktop) => timed((onStart) => runNode(args, { isolated, variables, onStart, ...desktop }), desktop?.signal);
     let sample;
+    let copying = Promise.resolve();
 
     async function makeSample(desktop) {
       const start = new Date().toISOString();
@@ -147,13 +148,19 @@ export async function withWindows(files, { quiet = false, pictures = false, opti
       const reports = group.map(
         (file) => reported.find(({ name }) => name.endsWith(file.replace(/:\d+$/, ''))) ?? { name: file, assertionResults: [] },
       );
-      const screenshots = path.join(folder, 'screenshots');
-      if (existsSync(screenshots)) cpSync(screenshots, path.join(buildFolder, 'screenshots'), { recursive: true });
+      // Two copies at once would remove each other's files.
+      copying = copying.then(() => copyScreenshots(folder));
+      await copying;
       return { code, reports, results: describeRun(group, reports, code, times) };
     }
 
     return work({ folder, isolated, setUpSample, runGroup });
   });
+}
+
+async function copyScreenshots(folder) {
+  const screenshots = path.join(folder, 'screenshots');
+  if (existsSync(screenshots)) await cp(screenshots, path.join(buildFolder, 'screenshots'), { recursive: true });
 }
 
 /** Returns each file's verdict and times. Files that shared a process get its times in proportion to the duration of their tests. */

@@ -119,12 +119,12 @@ test('fails the files of a runner that dies, and still runs the other checks', a
 });
 
 test('carries a result over until something changes that its check reads', async () => {
-  commit('test/kept/manual.test.ts', `test('reads docs/page.md', () => {});`);
+  commit('test/kept/manual.test.ts', `test('reads docs/errors.md', () => {});`);
   commit('test/kept/other.test.ts', `test('holds', () => {});`);
   expect((await checkAll('test/kept/')).code).toBe(0);
   const missing = async () => (await checkAll('test/kept/', '--status')).output.match(/(?<=^MISSING test\/kept\/).*/gm);
 
-  commit('docs/page.md', 'Text');
+  commit('docs/errors.md', 'Text');
   expect(await missing()).toEqual(['manual.test.ts']);
   commit('core/code.ts', '');
   expect(await missing()).toEqual(['manual.test.ts', 'other.test.ts']);

@@ -37,7 +37,7 @@ describe('the queue on two cores', () => {
     return starts;
   }
 
-  const jobs = [...'edcba'].map((name, index) => ({ name, seconds: 100 + 110 * index }));
+  const jobs = Object.entries({ e: 100, d: 200, c: 350, b: 400, a: 500 }).map(([name, seconds]) => ({ name, seconds }));
 
   test('runs two busy jobs at a time, the longest first', async () => {
     expect(await play(jobs, 1)).toEqual(['a0 beside nothing', 'b1 beside a', 'c1 beside a', 'd0 beside c', 'e0 beside c']);
