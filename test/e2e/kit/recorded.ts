@@ -42,6 +42,9 @@ interface ShowOptions {
 
 export type Screen = Awaited<ReturnType<typeof show>>;
 
+/** Each test loads the page afresh, so V8's optimising compilers and its parallel garbage collection cost more than they save. */
+const shortLivedPageFlags = ['--no-maglev', '--no-turbofan', '--single-threaded-gc', '--min-semi-space-size=64', '--no-flush-bytecode'];
+
 /** The responder of each load of the page, by the query of its address. A late call of an earlier load finds none, and gets no answer. */
 const responders = new Map<string, Responder>();
 let loadCount = 0;
@@ -127,6 +130,7 @@ async function start(): Promise<RunningApp> {
   const running = await launch({
     program: join(import.meta.dirname, 'recorded-main.ts'),
     keyring: 'none',
+    words: [`--js-flags=${shortLivedPageFlags.join(' ')}`],
     environment: { VOUCHSAFE_E2E_RESPONDER: String((server.address() as AddressInfo).port), TZ: 'UTC' },
   });
   // A crash should fail only its own test.
