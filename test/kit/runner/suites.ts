@@ -1,6 +1,5 @@
 /** Assigns each test file to a suite. vitest.config.ts makes its projects from these lists. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { matchesGlob } from 'node:path/posix';
 
 const root = `${import.meta.dirname}/../../..`;
 
@@ -102,11 +101,13 @@ export const stateless = findFiles([
 /** These tests replace a module or its exports, which only Vite's loader allows. */
 export const replacingModules = testFiles.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readSource(file)));
 
-/** Node's `globSync` misses files if several patterns overlap. Comparing the fixed start of a pattern first keeps the matching quick. */
+/** Node's `globSync` misses files if several patterns overlap, and its `matchesGlob` compiles the pattern again for each file. */
 function findFiles(patterns: string[]): string[] {
+  const expressions: Record<string, string> = { '**/': '(?:.*/)?', '*': '[^/]*', '{': '(?:', ',': '|', '}': ')', '.': '\\.' };
   return patterns.flatMap((pattern) => {
-    const start = pattern.replace(/[*{].*/, '');
-    return testFiles.filter((file) => file.startsWith(start) && matchesGlob(file, pattern));
+    const source = pattern.replaceAll(/\*\*\/|[*{,}.]/g, (sign) => expressions[sign] ?? sign);
+    const expression = new RegExp(`^${source}$`);
+    return testFiles.filter((file) => expression.test(file));
   });
 }
 
