@@ -14,11 +14,12 @@ import {
 } from '../../kit/ledger/lies.ts';
 import { honest } from '../../kit/ledger/lying-node.ts';
 import { channelEvents, lostKey } from './channel-events.ts';
+import type { Company } from './company.ts';
 import { companyEvents } from './company-events.ts';
 import type { Computer } from './computer.ts';
 import { invitedEvents } from './invited-events.ts';
 import { COIN } from './network.ts';
-import { AMPLE_BUDGET, type Buyer, type Owner } from './people.ts';
+import { AMPLE_BUDGET, type Buyer, type Owner, type Subscription } from './people.ts';
 import { shareEvents } from './share-events.ts';
 import { ATTEMPTS_MAX, addDelegate, type Context, command, type Event, event, noteFailure, parts, type Steps, waitFor } from './steps.ts';
 import { dataFilesOf } from './tables.ts';
@@ -74,15 +75,17 @@ const events: Readonly<Record<string, Event>> = {
     context.note('reaches the network again');
   }),
 
-  /** Programs leave a node that lies, so the first two take turns. */
+  /** Programs leave a node that lies, so the nodes take turns. The short year has each lie once. */
   'lying-node': event(
     () => [parts.chainNode],
     async function* (_, { world, random, note }) {
-      for (const node of world.network.companies.slice(0, 2)) {
-        const [words, lie] = random.pick(lies);
+      const { companies } = world.network;
+      const told = world.isShortYear ? random.shuffled(lies) : [random.pick(lies), random.pick(lies)];
+      for (const [turn, [words, lie]] of told.entries()) {
+        const node = companies[turn % companies.length] as Company;
         note(words);
         node.lie = lie;
-        yield 3;
+        yield world.isShortYear ? 2 : 3;
         node.lie = honest;
       }
       note('is honest again');
@@ -200,12 +203,12 @@ const events: Readonly<Record<string, Event>> = {
     });
   }),
 
-  'damaged-table': event(buyers, async function* (buyer, { random, note }) {
+  'damaged-table': event(buyers, async function* (buyer, { random, note, skip }) {
     const { table } = random.pick([...buyer.subscriptions.values()]);
     const files = async () => (await dataFilesOf(table)).filter(existsSync);
     for (let days = 0; days < ATTEMPTS_MAX && (await files()).length === 0; days++) yield 1;
     const [file] = random.shuffled(await files());
-    if (file === undefined) return;
+    if (file === undefined) return skip();
     const damage = random.pick(['the end of a file', 'a file', 'all'] as const);
     note(`loses ${damage} of its table`);
     if (damage === 'the end of a file') truncateSync(file, 20);
@@ -213,8 +216,14 @@ const events: Readonly<Record<string, Event>> = {
   }),
 
   compaction: event(buyersOfDelta, async function* (buyer, context) {
-    for (const [owner, { subscriptionId, table }] of buyer.subscriptions) {
-      if (table.endsWith('.csv')) continue;
+    for (const [owner, { table }] of buyer.subscriptions) {
+      // An earlier event may have chosen a CSV file, which cannot be compacted.
+      if (table.endsWith('.csv')) {
+        context.note(`subscribes to ${owner.name} again, into a new delta table`);
+        yield* command(context, () => buyer.unsubscribe(owner));
+        yield* command(context, () => buyer.subscribe(owner, buyer.newTable(owner, 'delta')));
+      }
+      const { subscriptionId } = buyer.subscriptions.get(owner) as Subscription;
       context.note(`has its table for ${owner.name} compacted from now on`);
       yield* command(context, () => buyer.call('subscription.into', { subscriptionId, compact: true }));
     }
@@ -243,7 +252,15 @@ const events: Readonly<Record<string, Event>> = {
     ...event(
       (world) => world.buyers.slice(1),
       async function* (buyer, context) {
-        yield* switchOff(buyer, 374 - today(), context);
+        const { world, note, skip } = context;
+        note('stops');
+        await buyer.stop();
+        yield 374 - today();
+        const { chain } = (await world.plant.buyer.member()).openHome;
+        const entity = yield* command(context, () => chain.entity(buyer.address));
+        if (entity === null || entity.expiry >= Date.now() / 1000) skip();
+        note('starts');
+        await buyer.start();
       },
     ),
     day: 280,

@@ -52,7 +52,7 @@ export const invitedEvents: Readonly<Record<string, Event>> = {
     const { invitedFleet } = context.world;
     const { maker, machines } = invitedFleet;
     const title = SERIES[invitedFleet.columns++];
-    if (title === undefined) return;
+    if (title === undefined) return context.skip();
     // A period that closes during the change could have the column or lack it.
     invitedFleet.isResting = true;
     yield* awaitWholeTable(context);

@@ -2,6 +2,7 @@
  * `npm run simulate -- --members --days 400 --seed N` plays the members' programs. It needs its own process, because it sets `Date`.
  * `--trace` prints the story, and `--events NAME,NAME` plays only those events. `--invited` plays only the invited fleet.
  * Each further `--events` adds a round, whose events get the same actors and random numbers as in a run of their own.
+ * `--short` plays the year's events in a fraction of its days (short-year.ts), and fails if one of them does not happen.
  * `--alarms` plays a few hours of machines in trouble instead (alarms/run.ts). Its events are its machines.
  */
 import { rmSync } from 'node:fs';
@@ -17,6 +18,7 @@ await installStandIns();
 const { caseNames, playAlarms } = await import('./alarms/run.ts');
 const { eventsOf } = await import('./events.ts');
 const { play } = await import('./run.ts');
+const { SHORT_YEAR_DAYS } = await import('./short-year.ts');
 const { createWorld } = await import('./world.ts');
 
 /** A day that takes this much real time has a task that hangs. */
@@ -30,20 +32,24 @@ const { values } = parseArgs({
     days: { type: 'string', default: '400' },
     seed: { type: 'string', default: '1' },
     events: { type: 'string', multiple: true },
+    short: { type: 'boolean', default: false },
     invited: { type: 'boolean', default: false },
     alarms: { type: 'boolean', default: false },
     trace: { type: 'boolean', default: false },
   },
 });
-const days = Number(values.days);
+const days = values.short ? SHORT_YEAR_DAYS : Number(values.days);
 const seed = Number(values.seed);
 const events = values.alarms ? caseNames : Object.keys(eventsOf(values.invited));
 const rounds = values.events?.map((names) => names.split(',')) ?? [events];
 const eventNames = rounds.flat();
-if (![days, seed].every(Number.isInteger) || days < 1 || days > DAYS_MAX || eventNames.some((name) => !events.includes(name))) {
+const areNumbersValid = [days, seed].every(Number.isInteger) && days >= 1 && days <= DAYS_MAX;
+const isPartial = values.events !== undefined || values.invited || values.alarms;
+if (!areNumbersValid || eventNames.some((name) => !events.includes(name)) || (values.short && isPartial)) {
   process.stderr.write(
     `usage: npm run simulate -- --members [--days 1..${DAYS_MAX}] [--seed NUMBER] [--events NAME,NAME] [--invited] [--alarms] [--trace]\n`,
   );
+  process.stderr.write('       npm run simulate -- --members --short [--seed NUMBER] [--trace]\n');
   process.stderr.write(`events: ${events.join(', ')}\n`);
   process.exit(2);
 }
@@ -77,10 +83,11 @@ async function runAlarms(): Promise<void> {
 }
 
 async function run(): Promise<void> {
-  const world = await createWorld(seed, folder, story, values.invited);
+  const world = await createWorld(seed, folder, story, { isFleetAlone: values.invited, isShortYear: values.short });
+  let playedDays = 0;
   const result = await play(world, days, rounds, (day) => {
     watchdog.refresh();
-    if (day % PROGRESS_DAYS === 0) process.stderr.write(`day ${day}, after ${processorTime()}\n`);
+    if (++playedDays % PROGRESS_DAYS === 0) process.stderr.write(`day ${day}, after ${processorTime()}\n`);
   });
   for (const computer of world.members) await computer.stop();
   await world.network.stop();

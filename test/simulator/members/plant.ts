@@ -1,6 +1,7 @@
 /** A plant with a weekly shift, a counter, and a gateway that sends every second shift late. It meets only the faults of the network. */
 import { isDeepStrictEqual } from 'node:util';
 import { Zone } from '../../../core/dataset/import/time/zones.ts';
+import type { WorkingHours } from '../../../core/dataset/working-hours.ts';
 import { typedHours } from '../../kit/feeds/working-hours.ts';
 import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
 import { Computer, type Environment } from './computer.ts';
@@ -11,8 +12,16 @@ import { HOUR_MS, MINUTE_MS, startOfDay } from './time.ts';
 
 const NAME = 'mill';
 /** Day 1 is a Tuesday, and summer time begins before day 8. */
-const hours = typedHours('Tue 07:30-07:45', '2030-12-24..2030-12-31');
-const DAYS_OFF = [274, 281];
+const SHIFTS = 'Tue 07:30-07:45';
+/** The first and the last day of each holiday. */
+type Holidays = readonly (readonly [number, number])[];
+const HOLIDAYS: Holidays = [[274, 281]];
+/** These leave one shift in winter time, and the first ones of the next summer time. */
+const SHORT_YEAR_HOLIDAYS: Holidays = [
+  [57, 260],
+  [274, 365],
+];
+const dateOf = (day: number) => new Date(startOfDay(day)).toISOString().slice(0, 10);
 /** A shift is one period, because each delivery lengthens the run. */
 const SHIFT_MINUTES = 15;
 const ROW_MINUTES = 5;
@@ -30,9 +39,13 @@ export class Plant {
   readonly #table: string;
   /** What the buyer must get. */
   readonly #rows: Row[] = [];
+  readonly #holidays: Holidays;
+  readonly #hours: WorkingHours;
   #source: InfluxSource = { port: 0, token: '' };
 
-  constructor(environment: Environment) {
+  constructor(environment: Environment, isShortYear: boolean) {
+    this.#holidays = isShortYear ? SHORT_YEAR_HOLIDAYS : HOLIDAYS;
+    this.#hours = typedHours(SHIFTS, this.#holidays.map((days) => days.map(dateOf).join('..')).join());
     this.owner = new Computer('mill-owner', environment);
     this.buyer = new Computer('mill-buyer', environment);
     this.#table = `${this.buyer.home}.csv`;
@@ -47,7 +60,7 @@ export class Plant {
       columns: ['parts', 'kw'].map((title) => ({ series: `${NAME}.${title}`, title })),
       every: { ms: ROW_MINUTES * MINUTE_MS, take: 'mean' },
       periodSeconds: 60 * SHIFT_MINUTES,
-      hours,
+      hours: this.#hours,
       between: [],
       coverage: 95,
       graceSeconds: 0,
@@ -62,11 +75,15 @@ export class Plant {
     await this.buyer.call('subscription.add', { listing: link, ...limits, path: this.#table, keepDays: 1, pseudonymIndex: 0 });
   }
 
+  hasShift(day: number): boolean {
+    return day % 7 === 1 && !this.#holidays.some(([first, last]) => first <= day && day <= last);
+  }
+
   /** Works the shift of this day, if it has one. The counter starts again with each shift. */
   async work(day: number, clock: Clock): Promise<void> {
-    if (day % 7 !== 1 || DAYS_OFF.includes(day)) return;
+    if (!this.hasShift(day)) return;
     const onClockMs = startOfDay(day) + 7.5 * HOUR_MS;
-    const startMs = onClockMs - 1000 * (Zone.named(hours.zone) as Zone).offsetOf(onClockMs / 1000);
+    const startMs = onClockMs - 1000 * (Zone.named(this.#hours.zone) as Zone).offsetOf(onClockMs / 1000);
     const buffer: string[] = [];
     for (let minute = 0; minute < SHIFT_MINUTES; minute++) {
       const ms = startMs + minute * MINUTE_MS;

@@ -16,6 +16,7 @@ import { noteDaysAtRisk } from './deadlines.ts';
 import { eventsOf, fleetEvents } from './events.ts';
 import { changedKinds, costSoFar, growthOf, type Sample, sampleOfDay } from './growth.ts';
 import { awaitAnnouncements, outlastAnswers } from './health.ts';
+import { missingKinds, wakingDay } from './short-year.ts';
 import { type Trade, takeSnapshot } from './snapshot.ts';
 import type { Actor, Event, Steps } from './steps.ts';
 import { requireNone } from './story.ts';
@@ -28,6 +29,7 @@ const MACHINE_DAYS = 5;
 const DAYS_PER_EVENT = 6;
 
 interface Planned {
+  readonly isDated: boolean;
   readonly actors: readonly Actor[];
   readonly steps: Steps;
   nextDay: number;
@@ -39,9 +41,10 @@ function planEvents(world: World, days: number, names: readonly string[]): Plann
   const random = new Seeded(world.seed);
   const kinds = names.map((name) => eventsOf(world.isFleetAlone)[name] as Event);
   const repeated = kinds.filter(({ day }) => day === undefined);
-  const chosen = kinds.filter(({ day }) => day !== undefined && day <= days);
+  const chosen = kinds.filter(({ day }) => day !== undefined && (day <= days || world.isShortYear));
   do chosen.push(...repeated);
   while (repeated.length > 0 && chosen.length < days / DAYS_PER_EVENT);
+  if (world.isShortYear) chosen.push(...repeated.filter((event) => fleetEvents.includes(event)));
   const [fleetBuyer] = world.buyers;
   const unmet = new Set(fleetEvents);
   const planned = chosen.map((event, index) => {
@@ -49,12 +52,21 @@ function planEvents(world: World, days: number, names: readonly string[]): Plann
     const isLastRepeat = index > chosen.indexOf(event) && index === chosen.lastIndexOf(event);
     const actor = isLastRepeat && unmet.has(event) ? fleetBuyer : picked;
     if (actor === fleetBuyer) unmet.delete(event);
-    const note = (text: string) => world.story.add(`${actor.name} ${text}`);
-    const steps = event.play(actor, { world, note, random: new Seeded(random.below(2 ** 32)) });
+    const steps = stepsOf(world, names[kinds.indexOf(event)] as string, actor, new Seeded(random.below(2 ** 32)));
     const actors = [actor, ...(event.occupies?.(world) ?? [])];
-    return { actors, steps, nextDay: event.day ?? 1 + random.below(days), hasBegun: false };
+    return { isDated: event.day !== undefined, actors, steps, nextDay: event.day ?? 1 + random.below(days), hasBegun: false };
   });
   return planned.sort((left, right) => left.nextDay - right.nextDay);
+}
+
+async function* stepsOf(world: World, name: string, actor: Actor, random: Seeded): Steps {
+  let isSkipped = false;
+  const note = (text: string) => world.story.add(`${actor.name} ${text}`);
+  const skip = () => {
+    isSkipped = true;
+  };
+  yield* (eventsOf(world.isFleetAlone)[name] as Event).play(actor, { world, note, skip, random });
+  if (!isSkipped) world.happened.add(name);
 }
 
 /** Takes the steps that are due, and removes the events that have ended. Returns whether there was a step. */
@@ -153,6 +165,12 @@ export async function play(world: World, days: number, rounds: readonly (readonl
     const nextRound = plan.size === 0 && day > lastEventDay ? laterRounds.shift() : undefined;
     if (nextRound !== undefined)
       for (const event of planEvents(world, days, nextRound)) plan.add({ ...event, nextDay: day + event.nextDay });
+    const isWaiting = plan.size > 0 && [...plan].every(({ isDated, hasBegun }) => isDated && (hasBegun || day > lastEventDay));
+    if (world.isShortYear && isWaiting) {
+      // Nobody falls asleep in the middle of a trade.
+      await settle(world, RETRY_TICK_MS, 1);
+      day = wakingDay(world, day, Math.min(...[...plan].map(({ nextDay }) => nextDay))) - 1;
+    }
     if (!isLast) continue;
     if (growthOf(samples).length > 0) {
       world.story.add(`the owners' files have changed: ${changedKinds(samples, 'fileKinds').join(', ')}`);
@@ -164,14 +182,14 @@ export async function play(world: World, days: number, rounds: readonly (readonl
     const soldBy = ({ address }: Computer) => datasets.filter(({ owner }) => owner === address).length;
     const trials = soldBy(world.plant.owner);
     const keys = soldBy(world.invitedFleet.customer);
-    return {
-      days: day,
+    const counts = {
       deliveries: payments.length - datasets.length,
       orders: datasets.length - trials - keys,
       trials,
       keys,
       versions: world.invitedFleet.machines.flatMap(({ owed }) => [...owed.values()].flat()).length,
-      growth: growthOf(samples),
     };
+    if (world.isShortYear) await requireNone('every kind happens', missingKinds(world, firstRound, counts));
+    return { days: day, ...counts, growth: growthOf(samples) };
   }
 }

@@ -18,6 +18,8 @@ export interface Context {
   readonly random: Seeded;
   /** Adds a line about the actor to the story. */
   readonly note: (text: string) => void;
+  /** Says that the event has found nothing to do, so it does not count as having happened. */
+  readonly skip: () => void;
 }
 
 export interface Event<Who extends Actor = Actor> {

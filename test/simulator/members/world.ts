@@ -21,6 +21,8 @@ export const RETRY_TICK_MS = 11 * MINUTE_MS;
 export interface World extends Environment {
   /** Whether only the invited fleet has joined the network. Its days are then much cheaper. */
   readonly isFleetAlone: boolean;
+  /** See short-year.ts. */
+  readonly isShortYear: boolean;
   readonly owners: readonly [Owner, Owner];
   readonly buyers: readonly [FleetBuyer, Buyer, Buyer];
   readonly plant: Plant;
@@ -31,12 +33,20 @@ export interface World extends Environment {
   readonly gateways: Computer[];
   /** The sets of faults under which a trial trade has succeeded. */
   readonly tradedDespite: Set<string>;
+  /** The names of the events that were played to their end. */
+  readonly happened: Set<string>;
 }
 
 /** Everything that has background tasks. */
 export type Running = Pick<World, 'members' | 'gateways' | 'network' | 'time'>;
 
-export async function createWorld(seed: number, folder: string, story: Story, isFleetAlone: boolean): Promise<World> {
+export async function createWorld(
+  seed: number,
+  folder: string,
+  story: Story,
+  mode: Pick<World, 'isFleetAlone' | 'isShortYear'>,
+): Promise<World> {
+  const { isFleetAlone, isShortYear } = mode;
   const time = new VirtualTime(join(folder, 'clock'));
   const network = new SimulatedNetwork(folder, time, story);
   await network.found();
@@ -45,7 +55,7 @@ export async function createWorld(seed: number, folder: string, story: Story, is
   // A day's readings arrive two hours after its end, so this deadline allows a fault of one day.
   owners[1].recordWithinSeconds = 30 * 3600;
   const buyers = [new FleetBuyer('buyer-1', environment), new Buyer('buyer-2', environment), new Buyer('buyer-3', environment)] as const;
-  const plant = new Plant(environment);
+  const plant = new Plant(environment, isShortYear);
   const invitedFleet = new InvitedFleet(environment);
   const { maker, customer } = invitedFleet;
   const lastingShare = new LastingShare(owners[0], buyers[2], story);
@@ -55,7 +65,7 @@ export async function createWorld(seed: number, folder: string, story: Story, is
   for (const owner of [...owners, plant.owner, customer].filter(takesPart)) await owner.join(entityRoles.owner);
   for (const { address } of members) await network.awaitCoins(address);
   const people = { owners, buyers, plant, lastingShare, invitedFleet, members, gateways: [] };
-  const world: World = { ...environment, ...people, isFleetAlone, tradedDespite: new Set() };
+  const world: World = { ...environment, ...people, ...mode, tradedDespite: new Set(), happened: new Set() };
   if (!isFleetAlone) await beginTrading(world);
   await invitedFleet.begin();
   return world;
