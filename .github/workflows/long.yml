@@ -14,6 +14,8 @@ permissions:
 # Only the official Electron may test a release. A called workflow does not inherit the variables of release.yml.
 env:
   VOUCHSAFE_NO_ELECTRON_FALLBACK: "1"
+  # Also plays the simulated members' ordinary seed without a fault.
+  MEMBERS_ALL_RUNS: "1"
 
 jobs:
   suite:

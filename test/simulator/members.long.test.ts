@@ -30,7 +30,13 @@ function faultlessRuns(): string[] {
   return [...runs.values()];
 }
 
-test.each(faultlessRuns())('passes the same seed without the fault: %s', (options) => {
+/**
+ * The other seeds were chosen for a rare scene. Seed 1 is an ordinary one, whose events pass without a fault in the short year and in the
+ * runs above. `MEMBERS_ALL_RUNS=1` plays it too.
+ */
+const isPlayed = (options: string) => process.env.MEMBERS_ALL_RUNS === '1' || !options.includes('--seed 1 ');
+
+test.each(faultlessRuns().filter(isPlayed))('passes the same seed without the fault: %s', (options) => {
   const { status, output } = simulateMembers(options);
   expect(status, output).toBe(0);
 });
