@@ -12,6 +12,7 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { printDifferences } from '../output/app-differences.ts';
 import { command } from '../output/command-hints.ts';
+import { counted } from '../output/formats.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print, printFields, printMessage, warn } from '../output/output.ts';
 import { printProgress } from '../output/progress.ts';
 import { warnIfStale } from '../output/stale-index.ts';
@@ -58,7 +59,9 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
   });
   print(...offerParts.map((partId) => `part for an offer: ${partId}`));
   if (versions.some(({ number }) => number > 1))
-    print(...versions.map((each) => `version ${each.number}: ${each.datasetId}, ${formatMs(each.createdAtMs)}, ${each.rows} rows`));
+    print(
+      ...versions.map((each) => `version ${each.number}: ${each.datasetId}, ${formatMs(each.createdAtMs)}, ${counted(each.rows, 'row')}`),
+    );
   printColumns(dataset);
   print(...holders.lines);
   print(...[...dataset.misreadUnits, ...removed].map((warning) => `! ${english(warning)}`));

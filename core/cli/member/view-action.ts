@@ -14,7 +14,7 @@ import type { RequestOf } from '../../platform/operations/table.ts';
 import { ROWS_READ_MAX, SERIES_READ_MAX, type ViewerOutline, type ViewerSeries, viewerSubject } from '../../platform/operations/viewer.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, endArgument, id32, offerIdArgument, timeArgument, wholeNumber } from '../input/arguments.ts';
-import { iso } from '../output/formats.ts';
+import { counted, iso } from '../output/formats.ts';
 import { addResult, alignedRows, print, printFields, warn } from '../output/output.ts';
 import { periodState } from '../output/price-text.ts';
 
@@ -65,7 +65,7 @@ export async function view(kind: string, id: string, options: ViewOptions): Prom
       const page = await call('viewer.rows', { ...table, offset: 0, count });
       const titles = [...(outline.axis === 'time' ? ['time'] : []), ...chosen.map((series) => nameForPeople(series))];
       addResult('view', { titles, rows: page.rows, totalRows: page.totalRows });
-      print('', ...alignedRows([titles, ...page.rows]), `${page.rows.length} of ${page.totalRows} rows`);
+      print('', ...alignedRows([titles, ...page.rows]), `${page.rows.length} of ${counted(page.totalRows, 'row')}`);
       warnings.push(...page.warnings.map(english));
     }
 

@@ -16,4 +16,7 @@ export const isoOrNull = (ms: number | null) => (ms === null ? null : iso(ms));
 /** Formats a time from the chain, given in Unix seconds, in ISO 8601. */
 export const isoTime = (seconds: bigint | number) => iso(Number(seconds) * 1000);
 
+/** Formats a number of things whose plural ends in "s", such as `1 row` or `2 rows`. */
+export const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
 export const coins = (wei: string) => formatCoins(BigInt(wei));

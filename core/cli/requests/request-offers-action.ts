@@ -8,6 +8,7 @@ import type { ResponseOf } from '../../platform/operations/table.ts';
 import type { TradeTrustView } from '../../trade/operations/offers.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
+import { counted } from '../output/formats.ts';
 import { addEntries, print, printMessage } from '../output/output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../output/party-names.ts';
 import { noteFields, offerLines } from '../trades/offer-text.ts';
@@ -56,7 +57,7 @@ function entryFields(offer: RequestOffer, names: PartyNames) {
 
 function printOffer(offer: RequestOffer, names: PartyNames, trust: TradeTrustView, home: string): void {
   const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
-  const rows = stated?.sealed ? 'sealed' : `${stated?.extent?.rows ?? 0} rows stated`;
+  const rows = stated?.sealed ? 'sealed' : `${counted(stated?.extent?.rows ?? 0, 'row')} stated`;
   print(`${offerId}  ${stateLabel(sale?.state ?? 'none', 'buyer')}, ${rows} by ${owner}`);
   print(names.recordedBy(owner));
   if (!stated?.columns || !words || !sale || !sales) {

@@ -10,7 +10,7 @@ import { matches } from '../../platform/operations/page.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, wholeNumber } from '../input/arguments.ts';
 import { command, shellWord } from '../output/command-hints.ts';
-import { isoOrNull } from '../output/formats.ts';
+import { counted, isoOrNull } from '../output/formats.ts';
 import { describeHealth } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields } from '../output/output.ts';
 import {
@@ -99,7 +99,7 @@ export async function list(options: HomeOptions): Promise<void> {
   addEntries('source list', entries);
   if (sources.length === 0) print('There are no sources.');
   for (const { name, state, address, series, readings, obstacle, health } of sources) {
-    print(`${name}  ${state}  ${address}  ${series} series, ${readings} readings`);
+    print(`${name}  ${state}  ${address}  ${series} series, ${counted(readings, 'reading')}`);
     print(`  ${describeHealth(health)}`);
     if (obstacle !== null && health.cause === 'not-running') print(`  ${english(obstacle.what)}`);
   }
@@ -127,7 +127,7 @@ export async function show(name: string, searchTerms: readonly string[], options
   for (const { reason, count } of source.setAside) print(`${count} set aside: ${english(reason)}`);
   if (items.length > 0) print('');
   for (const { name, last, unit, lastMs, readings } of items.slice(0, SERIES_PRINTED))
-    print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${isoOrNull(lastMs)}, ${readings} readings`);
+    print(`${shellWord(name)}  ${last}${unit === null ? '' : ` ${unit}`}  at ${isoOrNull(lastMs)}, ${counted(readings, 'reading')}`);
   if (items.length > SERIES_PRINTED) print(`There are ${items.length - SERIES_PRINTED} more series. Add words to search for them.`);
   printGaps(source);
   const found = source.problems.filter(({ series }) => matches(searchTerms.join(' '), series ?? ''));

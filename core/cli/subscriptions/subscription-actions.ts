@@ -16,7 +16,7 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, describeTime, hexArgument, parseCoins, timeArgument } from '../input/arguments.ts';
 import { describeDeadline, describeHours, describeRows } from '../listings/listing-text.ts';
 import { command } from '../output/command-hints.ts';
-import { iso } from '../output/formats.ts';
+import { counted, iso } from '../output/formats.ts';
 import { describeFlow } from '../output/health-text.ts';
 import { addEntries, addResult, print, printFields, printMessage, warn } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
@@ -145,7 +145,7 @@ export function act(step: 'resume' | 'stop', subscriptionId: string, options: Ho
 
 function periodLine({ startMs, state, inTable, rows, coverage, longestGapMs, rounding, reason, finding }: DeliveryView): string {
   const parts = [iso(startMs), inTable === false ? 'delivered, not in the table' : periodState(state)];
-  if (rows !== null) parts.push(`${rows} rows`);
+  if (rows !== null) parts.push(counted(rows, 'row'));
   if (coverage !== null) parts.push(`${coverage} % coverage`);
   if (longestGapMs !== null) parts.push(`longest gap ${longestGapMs / 1000} s`);
   if (rounding.length > 0) parts.push('rounded');

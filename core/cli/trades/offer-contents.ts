@@ -9,6 +9,7 @@ import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
 import { type Requirement, testCheckOf } from '../../proofs/conditions/requirement.ts';
 import { describeTime } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
+import { counted } from '../output/formats.ts';
 import { print, printMessage, warn } from '../output/output.ts';
 import { isoTime } from './trade-fields.ts';
 
@@ -18,7 +19,7 @@ type Offered = RequestOf<'offer.contents'>;
 export function printContents({ columns, rows, period, asked, original, notes }: ResponseOf<'offer.contents'>, isPart: boolean): void {
   if (isPart) {
     const times = period === null ? '' : `, from ${describeTime(period.firstMs)} to ${describeTime(period.lastMs)}`;
-    print(`The buyer gets ${rows} rows of ${titleList(columns.map(({ name }) => name))}${times}, and no original file.`);
+    print(`The buyer gets ${counted(rows, 'row')} of ${titleList(columns.map(({ name }) => name))}${times}, and no original file.`);
     printMessage(...notes.map((note) => `! ${english(note)}`));
     return;
   }
@@ -36,7 +37,7 @@ export function printContents({ columns, rows, period, asked, original, notes }:
 /** Says how long the missing proofs will take, and that proved quality tests become public. */
 export function printProving(seconds: number, requirement: Requirement): void {
   if (seconds === 0) return;
-  const time = seconds < 90 ? `${seconds} ${seconds === 1 ? 'second' : 'seconds'}` : `${Math.round(seconds / 60)} minutes`;
+  const time = seconds < 90 ? counted(seconds, 'second') : `${Math.round(seconds / 60)} minutes`;
   printMessage(`The proofs take about ${time} on this computer.`);
   if (testCheckOf(requirement) === 'proved') printMessage('Each proved quality test is recorded in public.');
 }
@@ -66,7 +67,7 @@ export async function hintAtPart(call: Call, offered: Offered, dryRun: ResponseO
   const from = isoTime(fromMs);
   const to = isoTime(endMs === Infinity ? undefined : endMs);
   const flags = ['--columns', ...columns.map((position) => position + 1), ...(from ? ['--from', from] : []), ...(to ? ['--to', to] : [])];
-  print(`A part with ${passingPart.rows} rows meets the request. Cut it, and offer the new dataset:`);
+  print(`A part with ${counted(passingPart.rows, 'row')} meets the request. Cut it, and offer the new dataset:`);
   print(`  ${command(`dataset cut ${offered.datasetId} ${flags.join(' ')}`, home)}`);
   return { rows: passingPart.rows, from, to };
 }

@@ -86,7 +86,7 @@ test('the buyer is told of a paid period that a new table cannot get', async () 
   await homes.run('carl', 'purchase', 'delete', periods[0].offerId);
   const reason = 'The data of this purchase is deleted from this computer.';
   expect((await writeInto('oven', 'new.csv')).warnings).toContain(`Your table lacks 1 of the delivered periods. ${reason}`);
-  expect(await homes.run('carl', 'subscription', 'show', oven)).toContain(`delivered, not in the table  1 rows  ${reason}`);
+  expect(await homes.run('carl', 'subscription', 'show', oven)).toContain(`delivered, not in the table  1 row  ${reason}`);
 });
 
 test("the app's subscription buys its next period, and its feed closes a new one", async () => {
