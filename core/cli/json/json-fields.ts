@@ -718,8 +718,8 @@ const declarations = {
   'dataset preset remove': object({ name, removed: flag }),
 
   'offer check': object(
-    { holds: flag, trial, provingSeconds: int.nullable(), passingPart, ...optional({ preview, together }) },
-    '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number. Each entry of `tests` is a quality test with `holds`, `found` and up to 100 `faults` (`firstRow`, `lastRow`, `from`, `to`, `least`, `greatest`), in the requested unit. `provingSeconds` is null unless the data meets the request. If a test fails, `passingPart` can have a period for `dataset cut` that meets it.',
+    { holds: flag, trial, provingSeconds: int.nullable(), passingPart, obstacles: z.array(error), ...optional({ preview, together }) },
+    '`--preview` adds `preview`, as in `offer preview`, and `together`, which is null without earlier previews of these readings. Each entry of `conditions` has `holds` and `found`, and `inColumnUnit` (`unit`, `bound`, `found`) if the column has another unit. A column with a doubt has `fits: false`, and `found` is null if its unit gives another number. Each entry of `tests` is a quality test with `holds`, `found` and up to 100 `faults` (`firstRow`, `lastRow`, `from`, `to`, `least`, `greatest`), in the requested unit. `provingSeconds` is null unless the data meets the request. If a test fails, `passingPart` can have a period for `dataset cut` that meets it. `obstacles` lists the other reasons why `offer make` would fail now, such as a closed request. They do not change the exit status.',
   ),
   'offer make': object(
     { holds: flag, trial, ...optional({ deposit: coins, ...namedOffer }), block: block.optional() },
@@ -785,7 +785,10 @@ const declarations = {
   'purchase accept': purchaseStep,
   'purchase receive': purchaseStep,
   'purchase confirm': purchaseStep,
-  'purchase save': object({ file, ...original, origin: file.optional() }),
+  'purchase save': object(
+    { file, ...original, origin: file.optional(), isUnchecked: flag.optional() },
+    "`isUnchecked` is true if the file is the owner's original, which can differ from the checked table.",
+  ),
   'purchase export': object(exported),
   'purchase list': list(purchase, purchaseStates),
   'purchase received': list(

@@ -114,7 +114,7 @@ function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): str
   if (record?.outcome != null) {
     const end = describeEnd(record.outcome, 'buyer');
     if (isDeleted(purchase)) return `${end} The data is deleted from this computer.`;
-    return record.received ? `${end} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}` : end;
+    return record.received ? `${end} Write the table into a file with: ${command(`purchase export ${offerId} FILE.csv`, home)}` : end;
   }
   if (purchase.sealed && workState === 'received')
     return `Received and checked. ${unjudged} Your turn: ${command(`purchase confirm ${offerId}`, home)}`;

@@ -21,14 +21,14 @@ export function purchaseCommand(): Command {
     .option('--owner-name <name>', "buy only if the owner has exactly this name, confirmed by the network's operators");
   step('receive', 'decrypt the data that you have bought, and check that it matches the fingerprint that its owner recorded');
   step('confirm', 'receive the data, then pay the owner with the coins that were locked when you accepted the offer');
-  onOffer(purchase, 'save', "save a copy of the owner's original file, which you received with the data")
-    .argument('<file>', 'the file to write')
-    .action(receivedActions.save);
   onOffer(purchase, 'export', 'write the received data as a table: .csv, .xlsx or .parquet, with a datapackage.json beside it')
     .argument('<file>', 'the file to write')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
     .option('--as-requested', 'give the requested columns the names and units of your request')
     .action(receivedActions.exportTo);
+  onOffer(purchase, 'save', "save the owner's original file; only the table was checked, and `purchase export` writes it")
+    .argument('<file>', 'the file to write')
+    .action(receivedActions.save);
   homeCommand(purchase, 'list', 'list your purchases and their next steps').action(purchaseActions.list);
   homeCommand(purchase, 'received', 'list the data that you have received').action(receivedActions.list);
   onOffer(purchase, 'check', 'check again that received data is what the owner recorded').action(receivedActions.check);

@@ -18,7 +18,7 @@ import type { RequirementDescriptionView } from '../../trade/operations/requests
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32, offerIdArgument } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, print, setExitCode } from '../output/output.ts';
+import { addEntries, addResult, print, printMessage, setExitCode } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 import { describeExtent, describeTerms } from '../requests/catalogue-actions.ts';
@@ -104,8 +104,13 @@ export function save(offer: string, file: string, options: HomeOptions): Promise
     const name = saved.name;
     const bytes = saved.bytes;
     const sha256 = saved.sha256?.slice(2);
-    addResult('purchase save', { file, name, bytes, sha256 });
+    addResult('purchase save', { file, name, bytes, sha256, isUnchecked: saved.isUnchecked });
     print(`File ${JSON.stringify(name)}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
+    if (saved.isUnchecked)
+      printMessage(
+        "This is the owner's original file. Only the table that came with it was checked, and this file can hold other readings.",
+        `Write the checked table into a file with: ${command(`purchase export ${offer} FILE.csv`, options.home)}`,
+      );
     printNotePath(file);
   });
 }

@@ -44,7 +44,9 @@ export function receivedHandlers(member: MemberContext): Omit<Handlers<'received
       const { offerId, path, keepsExisting = false } = request;
       await requireNotDeleted(openHome, offerId);
       const save = (target: string) => saveBought(openHome, offerId, target, watchFor(caller, 'copy'));
-      return withNote(member, request, { path, ...(await (keepsExisting ? save(path) : replacing(path, save))) });
+      const saved = await (keepsExisting ? save(path) : replacing(path, save));
+      const { original } = await (await openHome.tables).received(offerId);
+      return withNote(member, request, { path, ...saved, isUnchecked: original !== null });
     },
     'received.export': async (request, caller) => {
       const { offerId, path, format, asRequested = false, keepsExisting = false, forPrograms = false } = request;

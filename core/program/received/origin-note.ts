@@ -34,6 +34,8 @@ export interface NoteLocalization {
 export interface SavedFile {
   readonly path: string;
   readonly notes?: readonly LocalizedText[];
+  /** True for the owner's original file, which nobody has compared with the table. */
+  readonly isUnchecked?: boolean;
 }
 
 export interface JoinedPurchase extends JoinedOffer {
@@ -53,8 +55,9 @@ export async function writeOriginNote(
   const terms = origin?.stated.terms ?? message?.terms ?? null;
   const paragraphs = [
     [say`${basename(file.path)} was bought with Vouchsafe in the network "${openHome.network.name}".`],
+    file.isUnchecked ? uncheckedLines(offerId) : [],
     [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
-    ...(message === undefined ? proofParagraphs(origin, localization) : [[onlySigned], origin ? columnNotes(origin).rounding : []]),
+    ...(message === undefined ? proofParagraphs(origin, file, localization) : [[onlySigned], origin ? columnNotes(origin).rounding : []]),
     file.notes ?? [],
     [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
   ];
@@ -103,10 +106,18 @@ function noteText(paragraphs: readonly (readonly LocalizedText[])[], { spoken }:
     .join('\n\n');
 }
 
-function proofParagraphs(origin: Origin | null, { conditions }: NoteLocalization): LocalizedText[][] {
+function uncheckedLines(offerId: string): LocalizedText[] {
+  return [
+    say`This is the owner's original file. Only the table that came with it was checked, and this file can hold other readings.`,
+    say`To get the checked table, save it as CSV, Excel or Parquet in the app, or run "vouchsafe purchase export ${offerId} FILE.csv".`,
+    say`The rows, times, conditions and checks below describe that table, not this file.`,
+  ];
+}
+
+function proofParagraphs(origin: Origin | null, { isUnchecked }: SavedFile, { conditions }: NoteLocalization): LocalizedText[][] {
   if (origin === null) return [checkLines(null)];
-  const heading =
-    origin.failedTest === undefined ? say`Conditions that the data meets: ${conditions}` : say`Conditions of the request: ${conditions}`;
+  const met = isUnchecked ? say`Conditions that the table meets: ${conditions}` : say`Conditions that the data meets: ${conditions}`;
+  const heading = origin.failedTest === undefined ? met : say`Conditions of the request: ${conditions}`;
   return [[heading, ...checkLines(origin)], roundingLines(origin)];
 }
 

@@ -126,11 +126,18 @@ export const purchaseOperations = {
     pageView(receivedView),
   ),
   'received.check': vault.task(offerRef, checksView),
-  /** Copies the received file. `name` is the owner's name for it. */
-  'received.save': vault.task(saving, saved.extend({ name: z.string().exactOptional(), sha256: id32.exactOptional() }), {
-    saveAs: 'received.csv',
-    windowRequest: (request) => request.omit({ path: true }),
-  }),
+  /**
+   * Copies the owner's original file, or the table as CSV if there is none. `name` is the owner's name for it.
+   * `isUnchecked` is true for an original, because conditions and tests cover only the table. Version 1 compares the two on delivery.
+   */
+  'received.save': vault.task(
+    saving,
+    saved.extend({ name: z.string().exactOptional(), sha256: id32.exactOptional(), isUnchecked: z.boolean().exactOptional() }),
+    {
+      saveAs: 'received.csv',
+      windowRequest: (request) => request.omit({ path: true }),
+    },
+  ),
   /**
    * Converts the table to `format`, and writes a `description` of its columns next to the file.
    * With `forPrograms`, the names of the columns have the codes of their units.

@@ -47,7 +47,14 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
         ...formatItems((format) => save(() => exporting.run({ offerId, format, asRequested, note }))),
         ...(fileName === ''
           ? []
-          : [{ id: 'original', label: t('saveOriginal'), detail: fileName, onAction: save(() => saving.run({ offerId, note })) }]),
+          : [
+              {
+                id: 'original',
+                label: t('saveOriginal'),
+                detail: t('saveOriginalDetail', { name: fileName }),
+                onAction: save(() => saving.run({ offerId, note })),
+              },
+            ]),
       ]}
     />
   );
@@ -61,6 +68,11 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
       <TaskProgress task={saving} />
       <TaskProgress task={exporting} />
       {result}
+      {saving.value?.isUnchecked && (
+        <Notice kind="warning" title={t('originalTitle')}>
+          {t('originalText')}
+        </Notice>
+      )}
     </>
   );
   return { menu, status };

@@ -101,3 +101,18 @@ test('the buyer saves the data with the names and units of the request, or as it
   await saveCsv();
   await expect.poll(() => screen.calls('received.export').map(({ asRequested }) => asRequested)).toEqual([true, false]);
 });
+
+test('the buyer who saves the original file learns that only the table was checked', async () => {
+  const received = recorded('buyer', 'received.list', { offerId: ids.paidOffer });
+  const screen = await show(`/received/${ids.paidOffer}`, {
+    as: 'buyer',
+    responses: {
+      'received.list': { ...received, items: received.items.map((item) => ({ ...item, fileName: 'pump.csv' })) },
+      'received.save': { path: '/home/ada/pump.csv', isUnchecked: true },
+    },
+  });
+  await screen.press('Save…');
+  await screen.window.getByRole('menuitem', { name: /^Original file.*Not checked: .?pump/ }).click();
+  await screen.sees('Only the table was checked');
+  await screen.check('original-unchecked');
+});
