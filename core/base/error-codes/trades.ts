@@ -43,6 +43,7 @@ export const tradeCodes = {
   QUEUE_SENDING: 'Vouchsafe has already begun to send your earlier choice for this data.',
   RECEIVED_DATA_DAMAGED: 'A received file has changed on this disk since it was downloaded or checked.',
   RECEIVED_DATA_REFUSED: 'The delivered data failed its check, and the owner is at fault.',
+  REQUIREMENT_CLOSED: 'The request gets no more offers, because its buyer has closed it or its deadline has passed.',
   REQUIREMENT_CONTRADICTS_CHAIN: "The request's text does not match its recorded conditions.",
   REQUIREMENT_IMPOSSIBLE: 'No data can meet the request, because its conditions contradict each other.',
   REQUIREMENT_INVALID: 'The request has an invalid condition, or its text is too long.',

@@ -5,7 +5,7 @@
  */
 
 import { formatCoins } from '../../base/coins.ts';
-import type { Sentence } from '../../base/sentence.ts';
+import { english, type Sentence } from '../../base/sentence.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { Progress } from '../../platform/member/work/progress.ts';
@@ -72,7 +72,7 @@ function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): Trie
   });
 }
 
-/** Checks locally whether a dataset meets a request. */
+/** Checks locally whether a dataset meets a request, and names what else prevents an offer. Only the data decides the exit status. */
 export function check(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
   return withMember(options, async (call) => {
     const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
@@ -84,6 +84,11 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     else if (slots.some(({ doubt }) => doubt !== null))
       print('The data cannot be offered yet, because it is unclear whether its units match the request.');
     else print('The data does not meet the request, so no proof can be made.');
+    // Do not advise publishing a dataset that fails the request.
+    const obstacles = (await call('offer.blockingErrors', asked)).filter(({ code }) => holds || code !== 'DATASET_NOT_READY');
+    addResult('offer check', { obstacles });
+    if (obstacles.length > 0)
+      print('An offer would be refused now:', ...obstacles.map(({ what, remedy }) => `  ${english(what)} ${english(remedy)}`));
     if (!holds) return addResult('offer check', { passingPart: await hintAtPart(call, asked, dryRun, options.home) });
     const contents = await call('offer.contents', asked);
     addResult('offer check', { provingSeconds: contents.provingSeconds });
@@ -112,7 +117,6 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
 
     const contents = await call('offer.contents', asked);
     printContents(contents, asked.part !== undefined);
-    printProving(contents.provingSeconds, dryRun.words);
     await printBeforeFirstTrade(call);
     const onProgress = (progress: Progress) => {
       const drafted = progress.note?.drafted as Pick<OfferView, 'offerId' | 'deposit'> | undefined;
@@ -122,6 +126,7 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       addResult('offer make', { offerId, deposit });
       print(`offer ${offerId}`);
       printTrial(slots, acceptUnits);
+      printProving(contents.provingSeconds, dryRun.words);
       printMessage(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };

@@ -6,6 +6,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import { requireAgreement, requireAgreementFor } from '../../features/shares/consent/exposure.ts';
 import { hasSeals } from '../../features/shares/consent/outlets.ts';
+import { viewOfError } from '../../platform/hosting/link.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
 import { requireUpgraded, tradesByVersion2 } from '../../platform/network-file/upgraded.ts';
@@ -18,10 +19,11 @@ import { otherPreviewError } from '../../trade/market/previews/previews.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { removeCopies } from '../../trade/market/requests/request-copies.ts';
 import type { OfferView } from '../../trade/operations/offers.ts';
+import { blockingErrors } from '../../trade/owner/blocking-errors.ts';
 import { offerContents } from '../../trade/owner/contents.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { offeredData, partForOffer } from '../../trade/owner/offered-data.ts';
-import { loadActiveSale, passingPart, requireSale, tryRequest } from '../../trade/owner/offers.ts';
+import { loadActiveSale, passingPart, requireDraftPossible, requireSale, tryRequest } from '../../trade/owner/offers.ts';
 import { openRequests, requestMatches, wantedCounts } from '../../trade/owner/open-requests.ts';
 import { trialView } from '../../trade/owner/trial-view.ts';
 import { requireOfferView } from '../history/trades/offer-views.ts';
@@ -62,6 +64,10 @@ export function offerHandlers(member: MemberContext) {
     'offer.contents': (query, { signal }) => {
       requireUpgraded(openHome);
       return offerContents(openHome, query, { signal });
+    },
+    'offer.blockingErrors': async (query, { signal }) => {
+      requireUpgraded(openHome);
+      return (await blockingErrors(openHome, query, { signal })).map(viewOfError);
     },
     'offer.make': (query, caller) => makeOffer(member, query, { ...caller, acceptUnsealed: query.acceptUnsealed }),
     'offer.continue': async ({ offerId, acceptUnsealed }, caller) => {
@@ -109,13 +115,16 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   )
     throw otherPreviewError(existingOffer);
 
-  const { offerId } = await draftSale(
+  const sale = await draftSale(
     openHome,
     requestId as Hex,
     work.datasetId,
     { ...choices, columns: positions, records },
     { signal: caller.signal },
   );
+  // An earlier draft was reused without checks. Refuse it before the caller announces its proofs.
+  if (existingOffer) await requireDraftPossible(openHome, member.ownerPolicy, sale);
+  const { offerId } = sale;
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requirePublishedRequest(openHome, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });

@@ -25,6 +25,7 @@ import { proveReadings } from '../../trade/datasets/tables.ts';
 import { requirePublishedRequest } from '../../trade/market/requests/published-requests.ts';
 import { tableOfDataset } from '../../trade/owner/converted-dataset.ts';
 import { advanceDeletion } from '../../trade/owner/deletion/delete-dataset.ts';
+import { requireDraftPossible } from '../../trade/owner/offers.ts';
 import { requireTestsPass } from '../../trade/owner/quality-tests.ts';
 import { isDraft, withdrawSale } from '../../trade/owner/withdrawal.ts';
 import { requestDocument } from '../../trade/rules/request-workflow.ts';
@@ -93,6 +94,7 @@ async function advanceJob(member: MemberContext, job: Job, caller: Attendant): P
     return hasEnded ? done : waitingOutcome();
   }
 
+  if (sale !== undefined) await requireDraftPossible(openHome, member.ownerPolicy, sale);
   if (sale?.state === 'drafted') await recordFirst(member, sale, caller);
   const { state } =
     kind === 'offer'

@@ -18,7 +18,7 @@ type Running = Pick<Feature<never>, 'begin' | 'close'>;
 const operationNames = Object.keys(operations) as OperationName[];
 const deletions = Object.keys(deletionOperations) as (keyof typeof deletionOperations)[];
 const matchingOperations = ['requirement.open', 'requirement.matches', 'requirement.wanted'] as const;
-const offeringOperations = ['offer.dryRun', 'offer.contents', 'offer.make', 'offer.continue'] as const;
+const offeringOperations = ['offer.dryRun', 'offer.contents', 'offer.blockingErrors', 'offer.make', 'offer.continue'] as const;
 const previews = ['offer.preview', 'offer.planPreview', 'offer.updatesNeeded'] as const;
 
 export function openRouter(member: MemberContext, watched: () => Promise<WatchedFiles>, onFault: OnFault) {

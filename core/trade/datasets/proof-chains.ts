@@ -45,6 +45,7 @@ const PROOFS_PER_TRANSACTION = 6;
  * Makes the missing proofs of the chains, and submits them.
  * If the blockchain is unreachable, this function still makes and stores all proofs, and then throws. The next call submits them.
  * Concurrent calls make each proof and send each transaction only once.
+ * While online, `requireUseful` can stop the work before the first proof and before each transaction. It gets the number of unsent proofs.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function proveChains(
@@ -52,6 +53,7 @@ export async function proveChains(
   dataset: ReadyDataset,
   chains: readonly ProofChain[],
   watch: Watch,
+  requireUseful: (unsent: number) => Promise<void> = async () => undefined,
 ): Promise<void> {
   const { datasetId, owner } = dataset;
   const tables = await openHome.tables;
@@ -72,6 +74,7 @@ export async function proveChains(
   }
 
   const total = unfinished.reduce((sum, { chain, first }) => sum + chain.length - first, 0);
+  if (total > 0) await unlessOffline(() => requireUseful(total), undefined);
   let done = 0;
   const countProof = () => watch.onProgress?.({ step: 'prove', done: ++done, total });
   watch.onProgress?.({ step: 'prove', done, total });
@@ -86,6 +89,7 @@ export async function proveChains(
         const range = { datasetId, circuit, name, proofs, from, until: Math.min(from + PROOFS_PER_TRANSACTION, length) };
         const proved = await proveSegments({ tables, prover: openHome.prover, key }, range, watch.signal, countProof);
         await sending;
+        await unlessOffline(() => requireUseful(total - done + proved.length), undefined);
         sending = unlessOffline(() => sendProofs(openHome, dataset, chain, range, proved, watch.signal), undefined);
         sending.catch(() => undefined); // the error is thrown where `sending` is awaited
       }

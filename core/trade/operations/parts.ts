@@ -6,8 +6,8 @@
 
 import { z } from 'zod';
 import { cutChoice } from '../../dataset/table/cut-choice.ts';
-import { vault } from '../../platform/operations/operation.ts';
-import { datasetRef, id32, line, localizedText } from '../../platform/operations/shapes.ts';
+import { noWindow, vault } from '../../platform/operations/operation.ts';
+import { datasetRef, errorView, id32, line, localizedText } from '../../platform/operations/shapes.ts';
 import { columnView, datasetView, importReport } from './datasets.ts';
 
 /**
@@ -75,4 +75,6 @@ export const partOperations = {
   ),
   'dataset.contents': vault.query(cutRequest, contentsView),
   'offer.contents': vault.query(offeredData, offerContentsView),
+  /** Lists why `offer.make` would refuse the data even if it meets the request, for example because the request is closed. */
+  'offer.blockingErrors': noWindow.query(offeredData, z.array(errorView)),
 } as const;

@@ -23,6 +23,7 @@ import { datasetNameOf } from '../datasets/offer-parts.ts';
 import { type Overlapping, overlapFinder } from '../datasets/overlaps.ts';
 import { requireNoBacklog } from '../datasets/restore-backlog.ts';
 import { notForSaleError, onSaleRefusal } from '../operations/offers.ts';
+import { isPast } from '../rules/deadline.ts';
 import { type ExclusiveConflict, exclusiveConflict } from '../rules/exclusivity.ts';
 import { endOf } from '../rules/offer-end.ts';
 import type { Footprint } from '../rules/overlap.ts';
@@ -90,20 +91,38 @@ async function copyOnSale(openHome: LocalHome, request: Terms, among: readonly H
   return copied ? { conflict: 'listed', datasetId: copied.datasetId, exclusiveUntil: 0n, isSure } : null;
 }
 
+/** The data of an offer. `datasetId` is null for a part that has not been made yet. */
+export interface OfferedReadings {
+  readonly datasetId: Hex | null;
+  readonly footprint: Footprint;
+}
+
 /**
- * Checks that an offer does not conflict with an exclusive offer or sale. `datasetId` is null for a part that has not been made yet.
+ * Checks that an offer does not conflict with an exclusive offer or sale.
  * @throws AppError `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `CHAIN_UNREACHABLE`
  */
 export async function requireNoExclusiveConflict(
   openHome: TradingHome,
   request: Terms,
-  { datasetId, footprint }: { readonly datasetId: Hex | null; readonly footprint: Footprint },
+  { datasetId, footprint }: OfferedReadings,
   acceptOverlap: boolean,
 ): Promise<void> {
   const { yes, unknown } = await overlapping(openHome, footprint, request);
   if (request.exclusiveUntil !== 0n && unknown.length > 0) await requireNoBacklog(openHome.documents);
   const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
   await requireNoBlocker(openHome, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
+}
+
+/** Like {@link requireNoExclusiveConflict}, but sends nothing. It ignores a conflict that ends when expired offers are settled. */
+export async function requireNoLastingConflict(openHome: ReadingHome, request: Terms, { datasetId, footprint }: OfferedReadings) {
+  const { yes, unknown } = await overlapping(openHome, footprint, request);
+  const blocker = await blockerAmong(openHome, request, { yes: datasetId === null ? yes : [datasetId, ...yes], unknown });
+  if (blocker === null) return;
+  const { items: running } = await openHome.index.offers({ datasetId: blocker.datasetId, states: ['open', 'sold'] });
+  const now = await openHome.trade.timeSeconds();
+  const hasExpired = running.length > 0 && running.every(({ dueAt }) => isPast(dueAt, now));
+  if (hasExpired && (blocker.conflict === 'reserved' || blocker.conflict === 'offered')) return;
+  throw await conflictError(openHome, datasetId, blocker);
 }
 
 const mutexOf = createKeyedQueue<TradingHome>();
@@ -182,21 +201,23 @@ async function requireNoBlocker(openHome: TradingHome, request: Terms, datasetId
   const ofOwnCopy = datasetId === null ? null : await copyOnSale(openHome, request, [datasetId], true);
   const found = await settledBlocker(openHome, request, among);
   const blocker = found?.isSure ? found : (ofOwnCopy ?? found);
-  if (blocker === null) return;
+  if (blocker !== null) throw await conflictError(openHome, datasetId, blocker);
+}
 
+async function conflictError(openHome: LocalHome, datasetId: Hex | null, blocker: Blocker): Promise<AppError> {
   const other = blocker.datasetId;
   const name = await datasetName(openHome, other);
   const consequence = 'Nothing was offered and no deposit was locked.';
   const data = { datasetId, overlaps: other };
   if (!blocker.isSure) {
     const remedy = 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.';
-    throw new AppError('OFFER_OVERLAP_UNKNOWN', { what: doubtAbout(name), consequence, remedy }, { data });
+    return new AppError('OFFER_OVERLAP_UNKNOWN', { what: doubtAbout(name), consequence, remedy }, { data });
   }
 
   const { what, remedy } = describeBlocker(blocker);
   const isOwnCopy = (await sourceOfCopy(openHome, other)) === datasetId;
   const cause = isOwnCopy ? [] : [say`The restriction comes from the dataset "${name}", which has some of the same readings.`];
-  throw new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
+  return new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
 }
 
 function describeBlocker({ conflict, exclusiveUntil }: Blocker): { readonly what: Sentence; readonly remedy: Sentence } {

@@ -17,7 +17,6 @@ import { provingKeyOf, tradeTools } from '../../platform/member/home/trade-tools
 import { requireOwnName } from '../../platform/member/membership/names/demands.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
 import { proveStatement } from '../../platform/proving/prove-statement.ts';
-import { requireCurrentJudges } from '../../platform/rules/authorities/split.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { supervision, transferOf, type Watch } from '../../platform/rules/workflows/watch.ts';
@@ -44,9 +43,10 @@ import type { DatasetWork } from '../rules/datasets/dataset-record.ts';
 import { statedIn } from '../rules/offer-description.ts';
 import { saleMachine } from '../rules/offer-workflow.ts';
 import { commonSaleFields, type SaleKind, type SaleWork, saleDocument } from '../rules/sale-record.ts';
-import { guardedOutbox, requireNoExclusiveConflict } from './exclusive-offers.ts';
+import { guardedOutbox, type OfferedReadings, requireNoExclusiveConflict } from './exclusive-offers.ts';
+import { isOfferSent, requireCoins, requireOpenRequest, requireStillPossible } from './offer-checks.ts';
 import type { OwnerPolicy, SalePolicy } from './policy.ts';
-import { requireKnownTests, requireTestsPass, testChains } from './quality-tests.ts';
+import { requireKnownTests, requireTestsPass, testChains, withEnoughReadings } from './quality-tests.ts';
 import { askedCut, askedFacts, readKnownColumns, triedCut } from './requested-part.ts';
 
 /** The result of checking a dataset against the conditions of a request. */
@@ -85,7 +85,10 @@ export async function tryRequest(
   return { holds: isMet(slots), slots, columns, passing: tests?.passing ?? null };
 }
 
-/** Returns the part without the faults that `trial` has found in `part`. Returns null unless that part meets the whole request. */
+/**
+ * Returns the part without the faults that `trial` has found in `part`.
+ * Returns null unless that part meets the whole request, and has enough readings to be of use to the buyer.
+ */
 export async function passingPart(
   openHome: ReadingHome,
   published: KnownRequest,
@@ -98,7 +101,8 @@ export async function passingPart(
   const { rows, ...period } = passing;
   const shorter = { ...part, ...period };
   const positions = slots.map(({ position }) => position);
-  const trial = await tryRequest(openHome, published, datasetId, positions, shorter, options).catch((error: unknown) => {
+  const wanted = { ...published, requirement: withEnoughReadings(published.requirement) };
+  const trial = await tryRequest(openHome, wanted, datasetId, positions, shorter, options).catch((error: unknown) => {
     if (!isNoPart(error)) throw error;
   });
   if (trial === undefined || !isMet(trial.slots, true)) return null;
@@ -121,7 +125,8 @@ export interface OfferChoices {
 
 /**
  * Checks that a dataset, or its part, can be offered, and returns the positions of the columns that answer the request.
- * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `OWNER_NOT_NAMED`
+ * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `OWNER_NOT_NAMED`, `REQUIREMENT_CLOSED`,
+ * `CHAIN_INSUFFICIENT_FUNDS`
  */
 export async function requireOfferable(
   openHome: OpenHome,
@@ -129,20 +134,23 @@ export async function requireOfferable(
   published: KnownRequest,
   { datasetId, owner, pseudonymIndex }: DatasetWork,
   choices: OfferChoices & { readonly part?: PartChoice | undefined },
-  offered: Parameters<typeof requireNoExclusiveConflict>[2],
+  offered: OfferedReadings,
   options: TransferOptions = {},
 ): Promise<number[]> {
   const { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive } = choices;
   const { request, requirement } = published;
-  requireCurrentJudges(openHome.network, request.market);
+  // After a restored backup, an offer can be on the market although this home has no record of it.
+  const isSent = await whileOnline(() => isOfferSent(openHome, request.requestId, offered.datasetId), 'offline' as const);
+  if (isSent !== true) await requireOpenRequest(openHome, request);
   if (requirement.named && policy.checksName) await requireOwnName(openHome, owner);
 
-  // Offline, the checks of the enrolment and of exclusive trades are skipped. Both are repeated when the offer is sent.
+  // Offline, the checks of the enrolment, of exclusive trades and of the coins are skipped. The offer's job repeats them.
   await whileOnline(() => openHome.membership.requireLive(pseudonymIndex, 'owner'), undefined);
   const { slots } = await tryRequest(openHome, published, datasetId, columns, part, options);
   if (!isMet(slots, acceptUnits)) throw notMetError(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
   if (!breaksExclusive && policy.checksOverlaps)
     await whileOnline(() => requireNoExclusiveConflict(openHome, request, offered, acceptOverlap), undefined);
+  if (isSent === false) await whileOnline(() => requireCoins(openHome, request, owner), undefined);
   if (choices.preview !== undefined) await requirePreviewNodes(openHome, request.market);
   return slots.map(({ position }) => position as number);
 }
@@ -261,11 +269,18 @@ export async function advanceSale(openHome: TradingHome, ownerPolicy: OwnerPolic
       await requireMayProve();
       const readings = request.everyReading ? await readingsChains(openHome, dataset, watch, positions, request.market) : [];
       const chains = [...readings, ...(await testChains(openHome, dataset, published, positions, watch))];
-      if (chains.length > 0) await proveChains(openHome, dataset, chains, watch);
+      if (chains.length > 0)
+        await proveChains(openHome, dataset, chains, watch, (unsent) => requireStillPossible(openHome, policy, work, unsent));
     },
   });
   const current: SaleWork = (await lacksPromise(openHome, work, requirement)) ? { ...commonSaleFields(work), state: 'drafted' } : work;
   return advance(machine, current, supervision(watch));
+}
+
+/** Refuses a draft that cannot become an offer any more. Does nothing while offline. @throws the errors of {@link requireStillPossible} */
+export async function requireDraftPossible(openHome: TradingHome, ownerPolicy: OwnerPolicy, sale: SaleWork): Promise<void> {
+  if (sale.state === 'offered' || sale.state === 'ended') return;
+  await whileOnline(async () => requireStillPossible(openHome, await ownerPolicy.ofSale(sale), sale), undefined);
 }
 
 /** Whether an unsent offer must be described again. A draft of version 0.5.0 does not promise the tests, so nobody would buy it. */

@@ -26,6 +26,23 @@ import type { KnownRequest } from '../market/requests/published-requests.ts';
 import type { ReadyDataset } from '../rules/datasets/dataset-record.ts';
 import type { SaleWork } from '../rules/sale-record.ts';
 
+/** A suggested part has at least this many readings, unless the buyer has chosen a minimum. */
+const PART_READINGS_MIN = 30;
+
+/**
+ * Adds a minimum of readings to each tested column for which the buyer has set none. A few readings pass almost any test, and even a dead
+ * sensor passes a flat-line test that allows more equal readings than there are.
+ */
+export function withEnoughReadings(requirement: Requirement): Requirement {
+  const slots = requirement.slots.map((slot) => {
+    const hasMinimum = slot.claims.some((claim) => claim.fact === 'values' && 'atLeast' in claim && Number(claim.atLeast) > 1);
+    if (!slot.tests?.length || hasMinimum) return slot;
+    const minimum = Math.max(PART_READINGS_MIN, ...slot.tests.map((test) => (test.test === 'flat' ? test.readings + 1 : 0)));
+    return { ...slot, claims: [...slot.claims, { fact: 'values', atLeast: String(minimum) }] };
+  });
+  return { ...requirement, slots };
+}
+
 /** Returns the keys with which the request's tests must be proved. Returns undefined if the buyer checks them on delivery. */
 function keysAsked({ network }: LocalHome, { testRecords }: Requirement): QualityKeys | undefined {
   return testRecords === undefined ? undefined : qualityKeysAt(network, testRecords as Hex);

@@ -1,6 +1,6 @@
 /** Tests the owner's side of quality tests with real services: matching, the refusal of a stuck sensor, the proofs, and the commands. */
 
-import { existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { AppError } from '../../../core/base/app-error.ts';
@@ -22,6 +22,7 @@ import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const host = { notify: () => undefined, log: () => undefined, translate: english };
+const offline = new AppError('CHAIN_UNREACHABLE', { what: 'The test is offline.', consequence: '', remedy: '' });
 const flat: QualityTest = { test: 'flat', readings: 10 };
 const jumps: QualityTest = { test: 'jumps', atMost: 0, above: '20' };
 const at = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString();
@@ -66,8 +67,8 @@ function asking(tests: QualityTest[], { rows = 1, fromMinute = -1 } = {}): Requi
 }
 
 /** Publishes a request that demands proofs, as the app does. */
-async function published(words: Requirement, buyer = net.buyer): Promise<Hex> {
-  const terms = { price: String(10n ** 18n), days: 7, exclusiveDays: 0, pseudonymIndex: 0 };
+async function published(words: Requirement, buyer = net.buyer, { price = 10n ** 18n, exclusiveDays = 0 } = {}): Promise<Hex> {
+  const terms = { price: String(price), days: 7, exclusiveDays, pseudonymIndex: 0 };
   const buying = buyers.get(buyer) ?? (await openProgram(buyer, host));
   buyers.set(buyer, buying);
   const requestId = (await buying.call('requirement.publish', { ...terms, words })).requestId as Hex;
@@ -78,6 +79,13 @@ async function published(words: Requirement, buyer = net.buyer): Promise<Hex> {
 /** The app's queries accept an index that is two seconds old, which can lack a new request. */
 async function untilOwnerSees(requestId: Hex): Promise<void> {
   await expect.poll(() => owner.trade.request(requestId)).not.toBeNull();
+}
+
+async function close(requestId: Hex): Promise<void> {
+  const deadline = async () => (await owner.trade.request(requestId))?.deadline;
+  const before = await deadline();
+  await buyers.get(net.buyer)?.call('requirement.close', { requestId });
+  await expect.poll(deadline).not.toBe(before);
 }
 
 const matchOf = async (requestId: Hex, datasetId: Hex) => (await program.call('requirement.matches', { requestId, datasetId })).items[0];
@@ -118,7 +126,6 @@ describe('a live sensor', () => {
     const { offerId } = await draftSale(owner, requestId, datasetId);
     const before = await transactions();
     const proofs = watchProofs();
-    const offline = new AppError('CHAIN_UNREACHABLE', { what: 'The test is offline.', consequence: '', remedy: '' });
     const perform = owner.outbox.perform.bind(owner.outbox);
     const sending = vi.spyOn(owner.outbox, 'perform').mockRejectedValueOnce(offline);
     await expect(advanceSale(owner, offerId)).rejects.toBe(offline);
@@ -219,6 +226,125 @@ describe('a stuck sensor', () => {
     expect(await partFor(60)).toEqual({ cut: { columns: [1], fromMs: Date.parse(at(40)) }, rows: 60 });
     expect(await partFor(61)).toBeNull();
   });
+
+  test.for([
+    { live: 1, allowed: 10, minimum: 1, suggested: undefined },
+    { live: 29, allowed: 10, minimum: 1, suggested: undefined },
+    { live: 30, allowed: 10, minimum: 1, suggested: 30 },
+    { live: 60, allowed: 60, minimum: 1, suggested: undefined },
+    { live: 20, allowed: 60, minimum: 20, suggested: 20 },
+  ])('gets only a part that is of use: $live live readings, flat for $allowed, at least $minimum rows', async (given) => {
+    const datasetId = await imported(200, { 'oven (°F)': (row) => (row < given.live ? alive(row) : 158) });
+    const requestId = await published(asking([{ test: 'flat', readings: given.allowed }], { rows: given.minimum }));
+    expect((await program.call('offer.dryRun', { requestId, datasetId, columns: null })).passingPart?.rows).toBe(given.suggested);
+  });
+});
+
+describe('an offer that cannot succeed', () => {
+  const blockingCodes = async (offered: { requestId: Hex; datasetId: Hex }) =>
+    (await program.call('offer.blockingErrors', { ...offered, columns: null })).map(({ code }) => code);
+
+  test.for([
+    { code: 'REQUIREMENT_CLOSED', price: 10n ** 18n, rows: 41 },
+    { code: 'CHAIN_INSUFFICIENT_FUNDS', price: 10n ** 30n, rows: 42 },
+  ])('is refused with $code in every way to make it, and nothing is proved or sent', async ({ code, price, rows }) => {
+    const datasetId = await imported(rows, { 'oven (°F)': alive });
+    const requestId = await published(asking([flat]), net.buyer, { price });
+    if (code === 'REQUIREMENT_CLOSED') await close(requestId);
+    const before = await transactions();
+    const proofs = watchProofs();
+    const offered = { requestId, datasetId, columns: null };
+    await expect(program.call('offer.make', offered)).rejects.toMatchObject({ code });
+    await expect(program.call('offer.make', { ...offered, part: {} })).rejects.toMatchObject({ code });
+    // An offer that was drafted offline has not been checked.
+    const offerId = tradeOfferId(requestId, datasetId).toString();
+    const draft: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex: 0, positions: [1] };
+    await owner.documents.save(saleDocument(offerId), draft);
+    await expect(program.call('offer.continue', { offerId })).rejects.toMatchObject({ code });
+    expect([proofs(), await transactions()]).toEqual([[], before]);
+  });
+
+  test('names only what this computer knows while offline', async () => {
+    const datasetId = await imported(46, { 'oven (°F)': alive });
+    const requestId = await published(asking([flat]), net.buyer, { price: 10n ** 30n });
+    expect(await blockingCodes({ requestId, datasetId })).toEqual(['DATASET_NOT_READY', 'CHAIN_INSUFFICIENT_FUNDS']);
+    vi.spyOn(owner, 'coins').mockRejectedValue(offline);
+    expect(await blockingCodes({ requestId, datasetId })).toEqual(['DATASET_NOT_READY']);
+  });
+
+  test('stops after the current batch of proofs when its request is closed, and publishes none of them', async () => {
+    const datasetId = await imported(6101, { 'oven (°F)': alive });
+    const requestId = await published(asking([flat]));
+    await advanceTable(owner, datasetId);
+    const { offerId } = await draftSale(owner, requestId, datasetId);
+    const before = await transactions();
+    const prove = owner.prover.prove.bind(owner.prover);
+    let closing: Promise<void> | undefined;
+    const proving = vi.spyOn(owner.prover, 'prove').mockImplementation(async (circuit, ...rest) => {
+      if (circuit !== 'requirement') closing ??= close(requestId);
+      await closing;
+      return prove(circuit, ...rest);
+    });
+    await expect(advanceSale(owner, offerId)).rejects.toMatchObject({ code: 'REQUIREMENT_CLOSED' });
+    expect(proving.mock.calls.map(([circuit]) => circuit)).not.toContain('quality');
+    expect(await transactions()).toBe(before);
+  });
+
+  test('proves no column while the coins do not cover the fees of all proofs', async () => {
+    const datasetId = await imported(43, { 'oven (°F)': alive });
+    await advanceTable(owner, datasetId);
+    const { offerId } = await draftSale(owner, await published(asking([flat]), net.buyer, { price: 1000n }), datasetId);
+    const proofs = watchProofs();
+    vi.spyOn(owner, 'coins').mockResolvedValue(100n);
+    const lacksFees = { code: 'CHAIN_INSUFFICIENT_FUNDS', text: { what: expect.stringContaining('fees') } };
+    await expect(advanceSale(owner, offerId)).rejects.toMatchObject(lacksFees);
+    expect(proofs()).toEqual(['requirement']);
+  });
+
+  test('proves no column after its dataset was offered exclusively to another buyer', async () => {
+    const datasetId = await imported(44, { 'kiln (°F)': (row) => alive(row) + 1, 'oven (°F)': alive });
+    await advanceTable(owner, datasetId);
+    const requestId = await published(asking([flat]));
+    const { offerId } = await draftSale(owner, requestId, datasetId);
+    const exclusive = await published(asking([jumps]), net.buyer, { exclusiveDays: 30 });
+    await program.call('offer.make', { requestId: exclusive, datasetId, columns: null, acceptOverlap: true });
+    const proofs = watchProofs();
+    await expect(advanceSale(owner, offerId)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
+    expect(proofs()).toEqual(['requirement']);
+    expect(await blockingCodes({ requestId, datasetId })).toEqual(['OFFER_EXCLUSIVE']);
+    expect(await blockingCodes({ requestId: exclusive, datasetId })).toEqual([]);
+    await program.call('dataset.delete', { datasetId });
+  });
+});
+
+test('a buyer who saves the original is told that only the table was checked', async () => {
+  const datasetId = await imported(45, { 'oven (°F)': alive });
+  const buyer = await net.person('third buyer', entityRoles.consumer);
+  const bought = async (choice: object) => {
+    const requestId = await published(asking([flat]), buyer);
+    const { offerId } = await program.call('offer.make', { requestId, datasetId, columns: null, acceptOverlap: true, ...choice });
+    await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true });
+    return offerId;
+  };
+  const whole = await bought({});
+  const part = await bought({ part: {} });
+  await buyers.get(buyer)?.close();
+  buyers.delete(buyer);
+  const run = async (...args: string[]) => (await vouchsafe([...args, '--home', buyer.home], net.lock)).output;
+  const saved = async (command: string, offerId: string) => {
+    const path = join(net.folder, `${++files}.csv`);
+    return { output: await run('purchase', command, offerId, path), note: readFileSync(`${path}.about.txt`, 'utf8') };
+  };
+
+  expect(await run('purchase', 'confirm', whole)).toContain(`purchase export ${whole} FILE.csv`);
+  const { output, note } = await saved('save', whole);
+  for (const text of [output, note])
+    expect(text).toMatch(new RegExp(`Only the table .* was checked.*\n.*purchase export ${whole} FILE.csv`));
+  expect(note).toContain('Conditions that the table meets');
+  for (const table of [await saved('export', whole), await saved('save', part)]) {
+    expect(table.output + table.note).not.toContain('Only the table');
+    expect(table.note).toContain('Conditions that the data meets');
+  }
 });
 
 test.for([
@@ -244,13 +370,16 @@ test.for([
   await expect(program.call('offer.make', { requestId, datasetId, columns: null })).rejects.toMatchObject(refusal);
 });
 
-test('`offer check` says where a test fails, and prints the command that cuts a part which passes', async () => {
+test('`offer check` says where a test fails, prints the command that cuts a part which passes, and names other obstacles', async () => {
   const datasetId = await imported(100, { other: alive, 'oven (°F)': stuck });
   const requestId = await published(asking([flat], { fromMinute: 5 }));
+  const closed = await published(asking([flat]), net.buyer, { price: 10n ** 30n });
+  await close(closed);
   await program.close();
   const run = (...args: string[]) => vouchsafe([...args, '--home', owner.home], net.lock);
   const { code, output } = await run('offer', 'check', requestId, datasetId);
   expect(code).toBe(1);
+  expect(output).not.toContain('Publish the dataset');
   expect(output).toContain('FAILS  oven: never flat for more than 10 readings; found: flat for 20 readings');
   expect(output).toContain('1 January 2026, 00:20:00 UTC to 1 January 2026, 00:39:00 UTC: 70 °C');
   expect(JSON.parse((await run('offer', 'check', requestId, datasetId, '--json')).output)).toMatchObject({
@@ -263,4 +392,14 @@ test('`offer check` says where a test fails, and prints the command that cuts a 
   expect(part).toMatchObject({ rows: 60, columns: [{ title: 'time' }, { title: 'oven (°F)' }] });
   const checked = await run('offer', 'check', requestId, part.datasetId);
   expect(checked).toMatchObject({ code: 0, output: expect.stringMatching(/proofs take about \d+ second.*recorded in public/s) });
+  expect(checked.output).toMatch(/would be refused now:\n.*Publish the dataset first/);
+  const unpublished = await run('offer', 'make', requestId, part.datasetId);
+  expect(unpublished).toMatchObject({ code: 1, errors: expect.stringContaining('DATASET_NOT_READY') });
+  expect(unpublished.output).not.toContain('proofs take');
+
+  const blocked = await run('offer', 'check', closed, part.datasetId, '--only-asked', '--json');
+  expect([blocked.code, JSON.parse(blocked.output)]).toMatchObject([
+    0,
+    { holds: true, obstacles: [{ code: 'REQUIREMENT_CLOSED' }, { code: 'CHAIN_INSUFFICIENT_FUNDS' }] },
+  ]);
 });

@@ -13,4 +13,5 @@ export type LocalHome = Pick<OpenHome, Storage | 'isStandalone' | 'network' | 'p
 export type ReadingHome = LocalHome & Pick<OpenHome, 'index' | 'chain' | 'trade'>;
 
 /** Adds proving, sending transactions and calling services. It exposes neither the recovery phrase nor the membership. */
-export type TradingHome = ReadingHome & Pick<OpenHome, 'engine' | 'parameters' | 'prover' | 'checkKeys' | 'outbox' | 'pkg' | 'proxies'>;
+export type TradingHome = ReadingHome &
+  Pick<OpenHome, 'engine' | 'parameters' | 'prover' | 'checkKeys' | 'outbox' | 'coins' | 'pkg' | 'proxies'>;
