@@ -19,6 +19,7 @@ import { withStored } from '../homes/stored-handlers.ts';
 import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
+import { counted } from '../output/formats.ts';
 import { addResult, print, printFields, printMessage, warn, warnIgnored, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { type ImportFlags, parseImportOptions, readingLines, warnOfRepeatedColumns } from './import-flags.ts';
@@ -58,7 +59,7 @@ async function inspectFiles(files: Inputs, options: InspectOptions, signal: Abor
       `column ${index + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,
     );
   for (const { name, rows: count, missing } of series)
-    print(`series "${name}": ${count} rows${missing === 0 ? '' : `, ${missing} missing`}`);
+    print(`series "${name}": ${counted(count, 'row')}${missing === 0 ? '' : `, ${missing} missing`}`);
   for (const line of readingLines(reading)) print(line);
   if (suggested !== undefined) print(presetHint(suggested));
 }
@@ -190,7 +191,7 @@ export async function buildImportRequest(
 }
 
 function printColumns({ rows, report: { columns } }: ResponseOf<'dataset.import'>): void {
-  print(`${rows} rows`);
+  print(counted(rows, 'row'));
   for (const [position, column] of columns.entries()) {
     const { kind, title, unit, rounded } = column;
     const details = [
