@@ -94,3 +94,19 @@ export function shade(plot: uPlot, axis: 'x' | 'y', ends: readonly [number | nul
   else ctx.fillRect(bbox.left, from, bbox.width, size);
   ctx.restore();
 }
+
+/** Fills each range of the y axis, from its x value to the next one. A box without height or width is drawn as a thin line. */
+export function drawBoxes(plot: uPlot, ranges: readonly (readonly [number, number] | null)[], colour: string): void {
+  const { ctx, data } = plot;
+  const pixel = (value: number, axis: 'x' | 'y') => Math.round(plot.valToPos(value, axis, true));
+  ctx.save();
+  ctx.fillStyle = colour;
+  for (const [index, range] of ranges.entries()) {
+    const [from, to] = [data[0][index], data[0][index + 1]];
+    if (range === null || from === undefined || to === undefined) continue;
+    const left = pixel(from, 'x');
+    const top = pixel(range[1], 'y');
+    ctx.fillRect(left, top, Math.max(uPlot.pxRatio, pixel(to, 'x') - left), Math.max(uPlot.pxRatio, pixel(range[0], 'y') - top));
+  }
+  ctx.restore();
+}

@@ -11,7 +11,7 @@ import { localeOf } from '../../electron/language.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { columnName } from '../model/column-name.ts';
 import styles from './chart.module.css';
-import { ALONG_LABEL_WIDTH, chartAxes, mountPlot, shade, token, valuesShown } from './chart-drawing.ts';
+import { ALONG_LABEL_WIDTH, chartAxes, drawBoxes, mountPlot, shade, token, valuesShown } from './chart-drawing.ts';
 import { momentLabel } from './chart-times.ts';
 import { classNames } from './class-names.ts';
 import { formatCount, formatNumber } from './format.ts';
@@ -26,8 +26,8 @@ export interface ChartProps {
   /** Omit `minimum` to draw `maximum` as a single line. */
   readonly minimum?: readonly (number | null)[];
   readonly maximum: readonly (number | null)[];
-  /** A line within the band. */
-  readonly mean?: readonly (number | null)[];
+  /** The range in which each mean lies. With these, the chart draws boxes that reach from each x value to the next, instead of lines. */
+  readonly means?: readonly (Range | null)[];
   readonly unit?: string;
   /** The time zone of the x axis. The default is the zone of this computer. */
   readonly zone?: string;
@@ -80,7 +80,7 @@ export function PeriodChart({ onPeriod, action, ...props }: PeriodChartProps) {
 
 /** Draws the chart and its legend into the elements that have the returned refs. Redraws when the size or the theme changes. */
 function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'period'>>, onSelect?: (range: Range) => void) {
-  const { label, axis, at, minimum, maximum, mean, unit = '', zone, period, marks } = props;
+  const { label, axis, at, minimum, maximum, means, unit = '', zone, period, marks } = props;
   const t = useTexts('ui');
   const language = useLanguage();
   const plotArea = useRef<HTMLDivElement>(null);
@@ -98,7 +98,6 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'period'>>, 
     const names = [
       t(axis === 'time' ? 'chart.time' : 'table.row'),
       ...(minimum === undefined ? [label] : [t('chart.maximum'), t('chart.minimum')]),
-      ...(mean === undefined ? [] : [t('chart.mean')]),
     ];
     // A line cannot show a single value between two gaps. If most values are missing, the chart therefore also draws each value as a point.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
@@ -125,14 +124,29 @@ function usePlot(props: ChartProps & Partial<Pick<PeriodChartProps, 'period'>>, 
           drawClear: [(self) => shade(self, 'x', [start && start / scale, end && end / scale], token('--accent-soft')), drawMarks],
         },
       };
-      return new uPlot(
-        options,
-        [at.map((value) => value / scale), ...[maximum, minimum, mean].flatMap((values) => (values === undefined ? [] : [[...values]]))],
-        element,
+      if (means !== undefined) addMeans(options, means, t('chart.mean'), unit, language);
+      const lines = [maximum, minimum, means?.map((mean) => mean?.[0] ?? null)].flatMap((values) =>
+        values === undefined ? [] : [[...values]],
       );
+      return new uPlot(options, [at.map((value) => value / scale), ...lines], element);
     });
-  }, [label, axis, at, minimum, maximum, mean, unit, start, end, zone, marks, drags, language, t]);
+  }, [label, axis, at, minimum, maximum, means, unit, start, end, zone, marks, drags, language, t]);
   return { plotArea, legend };
+}
+
+/** Adds the means to a band's legend, and replaces the band's lines with boxes. */
+function addMeans(options: uPlot.Options, means: readonly (Range | null)[], label: string, unit: string, language: Language): void {
+  const describe = (mean: Range) => `${[...new Set(mean)].map((end) => formatNumber(end, language)).join(' – ')} ${unit}`;
+  options.series.push({ label, value: (_plot, _value, _series, index) => (index !== null && means[index] ? describe(means[index]) : '–') });
+  for (const series of options.series.slice(1)) Object.assign(series, { paths: () => null, points: { show: false } });
+  options.bands = [];
+  const draw = (plot: uPlot) => {
+    const [, maximum = [], minimum = []] = plot.data;
+    const bands = means.map((mean, index) => mean && ([Number(minimum[index]), Number(maximum[index])] as const));
+    drawBoxes(plot, bands, token('--chart-band'));
+    drawBoxes(plot, means, token('--chart-line'));
+  };
+  options.hooks = { ...options.hooks, draw: [draw] };
 }
 
 interface Appearance {
@@ -155,11 +169,10 @@ function appearance({
   zone,
 }: Appearance): Omit<uPlot.Options, 'width' | 'height'> {
   const locale = localeOf[language];
-  const line = (label: string, index: number): uPlot.Series => ({
+  const line = (label: string): uPlot.Series => ({
     label,
     stroke: token('--chart-line'),
-    // If the band has a line for the mean, draw its minimum and maximum with thin lines.
-    width: lines.length === 3 && index < 2 ? 0.25 : 1.25,
+    width: 1.25,
     points: { show: isSparse, size: 5 },
     value: (_, shown) => (shown === null ? '–' : `${formatNumber(shown, language)} ${unit}`),
   });

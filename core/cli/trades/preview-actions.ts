@@ -8,14 +8,12 @@ import { nameForPeople } from '../../dataset/table/exported.ts';
 import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
-import type { PreviewView } from '../../trade/operations/previews.ts';
+import { gridsOf, meanCell, type PreviewRun, type PreviewView } from '../../trade/operations/previews.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { offerIdArgument } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, alignedRows, print } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
-
-type Runs = NonNullable<PreviewView['columns'][number]['runs']>;
 
 const BARS = '▁▂▃▄▅▆▇█';
 
@@ -91,10 +89,10 @@ function readingLines({ width, columns, sample, shown }: PreviewView): string[] 
 }
 
 /**
- * Draws a one-line chart with a bar for the mean of each run (a group of consecutive rows), scaled between the column's least and greatest
- * value.
+ * Draws a one-line chart with a bar for each run (a group of consecutive rows), scaled between the column's least and greatest value.
+ * A bar ends in the middle of the grid's cell that holds the run's mean.
  */
-function chartLines(runs: Runs): string[] {
+function chartLines(runs: readonly PreviewRun[]): string[] {
   const sorted = runs
     .flatMap(({ least, greatest }) => [least ?? [], greatest ?? []].flat())
     .sort((left, right) => Number(left) - Number(right));
@@ -102,8 +100,11 @@ function chartLines(runs: Runs): string[] {
   const low = Number(sorted[0]);
   const high = Number(sorted.at(-1));
   const barOf = (mean: number) => BARS[Math.round(((mean - low) / (high - low || 1)) * (BARS.length - 1))] ?? '?';
+  const bars = runs.map(meanCell).map((cell) => (cell === null ? ' ' : barOf((cell[0] + cell[1]) / 2)));
+  const grids = gridsOf(runs).map((grid) => grid.toLocaleString('en', { useGrouping: false, maximumSignificantDigits: 1 }));
   return [
-    `  ${runs.map(({ mean }) => (mean === null ? ' ' : barOf(Number(mean)))).join('')}`,
+    `  ${bars.join('')}`,
     `  between ${sorted[0]} and ${sorted.at(-1)}`,
+    ...(grids.length === 0 ? [] : [`  The values are rounded to a grid of ${grids.join(' or ')}, so smaller changes may not show.`]),
   ];
 }

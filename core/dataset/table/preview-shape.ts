@@ -20,6 +20,8 @@ export const previewLevel = z.enum(previewLevels);
 export const PREVIEW_BYTES_MAX = 256 * 1024;
 export const RUNS_MAX = 100;
 export const SAMPLE_MAX = 20;
+/** A run's statistics are rounded to a grid whose step is a power of ten. The range of a column spans at most this many steps. */
+export const GRID_STEPS = 50n;
 
 /**
  * The reason given when a delivered table does not match its preview (step 4 of the check by the judge, who decides unconfirmed sales).

@@ -10,6 +10,7 @@ import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { prf } from '../field.ts';
 import { ceilDivide, floorDivide, greater, lesser } from './integers.ts';
 import {
+  GRID_STEPS,
   PREVIEW_BYTES_MAX,
   PREVIEW_VERSION,
   type Preview,
@@ -24,8 +25,6 @@ import { type Column, EMPTY, INTEGER_END, type Table } from './table.ts';
 export const RUN_VALUES_MIN = 20;
 /** The sample has at most one row for this many rows of the table. */
 const ROWS_PER_SAMPLE_ROW = 20;
-/** A run's statistics are rounded to a grid whose step is a power of ten. The range of a column spans at most this many steps. */
-const GRID_STEPS = 50n;
 const TEXT_BYTES_MAX = 100;
 
 type ColumnPreview = Preview['shown'][number];

@@ -4,11 +4,12 @@
  * The owner and the buyer see the same component.
  */
 import { useMemo, useState } from 'react';
-import type { PreviewView } from '../../../core/trade/operations/previews.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { gridsOf, meanCell, type PreviewView } from '../../../core/trade/operations/previews.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDecimal } from '../../model/figures.ts';
-import { Chart, Count, formatCount, Hint, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
+import { Chart, Count, formatCount, formatNumber, Hint, KeyValueList, Select, Stack, Text, Time } from '../../ui/index.ts';
 import styles from '../datasets/file-preview.module.css';
 import { WideTable } from '../datasets/wide-table.tsx';
 import { usePrecisionText } from './precision.ts';
@@ -30,7 +31,7 @@ function isConstant(column: Column | undefined): boolean {
 }
 
 /**
- * Draws the minimum, mean and maximum of each run.
+ * Draws the minimum and maximum of each run, and the cell of the grid in which its mean lies.
  * The x-axis shows the time at which each run begins, or row numbers if any run lacks a time.
  */
 export function PreviewChart({ column, preview: { rows, last } }: { readonly column: Column; readonly preview: PreviewView }) {
@@ -41,21 +42,23 @@ export function PreviewChart({ column, preview: { rows, last } }: { readonly col
     const times = runs.flatMap(({ time }) => msOf(time) ?? []);
     // The last run is drawn again at the end of the table. A single run would otherwise have no width.
     const drawn = [...runs, ...runs.slice(-1)];
-    const figures = (name: 'least' | 'mean' | 'greatest') => drawn.map((run) => (run[name] === null ? null : Number(run[name])));
+    const figures = (name: 'least' | 'greatest') => drawn.map((run) => (run[name] === null ? null : Number(run[name])));
     return {
       ...(times.length === runs.length
         ? { axis: 'time' as const, at: [...times, Math.max(...times, msOf(last) ?? Number.NEGATIVE_INFINITY)] }
         : { axis: 'row' as const, at: [...runs.map((_, run) => Math.floor((run * rows) / runs.length) + 1), rows] }),
       minimum: figures('least'),
-      mean: figures('mean'),
+      means: drawn.map(meanCell),
       maximum: figures('greatest'),
     };
   }, [column, rows, last]);
+  const grids = gridsOf(column.runs ?? []).map((grid) => `${formatNumber(grid, language)} ${unitForPeople(column.unit)}`.trim());
   const values = column.runs?.reduce((sum, { count }) => sum + count, 0) ?? 0;
   return (
     <>
       <Chart label={column.title} description={t('chart.description', { column: column.title })} unit={column.unit} {...series} />
-      {series.mean.includes(null) && (
+      <Hint>{t('chart.grid', { grid: new Intl.ListFormat(language, { type: 'disjunction' }).format(grids) })}</Hint>
+      {series.means.includes(null) && (
         <Hint>{t('chart.gaps', { values: formatCount(values, language), rows: formatCount(rows, language) })}</Hint>
       )}
     </>

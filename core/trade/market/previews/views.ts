@@ -6,7 +6,8 @@
 import { assert } from '../../../base/assert.ts';
 import { cellText } from '../../../dataset/table/csv.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';
-import { type Preview, readPreview } from '../../../dataset/table/preview-shape.ts';
+import { greater, lesser } from '../../../dataset/table/integers.ts';
+import { GRID_STEPS, type Preview, readPreview } from '../../../dataset/table/preview-shape.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import type { PreviewView } from '../../operations/previews.ts';
 
@@ -24,12 +25,15 @@ export function describePreview({ level, rows, width, time, columns, shown }: Pr
     shown: shown.length,
     columns: columns.map((column, position) => {
       const { title, kind, unit, decimals } = column;
-      const runs = (kind === 'number' ? shown[position] : undefined)?.runs.map(([count, least, mean, greatest], run) => ({
+      const stored = kind === 'number' ? shown[position]?.runs : undefined;
+      const grid = decimalText(gridOf(stored ?? []), decimals);
+      const runs = stored?.map(([count, least, mean, greatest], run) => ({
         time: timeOf(time?.starts[run]),
         count,
         least: textOf(column, least),
         mean: textOf(column, mean),
         greatest: textOf(column, greatest),
+        grid,
       }));
       return { title, kind, unit, step: kind === 'text' ? null : decimalText(1n, decimals), runs: runs ?? null };
     }),
@@ -37,6 +41,23 @@ export function describePreview({ level, rows, width, time, columns, shown }: Pr
       columns.slice(0, shown.length).map((column, position) => textOf(column, shown[position]?.sample[row])),
     ),
   };
+}
+
+/**
+ * Returns the grid to which a column's runs were rounded, which a preview does not store (docs/spec/trade.md#previews).
+ * The result is exact unless a run hides its values. It may then be coarser than the real grid, but never finer.
+ */
+function gridOf(runs: Preview['shown'][number]['runs']): bigint {
+  const figures = runs.flatMap(([, ...rounded]) => rounded.flatMap((figure) => (figure === null ? [] : BigInt(figure))));
+  if (figures.every((figure) => figure === 0n)) return 1n;
+  const range = figures.reduce(greater) - figures.reduce(lesser);
+  let grid = 1n;
+  // Rounding outwards can widen the range by one step.
+  while (grid * (GRID_STEPS + 1n) < range) grid *= 10n;
+  // Hidden values count towards the range too. The only limit is then that the grid divides every figure.
+  if (runs.some(([count, least]) => count > 0 && least === null))
+    while (figures.every((figure) => figure % (grid * 10n) === 0n)) grid *= 10n;
+  return grid;
 }
 
 /** Converts a preview that this program has made. */
