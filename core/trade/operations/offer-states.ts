@@ -16,7 +16,7 @@ export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> 
 }
 
 /** Whether an offer has expired unbought. The chain lists it as open until somebody settles it, but the buyer has no money locked in it. */
-const hasLapsed = ({ sale }: OfferView) => sale?.state === 'open' && sale.hasTimedOut;
+export const hasLapsed = ({ sale }: Pick<OfferView, 'sale'>) => sale?.state === 'open' && sale.hasTimedOut;
 
 /** Returns true if the user must act before the trade can end, or can collect money that is due. */
 export function isMyTurn(offer: OfferView): boolean {

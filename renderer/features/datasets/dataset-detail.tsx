@@ -215,7 +215,12 @@ function Progress({ dataset, publish }: Recording) {
           steps={steps.map(({ id, state, waitsFor }) => {
             // Only the current step shows what it is waiting for.
             const text = id === current ? detail(state, waitsFor) : undefined;
-            return { id, state, label: t(`step.${id}`), ...(text === undefined ? {} : { detail: text }) };
+            return {
+              id,
+              state,
+              label: t(state === 'done' ? `step.${id}` : `step.${id}.awaited`),
+              ...(text === undefined ? {} : { detail: text }),
+            };
           })}
         />
       )}

@@ -106,14 +106,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         ) : (
           !offer.isQueued && !offer.isInProgress && <Obstacle error={obstacle} />
         )}
-        <ProgressList
-          label={t('progress')}
-          steps={stagesOf(offer).map(({ id, state }) => ({
-            id,
-            state,
-            label: t(id === 'paid' && isFree(offer.price) ? 'delivered' : `stage.${id}`),
-          }))}
-        />
+        <ProgressList label={t('progress')} steps={stagesOf(offer).map(({ id, state, text }) => ({ id, state, label: t(text) }))} />
         <KeyTradeNotice trade={offer} />
         <Row>
           <ProtectionButton trade={{ offerId, side: 'owner' }} />

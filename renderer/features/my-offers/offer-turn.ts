@@ -1,7 +1,7 @@
 /** Computes an offer's status for its owner: whose turn it is, the stage of the sale, and the texts for available actions. */
 
 import { isFree } from '../../../core/base/coins.ts';
-import { isOver } from '../../../core/trade/operations/offer-states.ts';
+import { hasLapsed, isOver } from '../../../core/trade/operations/offer-states.ts';
 import type { OfferView } from '../../../core/trade/operations/offers.ts';
 
 /** The stages of a successful sale, in order. */
@@ -11,6 +11,8 @@ export type TradeStage = (typeof tradeStages)[number];
 export interface StageView {
   readonly id: TradeStage;
   readonly state: 'done' | 'running' | 'waiting' | 'failed';
+  /** The key of its UI text, which says that the stage has happened only if it is done. */
+  readonly text: string;
 }
 
 type ChainState = OfferView['chainState'];
@@ -34,14 +36,19 @@ const lastCompletedStage: Record<ChainState, number> = {
   revoked: 0,
 };
 
-/** Returns the state of each stage. If the trade ended early, the first unfinished stage is `failed`. */
-export function stagesOf(offer: Pick<OfferView, 'chainState' | 'isQueued'>): readonly StageView[] {
+/**
+ * Returns the state of each stage. The first unfinished stage is `failed` if the trade ended early, and `running` only while this program
+ * works on it.
+ */
+export function stagesOf(offer: OfferView): readonly StageView[] {
   const reached = lastCompletedStage[offer.chainState];
-  const endedEarly = isOver(offer) && offer.chainState !== 'paid';
+  const hasEnded = isOver(offer) || hasLapsed(offer);
+  const isWorking = offer.isInProgress && !offer.isQueued;
+  const nextState = hasEnded ? 'failed' : isWorking ? 'running' : 'waiting';
   return tradeStages.map((id, index): StageView => {
-    if (index <= reached) return { id, state: 'done' };
-    if (index > reached + 1 || offer.isQueued) return { id, state: 'waiting' };
-    return { id, state: endedEarly ? 'failed' : 'running' };
+    const text = `stage.${id === 'paid' && isFree(offer.price) ? 'delivered' : id}`;
+    if (index <= reached) return { id, state: 'done', text };
+    return { id, state: index === reached + 1 ? nextState : 'waiting', text: `${text}.${hasEnded ? 'missed' : 'awaited'}` };
   });
 }
 

@@ -117,10 +117,11 @@ describe('an offer of the owner', () => {
   const stages = (over: Partial<OfferView>) => stagesOf(offer(over)).map(({ state }) => state);
 
   test('shows the progress of the sale in both market versions', () => {
-    expect(stages({ chainState: 'none' })).toEqual(['running', 'waiting', 'waiting']);
-    expect(stages({ chainState: 'open' })).toEqual(['done', 'running', 'waiting']);
-    expect(stages({ chainState: 'sold' })).toEqual(['done', 'done', 'running']);
-    expect(stages({ chainState: 'accepted' })).toEqual(['done', 'done', 'running']);
+    expect(stages({ chainState: 'none', isInProgress: true })).toEqual(['running', 'waiting', 'waiting']);
+    expect(stages({ chainState: 'none' })).toEqual(['waiting', 'waiting', 'waiting']);
+    expect(stages({ chainState: 'open' })).toEqual(['done', 'waiting', 'waiting']);
+    expect(stages({ chainState: 'sold' })).toEqual(['done', 'done', 'waiting']);
+    expect(stages({ chainState: 'accepted' })).toEqual(['done', 'done', 'waiting']);
     expect(stages({ chainState: 'paid' })).toEqual(['done', 'done', 'done']);
   });
 
