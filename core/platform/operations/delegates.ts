@@ -20,6 +20,8 @@ export const delegateView = z.strictObject({
   balance: wei.nullable(),
   /** The prices of its purchases that have not ended. */
   locked: wei,
+  /** The deposits of its offers that have not ended. */
+  deposits: wei,
   /** The member's program tops the delegate up to this amount. The delegate sends its earnings above this amount to `payout`. */
   workingBalance: wei,
   toppedUp: wei,

@@ -1,6 +1,6 @@
-/** Shows a profile's balance, and describes how each event changed the balance. */
+/** Shows a profile's coins, and describes how each event changed the balance. */
 
-import { roundedCoins } from '../../../core/base/coins.ts';
+import { roundsToZero } from '../../../core/base/coins.ts';
 import { suppliedMachineName } from '../../../core/features/fleets/operations/invited-fleets.ts';
 import type { ActivityView } from '../../../core/program/operations/history.ts';
 import { useCall } from '../../api/client.ts';
@@ -13,30 +13,52 @@ import { useSupplies } from '../shares/use-shares.ts';
 /** Screens that show a balance must poll it, because a transfer of coins causes no event. */
 export const balancePolling = { everyMs: 15_000 };
 
+interface Holding {
+  /** The key of its label is `coins.<name>`. */
+  readonly name: 'balance' | 'aside' | 'deposits' | 'locked';
+  /** Null if the amount is unknown. */
+  readonly wei: string | null;
+}
+
+function sumOf(amounts: readonly (string | null | undefined)[]): string | null {
+  return amounts.every((wei) => typeof wei === 'string') ? String(amounts.reduce((sum, wei) => sum + BigInt(wei), 0n)) : null;
+}
+
+/**
+ * Returns where the profile's coins are: in its balance, with its delegates, and in the running trades of both. The balance comes first,
+ * and the other holdings are left out if they are zero. `total` is null while any amount is unknown.
+ */
+export function useHoldings(): { readonly holdings: readonly Holding[]; readonly total: string | null } {
+  const identity = useCall('identity.get', {}, balancePolling).data;
+  const delegates = useCall('delegate.list', {}, balancePolling).data;
+  const sells = identity?.roles.includes('owner') ?? false;
+  const buys = identity?.roles.includes('consumer') ?? false;
+  const offers = useCall('offer.list', { side: 'owner', state: 'running' }, { enabled: sells }).data;
+  const purchases = useCall('offer.list', { side: 'consumer', state: 'locked', limit: 0 }, { enabled: buys }).data;
+  const ofDelegates = (name: 'balance' | 'deposits' | 'locked') => delegates && sumOf(delegates.map((delegate) => delegate[name]));
+  // An offer holds no deposit until it is recorded.
+  const ownDeposits = offers && sumOf(offers.items.filter(({ chainState }) => chainState !== 'none').map(({ deposit }) => deposit));
+  const all: Holding[] = [
+    { name: 'balance', wei: identity ? balanceOf(identity.pseudonyms) : null },
+    { name: 'aside', wei: ofDelegates('balance') ?? null },
+    { name: 'deposits', wei: sumOf([sells ? ownDeposits : '0', ofDelegates('deposits')]) },
+    { name: 'locked', wei: sumOf([buys ? purchases?.wei : '0', ofDelegates('locked')]) },
+  ];
+  const hasDelegate = delegates?.some(({ state }) => state !== 'ended');
+  const isShown = ({ name, wei }: Holding) => name === 'balance' || (wei === null ? name === 'aside' && hasDelegate : !roundsToZero(wei));
+  return { holdings: all.filter(isShown), total: sumOf(all.map(({ wei }) => wei)) };
+}
+
 export function Coins() {
   const t = useTexts('activity');
-  const { data: identity } = useCall('identity.get', {}, balancePolling);
-  const buys = { enabled: identity?.roles.includes('consumer') ?? false };
-  const ownLocked = useCall('offer.list', { side: 'consumer', state: 'locked', limit: 0 }, buys).data?.wei;
-  const spent = useCall('offer.payments', { side: 'consumer', limit: 0 }, { ...buys, ...balancePolling }).data?.wei;
-  const delegates = useCall('delegate.list', {}, balancePolling).data ?? [];
-  const ofDelegates = (name: 'balance' | 'locked') => delegates.reduce((sum, delegate) => sum + BigInt(delegate[name] ?? 0), 0n);
-  const locked = ownLocked && String(BigInt(ownLocked) + ofDelegates('locked'));
-  const isAsideKnown = delegates.every((delegate) => delegate.balance !== null);
-  const aside = delegates.some(({ state }) => state !== 'ended') && { aside: isAsideKnown ? String(ofDelegates('balance')) : undefined };
-  const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
-  const figures = { balance, ...aside, ...(buys.enabled && { locked, spent }) };
-  const amountOf = (name: string, wei: string) =>
-    name === 'spent' ? (
-      <Total wei={wei} side="consumer" stacked />
-    ) : (
-      <Amount wei={wei} at={name === 'locked' ? 'now' : undefined} stacked />
-    );
-  const shown = Object.entries(figures).filter(([name, wei]) => name === 'balance' || wei === undefined || roundedCoins(wei) !== '0');
-  const items = shown.map(([name, wei]) => ({
+  const buys = useCall('identity.get', {}).data?.roles.includes('consumer') ?? false;
+  const spent = useCall('offer.payments', { side: 'consumer', limit: 0 }, { enabled: buys, ...balancePolling }).data?.wei;
+  const items = useHoldings().holdings.map(({ name, wei }) => ({
     label: t(`coins.${name}`),
-    value: wei === undefined ? null : amountOf(name, wei),
+    value: wei && <Amount wei={wei} at={name === 'locked' ? 'now' : undefined} stacked />,
   }));
+  if (buys && (spent === undefined || !roundsToZero(spent)))
+    items.push({ label: t('coins.spent'), value: spent ? <Total wei={spent} side="consumer" stacked /> : null });
   return <Figures label={t('kind.money')} items={items} />;
 }
 

@@ -1,4 +1,4 @@
-/** The key figures at the top of Home: the balance, what is owed or due, and the figures of each role that are not zero. */
+/** The key figures at the top of Home: the member's coins, what is owed or due, and the figures of each role that are not zero. */
 
 import { roundsToZero } from '../../../core/base/coins.ts';
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
@@ -7,8 +7,8 @@ import { monthOf } from '../../../core/trade/operations/offer-states.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { useIsSample } from '../../app/trader.ts';
-import { Amount, type Figure, Figures, Hint, Stack, Total } from '../../ui/index.ts';
-import { balanceOf } from '../earnings/money.ts';
+import { Amount, type Figure, Figures, formatCoins, Hint, Stack, Total } from '../../ui/index.ts';
+import { useHoldings } from '../activity/coins.tsx';
 import { monthName } from '../settlement/statement.ts';
 import { useDebt } from '../settlement/sums.tsx';
 import { useUnderWay } from './under-way.ts';
@@ -44,16 +44,16 @@ function useDebts(nowSeconds: number, enabled: boolean): (Figure & { readonly is
 /** An unknown figure appears as a dash, never as 0. */
 export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const t = useTexts('home');
+  const ofActivity = useTexts('activity');
+  const language = useLanguage();
   const isSample = useIsSample();
+  const { holdings, total } = useHoldings();
   const { world, isLoading, error } = useUnderWay();
   const { open, mine, identity, nowSeconds } = world;
   const sold = useTradeFigures('owner', roles, nowSeconds);
   const bought = useTradeFigures('consumer', roles, nowSeconds);
   const debts = useDebts(nowSeconds, identity?.state === 'enrolled');
   const count = (value: number) => (isLoading || error !== null ? null : value);
-  const balance = identity && balanceOf(identity.pseudonyms);
-  // Poll while a new member waits for the first coins, because a plain transfer causes no event.
-  useCall('identity.get', {}, { enabled: typeof balance === 'string' && roundsToZero(balance), everyMs: 10_000 });
   const ofRole: Record<RoleName, readonly Figure[]> = {
     owner: [
       { label: t('figure.earned'), value: sold.thisMonth, to: '/earnings' },
@@ -66,12 +66,23 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
       { label: t('figure.offered'), value: bought.running, to: '/requirements' },
     ],
   };
-  // Show the balance only in coins. The operator hands out coins, so their value in a currency is not money that the member owns.
-  const coins = { label: t('figure.balance'), value: balance && <Amount wei={balance} />, to: '/settings/identity' };
+  // Show the holdings only in coins. The operator hands out coins, so their value in a currency is not money that the member owns.
+  const coins = holdings.map(({ name, wei }) => ({
+    label: ofActivity(`coins.${name}`),
+    value: wei && <Amount wei={wei} />,
+    to: name === 'balance' || name === 'aside' ? '/settings/identity' : '/activity',
+  }));
+  const reasons = holdings.slice(1).map(({ name }) => t(`figure.${name}.why`));
   const figures = roles.flatMap((role) => ofRole[role]).filter(({ value }) => value !== 0);
+  // Several holdings get a row of their own, so that the row adds up to the total.
+  const hasOwnRow = coins.length > 1;
+  const others = [...(hasOwnRow ? [] : coins), ...debts, ...figures];
+  const sum = total === null ? [] : [t('figure.total', { total: formatCoins(total, language) })];
   return (
     <Stack gap={2}>
-      <Figures label={t('figures')} items={[coins, ...debts, ...figures]} />
+      {hasOwnRow && <Figures label={t('figures.coins')} items={coins} />}
+      {hasOwnRow && <Hint>{[...sum, ...reasons].join(' ')}</Hint>}
+      {others.length > 0 && <Figures label={t('figures')} items={others} />}
       {debts.some(({ isDebt }) => isDebt) && <Hint>{t(isSample ? 'figure.pays.sample' : 'figure.pays.why')}</Hint>}
     </Stack>
   );

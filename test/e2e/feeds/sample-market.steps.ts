@@ -120,7 +120,7 @@ test('the owner sees the price of the dataset, and the coins that are set aside'
   await window.getByRole('region', { name: 'What buyers see' }).getByText('2 coins').waitFor();
   await check('price');
   await window.evaluate(() => Reflect.set(location, 'hash', '/settings/identity'));
-  await window.getByText('Set aside for feeds and subscriptions').scrollIntoViewIfNeeded();
+  await window.getByText('Set aside for automatic trades').scrollIntoViewIfNeeded();
   await check('set-aside');
   expect(await ask(window, 'delegate.list', {})).toHaveLength(1);
 });

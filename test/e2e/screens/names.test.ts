@@ -87,12 +87,12 @@ test('a member learns what a name reveals, and follows its request', async () =>
   await screen.window.getByRole('dialog').waitFor({ state: 'detached' });
   expect(screen.calls('naming.request').at(-1)).toEqual({ name: MIXED, pseudonyms: [0], delegates: [0] });
   await screen.sees('Not confirmed yet');
-  await checkAt(screen, 'pending', 'Pseudonym 1 · Feeds and subscriptions');
+  await checkAt(screen, 'pending', 'Pseudonym 1 · Automatic trades');
   await screen.respond(buyerAsksFor(MIXED, 'refused', 'Not in the register.'));
   await screen.sees('Reason: Not in the register.');
   await screen.respond(buyerAsksFor(CARL, 'confirmed'));
   await screen.sees('All members see this name.');
-  await screen.sees('Pseudonym 1 · Feeds and subscriptions');
+  await screen.sees('Pseudonym 1 · Automatic trades');
   expect(await screen.window.getByText('Not confirmed yet').count()).toBe(0);
 });
 

@@ -12,6 +12,7 @@ import { most } from '../../../chain/transactions/fees.ts';
 import { viewOfError } from '../../../hosting/link.ts';
 import type { DelegateView } from '../../../operations/delegates.ts';
 import { whileOnline } from '../../../rules/chain/while-online.ts';
+import { depositOf } from '../../../rules/market/market.ts';
 import type { NextRun, Task } from '../../../scheduler/task.ts';
 import { VALID_MS } from '../../home/connection-rules.ts';
 import { reportedDelegatesDocument } from '../../home/member-authorities.ts';
@@ -163,6 +164,7 @@ async function delegateView(openHome: OpenHome, record: DelegateRecord, task: Ta
   const entity = await openHome.chain.entity(address);
   const balance = await whileOnline(() => totalBalance(openHome, address), null);
   const bought = await openHome.index.offers({ buyers: [address], states: ['sold'] });
+  const offered = await openHome.index.offers({ owners: [address], states: ['open', 'sold'] });
   const paid = await openHome.index.offers({ parties: [address], states: ['paid'] }, { limit: 1 });
   const toppedUp = await topUpsOf(openHome, number).paid();
 
@@ -187,6 +189,7 @@ async function delegateView(openHome: OpenHome, record: DelegateRecord, task: Ta
     spent: String(spent.wei),
     purchases: spent.count,
     locked: String(bought.items.reduce((sum, { price }) => sum + price, 0n)),
+    deposits: String(offered.items.reduce((sum, offer) => sum + depositOf(offer), 0n)),
     lastTradeSeconds: paid.items[0]?.atSeconds ?? null,
     expires: entity === null || entity.revoked ? null : secondsView(entity.expiry),
     obstacle: isRevoked ? viewOfError(delegateEnded(name)) : (shown ?? (isStarved ? viewOfError(topUpsUsed(name)) : null)),
