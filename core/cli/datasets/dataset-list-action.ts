@@ -5,7 +5,7 @@ import { withStored } from '../homes/stored-handlers.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, print, warn } from '../output/output.ts';
-import { nodeLines, repeatLine } from './deletion-text.ts';
+import { continuationLines, nodeLines } from './deletion-text.ts';
 import { warnOfMisreadUnits } from './misread-units.ts';
 
 const marker = (depth: number) => (depth === 0 ? '' : `${'  '.repeat(depth)}part: `);
@@ -44,7 +44,8 @@ export async function listDatasets(options: HomeOptions & { readonly archived?: 
     warnOfMisreadUnits(home, dataset);
   }
   for (const each of deletions) print(`${each.datasetId}  ${each.state.padEnd(9)}  ${each.name}`, ...nodeLines(each));
-  if (deletions.some(({ state }) => state === 'deleting')) print(repeatLine({ datasetId: 'DATASET' }, home));
+  const unnamed = deletions.map((deletion) => ({ ...deletion, datasetId: 'DATASET' }));
+  print(...continuationLines(unnamed, home));
   const isEmpty = all.length + deletions.length === 0;
   if (!archived && stored.some((dataset) => dataset.archived))
     print(`To see the archive, run: ${command('dataset list --archived', home)}`);

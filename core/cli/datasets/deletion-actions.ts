@@ -4,7 +4,7 @@ import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { id32 } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { addResult, print } from '../output/output.ts';
-import { nodeLines, repeatLine } from './deletion-text.ts';
+import { continuationLines, nodeLines } from './deletion-text.ts';
 import { findKept, keptLines, keptVersionLines } from './kept-parts.ts';
 
 export async function rename(text: string, typed: string, options: HomeOptions): Promise<void> {
@@ -50,8 +50,9 @@ export async function deleteDataset(text: string, options: HomeOptions & { reado
   }));
   const all = [deletion, ...deletion.parts];
   addResult('dataset delete', { ...deletion, ...kept });
+  const mayStayOnOffer = kept.keptParts.some(({ sales }) => sales.length > 0) || (deletion.keptVersions ?? []).length > 0;
   for (const each of all) {
-    const done = each.nodes.length === 0 || kept.keptOffers.length > 0 ? '' : ' It has no open offer.';
+    const done = each.nodes.length === 0 || mayStayOnOffer ? '' : ' It has no open offer.';
     if (each.obstacle === null || each.nodes.length > 0) print(`"${each.name}" is deleted from this home.${done}`, ...nodeLines(each));
     else print(`The deletion of "${each.name}" has begun, but is not finished. Open offers may still be bought.`);
   }
@@ -60,7 +61,7 @@ export async function deleteDataset(text: string, options: HomeOptions & { reado
     print(`To delete them too, run: ${command(`dataset delete ${datasetId} --with-parts`, options.home)}`);
   }
   print(...keptVersionLines(deletion));
-  for (const each of all.filter(({ state }) => state === 'deleting')) print(repeatLine(each, options.home));
+  print(...continuationLines(all, options.home));
   const blockingError = all.find((each) => each.obstacle !== null)?.obstacle;
   if (blockingError) throw errorOf(blockingError);
 }

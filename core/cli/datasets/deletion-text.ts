@@ -3,7 +3,7 @@
  * of the dataset, and each confirms the deletion separately, so there is one line per node.
  */
 import { english } from '../../base/sentence.ts';
-import type { DeletionView, NodeDeletionView } from '../../trade/operations/deletions.ts';
+import { type DeletionView, isKeptForBuyer, type NodeDeletionView } from '../../trade/operations/deletions.ts';
 import { command } from '../output/command-hints.ts';
 import { formatSeconds } from '../output/output.ts';
 
@@ -24,6 +24,14 @@ function describeNodeState({ state, until, error }: NodeDeletionView): string {
   }[state];
 }
 
-export function repeatLine({ datasetId }: Pick<DeletionView, 'datasetId'>, home: string): string {
-  return `The app and "vouchsafe run" finish the deletion automatically. To ask the storage nodes again now, run: ${command(`dataset delete ${datasetId}`, home)}`;
+/** Says how the unfinished ones among the deletions continue. */
+export function continuationLines(deletions: readonly DeletionView[], home: string): string[] {
+  const lines = deletions
+    .filter(({ state }) => state === 'deleting')
+    .map((deletion) =>
+      isKeptForBuyer(deletion)
+        ? 'The storage nodes keep sold data for 30 days after the payment, and then delete it by themselves.'
+        : `The app and "vouchsafe run" finish the deletion automatically. To ask the storage nodes again now, run: ${command(`dataset delete ${deletion.datasetId}`, home)}`,
+    );
+  return [...new Set(lines)];
 }

@@ -94,12 +94,16 @@ async function reachOf(member: MemberContext, works: Works): Promise<number[]> {
   });
 }
 
-/** Merges the trades of each dataset's versions. Deleted versions count, because their buyers still have the data. */
+/** Merges the trades of each dataset's versions and of their parts. Deleted ones count, because their buyers still have the data. */
 export async function historyTrades(member: MemberContext, datasetIds: readonly Hex[]): Promise<HistoryTrades[]> {
   const historyOf = await histories(member.openHome);
-  const versionIds = datasetIds.map((id) => historyOf(id).all.map(({ datasetId }) => datasetId));
-  const unmerged = await datasetTrades(member, versionIds.flat());
-  return versionIds.map((ids) => {
+  const bySource = Map.groupBy(await knownParts(member.openHome), ([, part]) => part.sourceId);
+  // The trades of a dataset already include those of the parts that the program has cut from it.
+  const ownPartsOf = (id: Hex): Hex[] =>
+    (bySource.get(id) ?? []).flatMap(([partId, { forOffer }]) => [...(forOffer ? [] : [partId]), ...ownPartsOf(partId)]);
+  const coveredIds = datasetIds.map((id) => historyOf(id).all.flatMap(({ datasetId }) => [datasetId, ...ownPartsOf(datasetId)]));
+  const unmerged = await datasetTrades(member, coveredIds.flat());
+  return coveredIds.map((ids) => {
     const trades = unmerged.splice(0, ids.length);
     return {
       datasetIds: [...ids, ...trades.flatMap(({ offerParts }) => offerParts)],

@@ -177,7 +177,7 @@ export const datasetTrades = z.strictObject({
   recipients: z.array(address),
 });
 export type DatasetTrades = z.infer<typeof datasetTrades>;
-/** The same for all versions of a dataset together. `datasetIds` lists the versions, and the parts that the program has cut from them. */
+/** The same for all versions of a dataset and all their parts together. `datasetIds` lists them. */
 const historyTrades = datasetTrades.pick({ openOffers: true, recipients: true }).extend({ datasetIds: z.array(id32) });
 export type HistoryTrades = z.infer<typeof historyTrades>;
 

@@ -37,13 +37,22 @@ export const deletionView = z.strictObject({
 });
 export type DeletionView = z.infer<typeof deletionView>;
 
+/** Whether a storage node has accepted the deletion. A node that keeps the data for a buyer deletes it later without being asked again. */
+export const hasAccepted = ({ state }: Pick<NodeDeletionView, 'state'>): boolean => state === 'deleted' || state === 'kept';
+
+/** Whether a deletion is unfinished only because storage nodes keep the data for a buyer. */
+export function isKeptForBuyer({ nodes }: Pick<DeletionView, 'nodes'>): boolean {
+  return nodes.every(hasAccepted) && nodes.some(({ state }) => state === 'kept');
+}
+
 /** Merges the progress of two deletions that the owner sees as one. A storage node counts as done only when it has deleted both. */
 export function mergeDeletions(own: DeletionView, other: DeletionView): DeletionView {
   const nodes = new Map(own.nodes.map((node) => [`${node.number} ${node.url}`, node]));
   for (const node of other.nodes) {
     const key = `${node.number} ${node.url}`;
     const known = nodes.get(key);
-    if (known === undefined || known.state === 'deleted' || (node.until ?? 0) > (known.until ?? Infinity)) nodes.set(key, node);
+    const isBehind = known?.state === 'kept' && (!hasAccepted(node) || (node.until ?? 0) > (known.until ?? 0));
+    if (known === undefined || known.state === 'deleted' || isBehind) nodes.set(key, node);
   }
   const isUnasked = [own, other].some((each) => each.state === 'deleting' && each.nodes.length === 0);
   const state = own.state === 'deleted' ? other.state : own.state;

@@ -112,12 +112,11 @@ function Consequences({ datasets, plan, withParts }: ConsequencesProps) {
   const names = datasets.slice(0, NAMES_SHOWN).map(({ name }) => name);
   const shown = names.join(', ');
   const members = new Set(recipients.map(({ member }) => (member === null ? t('ask.buyer') : nameOf(member, 'consumer'))));
-  const isEnded = (id: string) => deletedIds.has(id) && !parts.some(({ datasetId }) => datasetId === id);
   const nodes = keptUntil === 0 ? t('ask.nodes') : t('ask.nodes-later', { until: formatTime(keptUntil * 1000, language) });
   const partList = parts.map((part) => (
     <div key={part.datasetId}>
       <strong>{part.name}</strong>
-      <Sales onOffer={onOffer} of={(id) => id === part.datasetId} />
+      {!withParts && <Sales onOffer={onOffer} of={(id) => id === part.datasetId} empty={t('ask.no-sales')} />}
     </div>
   ));
 
@@ -125,7 +124,7 @@ function Consequences({ datasets, plan, withParts }: ConsequencesProps) {
     count > 1 && { label: t('ask.datasets'), value: count > NAMES_SHOWN ? ofHolders('more', { shown, more: count - NAMES_SHOWN }) : shown },
     { label: t('here'), value: t('ask.here', { count }) },
     versions > count && { label: t('ask.versions'), value: t('ask.all-versions', { versions }) },
-    { label: t('ask.ends'), value: <Sales onOffer={onOffer} of={isEnded} /> },
+    { label: t('ask.ends'), value: <Sales onOffer={onOffer} of={(id) => deletedIds.has(id)} empty={t('ask.ends-nothing')} /> },
     isSent && { label: t('nodes'), value: nodes },
     { label: t('ask.recipients'), value: [...members].join(', ') || t('ask.nobody') },
     { label: t('ask.stays'), value: t(isSent ? 'ask.stays-recorded' : 'ask.stays-local') },
@@ -139,8 +138,14 @@ function Consequences({ datasets, plan, withParts }: ConsequencesProps) {
   );
 }
 
+interface SalesProps {
+  readonly onOffer: readonly HolderView[];
+  readonly of: (datasetId: string) => boolean;
+  readonly empty: string;
+}
+
 /** Lists the open offers, the listings and the shares of some datasets, including the queued ones. */
-function Sales({ onOffer, of }: { readonly onOffer: readonly HolderView[]; readonly of: (datasetId: string) => boolean }) {
+function Sales({ onOffer, of, empty }: SalesProps) {
   const t = useTexts('deleting');
   const nameOf = usePersonName();
   const queued = useQueue().entries.filter((entry) => isSale(entry) && of(entry.subject) && entry.share === null);
@@ -155,7 +160,7 @@ function Sales({ onOffer, of }: { readonly onOffer: readonly HolderView[]; reado
   for (const { id, partner, title } of queued)
     lines.set(id, partner === null ? t('ask.listing', { title }) : t('ask.share', { name: partner }));
 
-  if (lines.size === 0) return <p>{t('ask.no-sales')}</p>;
+  if (lines.size === 0) return <p>{empty}</p>;
   return (
     <ul className={styles.sales}>
       {[...lines].map(([key, line]) => (

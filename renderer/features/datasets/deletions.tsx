@@ -4,7 +4,7 @@
  */
 import { RefreshCw, Trash2 } from 'lucide-react';
 import { useLocation } from 'wouter';
-import type { DeletionView, NodeDeletionView } from '../../../core/trade/operations/deletions.ts';
+import { type DeletionView, hasAccepted, isKeptForBuyer, type NodeDeletionView } from '../../../core/trade/operations/deletions.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';
 import {
@@ -29,8 +29,12 @@ export function DeletionTable({ search, selected }: { readonly search: string; r
   const t = useTexts('deleting');
   const [, navigate] = useLocation();
   const { result, pager } = usePage('deletion.list', { search });
-  const confirmed = ({ nodes }: DeletionView) =>
-    nodes.length === 0 ? undefined : t('confirmed', { done: nodes.filter(({ state }) => state === 'deleted').length, all: nodes.length });
+  const language = useLanguage();
+  const confirmed = ({ nodes }: DeletionView) => {
+    if (nodes.length === 0) return undefined;
+    if (!isKeptForBuyer({ nodes })) return t('confirmed', { done: nodes.filter(hasAccepted).length, all: nodes.length });
+    return t('node.kept', { until: formatTime(Math.max(...nodes.map(({ until }) => until ?? 0)) * 1000, language) });
+  };
   return (
     <Query result={result}>
       {({ items }) => (
@@ -53,10 +57,11 @@ export function DeletionTable({ search, selected }: { readonly search: string; r
   );
 }
 
-/** A notice above the list of datasets while any deletion is unfinished. */
+/** A notice above the list of datasets while any deletion is unfinished, unless it only waits for a buyer's time to pass. */
 export function UnfinishedDeletions({ onShow }: { readonly onShow: () => void }) {
   const t = useTexts('deleting');
-  const count = useCall('deletion.list', { unfinished: true, limit: 0 }).data?.total ?? 0;
+  const unfinished = useCall('deletion.list', { unfinished: true }).data?.items ?? [];
+  const count = unfinished.filter((deletion) => !isKeptForBuyer(deletion)).length;
   return count === 0 ? null : <Notice action={<Button onPress={onShow}>{t('show')}</Button>}>{t('unfinished', { count })}</Notice>;
 }
 
@@ -97,14 +102,15 @@ export function DeletionDetail({ datasetId, onClose }: { readonly datasetId: str
             ...nodes.map((node) => ({ label: labelOf(node), value: <NodeResponse node={node} /> })),
           ]}
         />
-        {state === 'deleting' && <Text tone="quiet">{t('goes-on')}</Text>}
+        {state === 'deleting' && <Text tone="quiet">{t(isKeptForBuyer(deletion) ? 'kept-why' : 'goes-on')}</Text>}
       </Stack>
     </DetailPane>
   );
 }
 
-function DeletionBadge({ deletion: { state } }: { readonly deletion: DeletionView }) {
-  return <Badge tone={state === 'deleted' ? 'neutral' : 'warning'}>{useTexts('deleting')(`state.${state}`)}</Badge>;
+function DeletionBadge({ deletion }: { readonly deletion: DeletionView }) {
+  const state = isKeptForBuyer(deletion) ? 'kept' : deletion.state;
+  return <Badge tone={state === 'deleting' ? 'warning' : 'neutral'}>{useTexts('deleting')(`state.${state}`)}</Badge>;
 }
 
 function NodeResponse({ node: { state, until, error } }: { readonly node: NodeDeletionView }) {

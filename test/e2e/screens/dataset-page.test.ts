@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { PRICE_MIN_WEI } from '../../../core/base/coins.ts';
 import type { HoldersView, HolderView } from '../../../core/program/operations/holders.ts';
+import type { NodeDeletionView } from '../../../core/trade/operations/deletions.ts';
 import { newFolder } from '../kit/app.ts';
 import { drop } from '../kit/drop.ts';
 import { failure, pending, type Responses, type Screen, show } from '../kit/recorded.ts';
@@ -177,6 +178,62 @@ test('Delete says that it takes all versions, and names what ends with each', as
   expect(await dialog.getByRole('listitem').allInnerTexts()).toEqual(['The listing “Boiler, October”', 'The share with Lab']);
   expect(await dialog.innerText()).toMatch(/Who has the data\s+(?!Nobody)\S/);
   await screen.check('dataset-delete');
+});
+
+test('Delete says that the listing of a part ends only if the part is deleted too', async () => {
+  const part = { datasetId: ids.newDataset, name: 'Morning' };
+  const listed = {
+    ...sale,
+    datasetId: part.datasetId,
+    offerId: null,
+    listingId: ids.listing,
+    state: null,
+    member: null,
+    title: 'Mornings',
+  };
+  const screen = await show(page, {
+    responses: {
+      'dataset.holders': { covered: [], recipients: [], onOffer: [listed], unsold: [] },
+      'deletion.plan': ({ withParts }) => ({
+        offers: { open: 0, keptUntil: null },
+        deletedIds: withParts ? [secondId, part.datasetId] : [secondId],
+        parts: [part],
+      }),
+    },
+  });
+  const text = () => screen.window.getByRole('dialog').innerText();
+  await screen.pick('More actions', 'Delete');
+  await expect.poll(text).toMatch(/What ends\s+No offer, listing or share ends\..*Parts that stay\s+Morning\s+The listing “Mornings”/s);
+  await screen.check('dataset-delete-part-stays');
+  await screen.window.getByText('Also delete its part').click();
+  await expect.poll(text).toMatch(/What ends\s+The listing “Mornings”/);
+});
+
+test('a deletion of sold data is scheduled, and counts as unfinished only if a storage node has not accepted it', async () => {
+  const until = Math.floor((nowMs + 30 * DAY_MS) / 1000);
+  const kept = (number: number) => ({ number, url: `http://node-${number}`, retired: false, state: 'kept' as const, until, error: null });
+  const deletion = { datasetId: secondId, name: 'Boiler', askedAtMs: nowMs, state: 'deleting' as const, obstacle: null };
+  const listOf = (...nodes: NodeDeletionView[]) => ({ 'deletion.list': { items: [{ ...deletion, nodes }], total: 1 } });
+  const screen = await show('/datasets', { responses: listOf(kept(1), kept(2), { ...kept(3), state: 'away', until: null }) });
+  await screen.sees('1 deletion is not finished yet.');
+  await screen.respond(listOf(kept(1), kept(2), kept(3)));
+  await screen.window.getByText('1 deletion is not finished yet.').waitFor({ state: 'detached' });
+  await screen.respond(listOf(kept(1), kept(2), { ...kept(3), state: 'away', until: null }));
+  await screen.press('Show');
+  await screen.row(/^Boiler 2 of 3 storage nodes have confirmed Deleting/).waitFor();
+
+  await screen.respond({ ...listOf(kept(1), kept(2), kept(3)), 'dataset.get': failure('DATASET_DELETED') });
+  await screen.row(/^Boiler Kept for a buyer until .* Scheduled/).click();
+  await screen.sees('You need not do anything.');
+  await screen.check('deletion-scheduled');
+});
+
+test('a step of the recording is worded as done only when it is done', async () => {
+  const dataset = recorded('owner', 'dataset.get', { datasetId: secondId });
+  const screen = await show(page, { responses: { 'dataset.get': { ...dataset, state: 'encrypted', publishing: true } } });
+  const steps = screen.window.getByRole('list').filter({ hasText: 'Protected against changes' });
+  await expect.poll(() => steps.innerText()).toMatch(/Encrypted\s+Send to the storage nodes.*\sRecord\s+Prepare for offers/s);
+  await screen.check('dataset-recording');
 });
 
 test('deletes several datasets with one question, and says how far it came if one of them fails', async () => {

@@ -283,9 +283,9 @@ test('the owner renames, archives and deletes datasets, and sees what each stora
   await check('delete');
   await hands.agree('Delete');
   await sees('Kept for a buyer until');
-  await sees('1 deletion is not finished yet.');
+  await sees('You need not do anything.');
   await check('deleting');
-  await hands.press('Show');
+  await shelf('Deleted');
   await hands.choose(/Old press/);
   await sees(/^(\d) of \1 storage nodes have confirmed/);
   await check('deleted');

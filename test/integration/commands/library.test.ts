@@ -96,7 +96,7 @@ describe('the list', () => {
 
   test('shows only the newest version, with the tags, the parts and the sales of the earlier one', async () => {
     const first = ids.pump2;
-    await program.call('dataset.cut', { datasetId: first, cut: { columns: [1] }, name: 'Flow only' });
+    const ownPart = await program.call('dataset.cut', { datasetId: first, cut: { columns: [1] }, name: 'Flow only' });
     const planned = await planPart(openHome, await requireDataset(openHome, first), { columns: [2] }, false);
     const offerPart = (await makePart(openHome, planned, { forOffer: true }, {})).work.datasetId;
     await saveCopied(openHome, { version: 1, datasetId: offerPart, isOnSale: true, copyIds: [] });
@@ -110,7 +110,7 @@ describe('the list', () => {
     ]);
     expect(await tagsOf(first)).toEqual(['Halle Süd']);
     const [trades] = await program.call('dataset.historyTrades', { datasetIds: [ids.pump2] });
-    expect(trades?.datasetIds).toEqual([first, ids.pump2, offerPart]);
+    expect(trades?.datasetIds).toEqual([first, ownPart.datasetId, ids.pump2, offerPart]);
     const byReach = (descending: boolean) => names({ withoutOfferParts: true, sort: { by: 'reach', descending } });
     expect(await byReach(true)).toEqual(['pump 2', 'Flow only', 'Spare parts', 'Kühlung', 'Pump 10']);
     expect(await byReach(false)).toEqual(['Spare parts', 'Kühlung', 'Pump 10', 'pump 2', 'Flow only']);

@@ -369,6 +369,8 @@ describe("a delegate's copy", () => {
 
     await advanceSale(holder, (await draftSale(holder, await asked('flow', 0, 47), copyId)).offerId);
     expect(await conflict()).toBe('offered');
+    await expect.poll(() => call('delegate.list', {})).toMatchObject([{ deposits: String(10n ** 17n) }]);
+    expect((await call('offer.list', { side: 'owner', state: 'running', datasetId })).total).toBe(0);
     // A home from an older backup does not know the copy.
     await owner.documents.remove(lineageDocument(copyId));
     expect(await conflict()).toBe('unknown');
@@ -405,6 +407,9 @@ describe('a part that the program has cut', () => {
     expect(await inApp('dataset.trades', { datasetIds: [datasetId, ownPart] })).toMatchObject([
       { openOffers: [{ offerId: open.offerId, buyer: open.consumer, isSent: true }], recipients: [sold.consumer] },
       { openOffers: [{ offerId: staying.offerId }], recipients: [] },
+    ]);
+    expect(await inApp('dataset.historyTrades', { datasetIds: [datasetId] })).toMatchObject([
+      { openOffers: [{ offerId: open.offerId }, { offerId: staying.offerId }], recipients: [sold.consumer] },
     ]);
     expect(await inApp('deletion.plan', { datasetId })).toMatchObject({ offers: { open: 1 }, parts: [{ datasetId: ownPart }] });
 
@@ -495,6 +500,12 @@ describe('the commands', () => {
       keptParts: [{ datasetId: offer.datasetId }],
       keptOffers: [{ offerId: offer.offerId, datasetId: offer.datasetId }],
     });
+  });
+
+  test('say that sold data is kept on purpose, and advise no repetition', async () => {
+    const { output } = await run('dataset', 'list');
+    expect(output).toMatch(/kept for a buyer until.*keep sold data for 30 days/s);
+    expect(output).not.toContain('ask the storage nodes again');
   });
 
   test('leave no files if they are killed while creating a part, and can create it again', async () => {

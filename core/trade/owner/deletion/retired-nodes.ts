@@ -2,12 +2,14 @@
  * Decides which storage nodes the deletion of a dataset must still wait for. Normally every node has to confirm it.
  * But a retired node, which was removed from the network, may be switched off permanently, so the deletion gives up on it after 30 days.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { DAY_MS } from '../../../base/durations.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { singleDocument } from '../../../platform/rules/documents/documents.ts';
 import type { Deletion } from '../../datasets/deletion-records.ts';
+import { hasAccepted } from '../../operations/deletions.ts';
 
 const GIVE_UP_MS = 30 * DAY_MS;
 
@@ -17,7 +19,6 @@ const failingDocument = singleDocument('failing-nodes', failingSchema);
 
 type Nodes = Deletion['nodes'];
 
-const hasAccepted = ({ state }: Nodes[number]) => state === 'deleted' || state === 'kept';
 const hasFailed = (node: Nodes[number]) => node.retired && !hasAccepted(node);
 
 /**
