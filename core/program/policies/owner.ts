@@ -26,7 +26,10 @@ export const ownerPolicy: OwnerPolicy = {
     async dropCaches(openHome, { ofFeed }) {
       if (ofFeed) (await periods()).deletePeriodSummaries(openHome);
     },
-    endLocally: async (openHome, datasetId) => void (await (await ownListings()).storeEndsOf(openHome, datasetId)),
+    async endLocally({ openHome, changed }, datasetId) {
+      await (await ownListings()).storeEndsOf(openHome, datasetId);
+      changed('listings', 'shares');
+    },
     wasOnSale: async (openHome, datasetId) => (await (await ownListings()).listingsOf(openHome, datasetId)).length > 0,
     endAtNodes: async (openHome, datasetId) => (await ownListings()).endListingOf(openHome, datasetId),
   },

@@ -9,6 +9,7 @@ import type { Hex } from '../../base/bytes.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
 import { tradeTools } from '../../platform/member/home/trade-tools.ts';
+import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import type { Delivery } from '../../platform/rules/market/delivery-claim.ts';
 import type { TradeRequest } from '../../platform/rules/market/market.ts';
 import { statedOutliers } from '../../platform/rules/market/stated-outliers.ts';
@@ -70,7 +71,7 @@ export interface DeletionPolicy {
   /** Removes cached copies of the dataset's readings, before the deletion is stored. */
   dropCaches(openHome: TradingHome, dataset: DatasetWork): Promise<void>;
   /** Stops making offers of the dataset, before its files are removed. Works offline. */
-  endLocally(openHome: TradingHome, datasetId: Hex): Promise<void>;
+  endLocally(member: Pick<MemberContext, 'openHome' | 'changed'>, datasetId: Hex): Promise<void>;
   /** Whether {@link endAtNodes} is needed although the dataset was never recorded. */
   wasOnSale(openHome: TradingHome, datasetId: Hex): Promise<boolean>;
   /** Tells the storage nodes that the dataset is not on sale any more. @throws AppError `STORAGE_NODES_TOO_FEW` */

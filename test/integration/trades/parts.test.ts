@@ -14,7 +14,7 @@ import { overlapAcceptedDocument } from '../../../core/platform/member/home/obso
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { tradeTools } from '../../../core/platform/member/home/trade-tools.ts';
 import { createDelegateHome, grantDelegate } from '../../../core/platform/member/membership/delegates/creation.ts';
-import type { Call } from '../../../core/platform/member/work/member-context.ts';
+import type { Call, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { payloadOf, withTable } from '../../../core/platform/tables/table-folder.ts';
 import { deleteCopies, reportCopies, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
@@ -47,6 +47,7 @@ const MARK_NUMBER = '86421';
 let net: TradeNetwork;
 let program: MemberProgram;
 let owner: OpenHome;
+const changedTopics: string[] = [];
 const call: Call = (name, request) => program.call(name, request, { isCommand: true });
 const codeOf = (work: Promise<unknown>) =>
   work.then(
@@ -57,7 +58,10 @@ const codeOf = (work: Promise<unknown>) =>
 beforeAll(async () => {
   net = await startTradeNetwork();
   ({ owner } = net);
-  program = await openProgram(owner, { notify: () => undefined, log: () => undefined, translate: english });
+  const notify: MemberHost['notify'] = (event, value) => {
+    if (event === 'changed') changedTopics.push(...(value as MemberEvents['changed']).topics);
+  };
+  program = await openProgram(owner, { notify, log: () => undefined, translate: english });
 }, 600_000);
 afterAll(() => net.end());
 
@@ -413,7 +417,10 @@ describe('a part that the program has cut', () => {
     ]);
     expect(await inApp('deletion.plan', { datasetId })).toMatchObject({ offers: { open: 1 }, parts: [{ datasetId: ownPart }] });
 
+    changedTopics.length = 0;
     const deletion = await inApp('dataset.delete', { datasetId });
+    // The lock screen counts the listings and shares again only after these events.
+    expect(changedTopics).toEqual(expect.arrayContaining(['listings', 'shares']));
     expect([await stateOf(open.offerId), await stateOf(staying.offerId)]).toEqual(['unsold', 'open']);
     expect([sold, open].some((each) => existsSync(owner.folders.ownFolder(each.datasetId as Hex)))).toBe(false);
     // The storage nodes keep the sold part for its buyer, so the dataset's deletion is not finished.

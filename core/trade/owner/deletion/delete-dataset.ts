@@ -107,7 +107,7 @@ async function deleteLocally({ openHome, ownerPolicy, agenda, changed }: MemberC
   const load = () => documents.load(datasetDocument(datasetId));
   if ((await load()) === undefined) return deletion;
   // Stop selling now, without waiting for the network. What is on sale may be a part, which is a separate dataset and would stay available.
-  if (!isAutomatic(deletion)) await ownerPolicy.deletion.endLocally(openHome, datasetId);
+  if (!isAutomatic(deletion)) await ownerPolicy.deletion.endLocally({ openHome, changed }, datasetId);
 
   // Offers stop first, because the job of an offer can start the job of its dataset.
   for (const { offerId } of (await unendedSales(openHome, datasetId)).filter(isDraft)) await agenda.remove({ kind: 'offer', id: offerId });
