@@ -15,9 +15,12 @@ const fromSource = { checkout: projectRoot };
 const { output: firstPage } = await vouchsafe(['--help']);
 const firstCommands = [...firstPage.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
 
-it('the help text of every command matches help.txt', async () => {
-  // After you change a command, run vitest with -u to update help.txt.
-  await expect(helpOf(commandLine()).join('\n')).toMatchFileSnapshot('./help.txt');
+it('every command has a help text, and those of the program, a group and a command match help.txt', async () => {
+  // docs/commands.md has the texts of all commands, so this snapshot needs only the layouts. Run vitest with -u to update both.
+  const all = helpOf(commandLine());
+  expect(all.filter((text) => !text.includes('Usage: vouchsafe'))).toEqual([]);
+  const shown = all.filter((text) => /^Usage: vouchsafe (?:COMMAND|request\||request publish)/m.test(text));
+  await expect(shown.join('\n')).toMatchFileSnapshot('./help.txt');
 });
 
 it('docs/commands.md is current', async () => {
