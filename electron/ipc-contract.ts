@@ -145,15 +145,15 @@ export const contract = {
   ...channelsOf(operatorOperations),
 
   // The installation
-  'app.get': mainEvenLocked.query(nothing, appView),
+  'app.get': mainEvenLocked.query(nothing, appView, []),
   'app.settings': mainEvenLocked.action(settingsView.partial(), appView),
-  'app.services': mainEvenLocked.query(nothing, z.array(serviceView)),
+  'app.services': mainEvenLocked.query(nothing, z.array(serviceView), []),
   /** Returns the proof engine that this machine uses. */
-  'app.prover': mainEvenLocked.query(nothing, z.strictObject({ engine: proofEngine })),
+  'app.prover': mainEvenLocked.query(nothing, z.strictObject({ engine: proofEngine }), []),
   'app.restartService': mainEvenLocked.action(z.strictObject({ id: z.string().max(100) }), done),
-  'app.logs': mainEvenLocked.query(z.strictObject({ service: z.string().max(100).nullable() }), z.array(logLineView).max(2000)),
+  'app.logs': mainEvenLocked.query(z.strictObject({ service: z.string().max(100).nullable() }), z.array(logLineView).max(2000), []),
   'app.diagnostics': mainEvenLocked.task(nothing, savedFile),
-  'app.tasks': mainEvenLocked.query(nothing, z.array(taskView).max(500)),
+  'app.tasks': mainEvenLocked.query(nothing, z.array(taskView).max(500), []),
   'app.cancelTask': mainEvenLocked.action(z.strictObject({ id: localId }), done),
   'app.copy': mainEvenLocked.action(z.strictObject({ text: z.string().max(4096) }), done),
   'app.restartAndUpdate': mainEvenLocked.action(nothing, done),
@@ -169,16 +169,17 @@ export const contract = {
       networkInvitations: z.array(networkInvitationView),
       fleetInvitations: z.array(fleetInvitationView),
     }),
+    [],
   ),
   'app.discardLink': mainEvenLocked.action(linkRef, done),
-  'clock.show': main.query(nothing, z.strictObject({ jumpedDays: z.int() })),
+  'clock.show': main.query(nothing, z.strictObject({ jumpedDays: z.int() }), []),
   'clock.confirm': main.action(nothing, done),
   /** The entries of unfinished forms, by their keys. Main does not interpret the texts. A text of null deletes its entry. */
-  'draft.list': main.query(draftOwner, z.record(z.string(), z.string())),
+  'draft.list': main.query(draftOwner, z.record(z.string(), z.string()), []),
   'draft.save': main.action(draftOwner.extend({ key: z.string().max(1000), text: z.string().max(900_000).nullable() }), done),
   'link.openFile': mainAtFirstStart.action(z.strictObject({ file: fileToken }), done),
   /** Selects the network file that an invitation carries. */
-  'link.networkFile': mainAtFirstStart.query(linkRef, fileView),
+  'link.networkFile': mainAtFirstStart.query(linkRef, fileView, []),
   /** Gives an invitation to a profile, which becomes the active one. */
   'link.accept': main.action(linkRef.extend({ profileId: localId }), shareView.pick({ shareId: true })),
   /**
@@ -202,7 +203,7 @@ export const contract = {
    * This channel and the next run `fleet.check` and `fleet.add` for the feed in an invitation file.
    * They take the file, because the window must not see the feed's link.
    */
-  'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response.extend({ share: claimedSeal })),
+  'link.checkMachine': main.query(invitedMachine, operations['fleet.check'].response.extend({ share: claimedSeal }), []),
   /** Adds the machine to the fleet, and accepts its invitation. `shareId` is null if the profile already buys that feed. */
   'link.addMachine': main.action(invitedMachine, z.strictObject({ shareId: shareView.shape.shareId.nullable() })),
   /**
@@ -230,7 +231,7 @@ export const contract = {
   /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': mainEvenLocked.action(nothing, appView),
   /** Returns the ways in which the user can recover from a forgotten passphrase or a lost keychain. */
-  'lock.ways': mainEvenLocked.query(nothing, z.strictObject({ phrase: z.boolean(), backup: z.boolean(), startOver: z.boolean() })),
+  'lock.ways': mainEvenLocked.query(nothing, z.strictObject({ phrase: z.boolean(), backup: z.boolean(), startOver: z.boolean() }), []),
   /** Asks for a recovery phrase, or for a backup and its passphrase. Then asks for a new passphrase, and unlocks. */
   'lock.recover': mainEvenLocked.action(z.strictObject({ from: z.enum(['phrase', 'backup']) }), appView),
   /**
@@ -239,7 +240,7 @@ export const contract = {
    */
   'lock.startOver': mainEvenLocked.action(nothing, z.strictObject({ keptAs: z.string().max(4096) })),
   /** Lists the times at which the user started over, newest first. */
-  'lock.earlier': mainEvenLocked.query(nothing, z.array(z.int())),
+  'lock.earlier': mainEvenLocked.query(nothing, z.array(z.int()), []),
   /** Undoes the `lock.startOver` of that time, while the new installation is empty. */
   'lock.goBack': mainEvenLocked.action(z.strictObject({ atMs: z.int().min(0) }), done),
   'lock.changePassphrase': mainEvenLocked.action(nothing, z.strictObject({ changed: z.boolean() })),
@@ -288,12 +289,12 @@ export const contract = {
   'profile.switch': main.action(z.strictObject({ profileId: localId }), appView),
   'profile.rename': main.action(z.strictObject({ profileId: localId, name }), appView),
   /** Describes the active profile's network file. It contacts nobody. */
-  'network.file': main.query(nothing, networkFileView),
+  'network.file': main.query(nothing, networkFileView, ['network']),
   /**
    * For a share that has no partner yet, returns the network's code from each invitation file that this installation has saved, newest
    * first.
    */
-  'share.networkCodes': main.query(shareView.pick({ shareId: true }), z.array(line(40))),
+  'share.networkCodes': main.query(shareView.pick({ shareId: true }), z.array(line(40)), []),
   'profile.showPhrase': main.action(nothing, done),
   'profile.rehearsePhrase': main.action(nothing, z.strictObject({ correct: z.boolean() })),
   /** Creates a network and two profiles with coins, and imports the sample data into the owner's profile. */
@@ -336,20 +337,21 @@ export const contract = {
   /**
    * Checks a buyer's sample file against the conditions of a request. `words` is the request's description, which states those conditions.
    */
-  'file.try': data.query(z.strictObject({ file: fileToken, words: requirementDescriptionView }), dryRunView),
+  'file.try': data.query(z.strictObject({ file: fileToken, words: requirementDescriptionView }), dryRunView, []),
   'file.sample': main.action(nothing, fileView),
   /** Selects a file that the watched folder lists, for an import by hand. */
   'file.watched': main.action(z.strictObject({ name: z.string().max(255) }), fileView),
-  'file.readNetwork': mainAtFirstStart.query(z.strictObject({ file: fileToken }), networkFileView),
+  'file.readNetwork': mainAtFirstStart.query(z.strictObject({ file: fileToken }), networkFileView, []),
   /** Contacts the hosts in a network file. It sends no name, token or key. */
   'file.testNetwork': mainAtFirstStart.action(z.strictObject({ file: fileToken }), connectionTestView),
-  'file.readTemplate': main.query(z.strictObject({ file: fileToken, isOwn: z.boolean().optional() }), templateSchema),
+  'file.readTemplate': main.query(z.strictObject({ file: fileToken, isOwn: z.boolean().optional() }), templateSchema, []),
   /** Returns the names in a list of companies. */
-  'file.readInvitees': data.query(z.strictObject({ file: fileToken }), z.array(statedName)),
-  'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView),
+  'file.readInvitees': data.query(z.strictObject({ file: fileToken }), z.array(statedName), []),
+  'file.readValidator': main.query(z.strictObject({ file: fileToken }), listedValidatorView, []),
   'file.lines': data.query(
     z.strictObject({ file: fileToken, answers: importOptionsSchema }),
     z.array(z.strictObject({ line: z.int(), text: line(200) })),
+    [],
   ),
   'file.inspect': data.task(
     z.strictObject({ file: fileToken, more: moreFiles, answers: importOptionsSchema.exactOptional() }),
@@ -396,21 +398,21 @@ export const contract = {
   'ownNetwork.remove': main.task(networkRef, done, { cancellable: false }),
   /** Saves the whole network to one file. The network keeps running. */
   'ownNetwork.saveBackup': main.task(networkRef, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
-  'ownNetwork.schedule': main.query(networkRef, scheduleView.nullable()),
+  'ownNetwork.schedule': main.query(networkRef, scheduleView.nullable(), ['operator']),
   /** A new schedule asks for a folder and a passphrase. `saved` is false if the user cancels. */
   'ownNetwork.setSchedule': main.action(
     backupRhythm.extend({ networkId: localId, newFolder: z.boolean() }),
     z.strictObject({ saved: z.boolean() }),
   ),
   'ownNetwork.endSchedule': main.action(networkRef, done),
-  'ownNetwork.lastDay': main.query(networkRef, z.strictObject({ nowMs: z.int(), spans: daySpans })),
+  'ownNetwork.lastDay': main.query(networkRef, z.strictObject({ nowMs: z.int(), spans: daySpans }), ['operator']),
   'ownNetwork.saveFile': main.action(networkRef, savedFile),
   /** These two channels start and stop one group of validators. The other groups keep running. */
   'ownNetwork.startGroup': main.task(groupRef, done, { cancellable: false }),
   'ownNetwork.stopGroup': main.task(groupRef, done, { cancellable: false }),
   /** Shows a save dialog and writes the logs of the network's services, with identifying data redacted. */
   'ownNetwork.saveLogs': main.action(networkRef, savedFile),
-  'ownNetwork.file': main.query(networkRef, networkFileView),
+  'ownNetwork.file': main.query(networkRef, networkFileView, ['operator']),
 
   /** Creates and starts a company's node, which founds or joins a network later. */
   'ownNetwork.createNode': main.task(z.strictObject({ name, host, ...nodePorts }), networkRef, { cancellable: false }),
@@ -433,7 +435,7 @@ export const contract = {
   'ownNetwork.setNode': main.action(networkRef.extend({ url: line(300).nullable() }), done),
 
   // Running a validator in an existing network
-  'validator.list': main.query(nothing, z.array(joinedValidatorView).max(100)),
+  'validator.list': main.query(nothing, z.array(joinedValidatorView).max(100), ['operator']),
   /**
    * Creates and starts a validator.
    * A new validator starts syncing the chain at once, but votes only after the network's operator has added it.
@@ -535,7 +537,7 @@ export type SecretPurpose = z.infer<typeof secretPurpose>;
 
 /** The channels of the secret window. The main process handles them itself. */
 export const secretContract = {
-  'secret.purpose': mainEvenLocked.query(nothing, z.strictObject({ purpose: secretPurpose, language: settingsView.shape.language })),
+  'secret.purpose': mainEvenLocked.query(nothing, z.strictObject({ purpose: secretPurpose, language: settingsView.shape.language }), []),
   /** Submits the typed text, or null to cancel. If the returned `problem` is null, the main process closes the window. */
   'secret.give': mainEvenLocked.action(
     z.strictObject({ text: z.string().max(1024).nullable(), sessionToken: z.string().max(sessionTokenLengthMax).optional() }),

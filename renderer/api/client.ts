@@ -30,7 +30,7 @@ import {
 } from '../../electron/ipc-contract.ts';
 import { english, type LocalizedText, say } from '../../electron/language.ts';
 import { type FileView, fileView } from '../../electron/views.ts';
-import { channelsOf } from './topics.ts';
+import { channelsToReload } from './topics.ts';
 
 // By default, zod uses `eval` for speed. Turn that off, because the content security policy forbids `eval`.
 z.config({ jitless: true });
@@ -181,19 +181,19 @@ const listeners = new Set<Listener>();
 
 /** Listens for events from the main process and invalidates the affected queries. Call it once per window. */
 export function connect(queries: QueryClient): void {
-  const invalidate = (prefixes: readonly string[]) =>
-    queries.invalidateQueries({ predicate: ({ queryKey: [channel] }) => prefixes.some((prefix) => String(channel).startsWith(prefix)) });
+  const invalidate = (channels: readonly string[]) =>
+    queries.invalidateQueries({ predicate: ({ queryKey: [channel] }) => channels.includes(String(channel)) });
   bridge().listen((name, value) => {
     if (!Object.hasOwn(events, name)) return;
     const event = name as EventName;
     const parsed = events[event].safeParse(value);
     if (!parsed.success) return;
     if (event === 'app.changed') void invalidate(['app.get', 'app.links']);
-    if (event === 'services.changed') void invalidate(['app.services', 'app.logs', 'validator.']);
+    if (event === 'services.changed') void invalidate(['app.services', 'app.logs', 'validator.list']);
     if (event === 'tasks.changed') void invalidate(['app.tasks']);
     if (event === 'data.changed') {
       const { topics } = parsed.data as EventOf<'data.changed'>;
-      void invalidate(topics.flatMap((topic) => channelsOf[topic]));
+      void invalidate(channelsToReload(topics));
       // The network may be back, so repeat the queries that had to do without it.
       if (topics.includes('network'))
         void queries.invalidateQueries({ predicate: ({ state }) => isOutage(errorViewOf(state.error)) }, { cancelRefetch: false });

@@ -69,9 +69,9 @@ export const admissionOperations = {
     windowResponse: (response) => response.nullable(),
   }),
   /** Lists the admissions, newest first. */
-  'ownNetwork.admissions': operator.query(nothing, z.array(issuedAdmissionView)),
+  'ownNetwork.admissions': operator.query(nothing, z.array(issuedAdmissionView), ['operator']),
   /** Whether an admission can carry starting coins, which requires that the authorities control the network's coins. */
-  'ownNetwork.admitsWithCoins': operator.query(nothing, z.boolean()),
+  'ownNetwork.admitsWithCoins': operator.query(nothing, z.boolean(), ['operator']),
   /** Withdraws an admission that has not been used yet. Safe to repeat. */
   'ownNetwork.withdrawAdmission': operator.action(z.strictObject({ admissionId }), issuedAdmissionView),
   /**
@@ -81,8 +81,9 @@ export const admissionOperations = {
   'ownNetwork.invitedMembers': operator.query(
     z.strictObject({ admissionId: admissionId.nullable(), bound: address.nullable() }),
     z.array(invitedMemberView),
+    ['operator'],
   ),
-  'ownNetwork.pseudonymLimit': operator.query(pseudonymLimitView.pick({ applicationId: true }), pseudonymLimitView),
+  'ownNetwork.pseudonymLimit': operator.query(pseudonymLimitView.pick({ applicationId: true }), pseudonymLimitView, ['operator']),
   /** Sets how many pseudonyms and delegates a member may have. Those that it has stay valid. */
   'ownNetwork.setPseudonymLimit': operator.action(pseudonymLimitView, pseudonymLimitView),
 } as const;

@@ -9,7 +9,7 @@ import { line, nothing, path } from '../../platform/operations/shapes.ts';
 import { auditorOrderSchema, auditorSchema, chainReadersSchema } from '../../platform/rules/chain/auditors.ts';
 
 export const chainReaderOperations = {
-  'ownNetwork.chainReaders': noWindow.query(nothing, chainReadersSchema),
+  'ownNetwork.chainReaders': noWindow.query(nothing, chainReadersSchema, []),
   /**
    * Closes the network. Safe to repeat. Members who have never fetched an access token may run an older version and lose access, so the
    * operator must then confirm with `locksOutOlderMembers`.

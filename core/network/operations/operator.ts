@@ -86,7 +86,7 @@ export const operatorOperations = {
   ...foundingOperations,
   ...admissionOperations,
   ...chainReaderOperations,
-  'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView)),
+  'ownNetwork.applications': operator.query(nothing, z.array(views.applicationView), ['operator']),
   'ownNetwork.decide': operator.task(decision, views.applicationView, { cancellable: false }),
   /** Revokes a single pseudonym. This is needed if the member's application was lost in a restore from a backup. */
   'ownNetwork.revokePseudonym': operator.action(z.strictObject({ address }), done),
@@ -126,31 +126,34 @@ export const operatorOperations = {
   'ownNetwork.judge': noWindow.task(offerRef.extend({ decide: z.boolean() }), views.judgementView),
   'ownNetwork.compare': noWindow.task(z.strictObject({ datasets: z.tuple([id32, id32]) }), views.comparisonView),
 
-  'ownNetwork.settlement': operator.query(z.strictObject({ month: monthText.exactOptional() }), z.array(settledMonthView)),
+  'ownNetwork.settlement': operator.query(z.strictObject({ month: monthText.exactOptional() }), z.array(settledMonthView), ['operator']),
   /** Returns a month with every trade, for all members or for one. */
   'ownNetwork.statement': operator.query(
     z.strictObject({ month: monthText, applicationId: applicationIdText.exactOptional() }),
     settlementView,
+    ['operator'],
   ),
   /** Records a payment that was made outside the network. If `outside` is null, removes that record. */
   'ownNetwork.markPaid': operator.action(applicationRef.extend({ month: monthText, outside: payment.nullable() }), done),
-  'ownNetwork.letterhead': operator.query(nothing, letterheadView),
+  'ownNetwork.letterhead': operator.query(nothing, letterheadView, ['operator']),
   'ownNetwork.setLetterhead': operator.action(letterheadChange, done),
-  'ownNetwork.rates': operator.query(nothing, ratesSchema.nullable()),
+  'ownNetwork.rates': operator.query(nothing, ratesSchema.nullable(), ['operator']),
   'ownNetwork.changeRate': operator.action(z.strictObject({ change: rateChange }), z.strictObject({ isNew: z.boolean() })),
 
-  'ownNetwork.blocks': operator.query(z.strictObject({ before: z.int().min(0).nullable() }), z.array(views.blockView).max(100)),
-  'ownNetwork.block': operator.query(blockRef, views.blockDetailView),
+  'ownNetwork.blocks': operator.query(z.strictObject({ before: z.int().min(0).nullable() }), z.array(views.blockView).max(100), [
+    'operator',
+  ]),
+  'ownNetwork.block': operator.query(blockRef, views.blockDetailView, ['operator']),
   /** Verifies that a block is final. The check trusts only the genesis document. */
-  'ownNetwork.checkBlock': operator.query(blockRef, blockProofView),
-  'ownNetwork.validators': operator.query(nothing, views.validatorsView),
-  'ownNetwork.epoch': noWindow.query(nothing, views.epochView),
+  'ownNetwork.checkBlock': operator.query(blockRef, blockProofView, ['operator']),
+  'ownNetwork.validators': operator.query(nothing, views.validatorsView, ['operator']),
+  'ownNetwork.epoch': noWindow.query(nothing, views.epochView, []),
   /**
    * Changes the validators, and waits until the change is final. Each change begins a new epoch.
    * Returns that epoch, and the last block of the previous epoch.
    */
   'ownNetwork.changeValidators': operator.task(z.strictObject({ change: validatorChange }), changedValidators, { cancellable: false }),
-  'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView),
+  'ownNetwork.checkpoint': operator.query(nothing, views.checkpointView, ['operator']),
   'ownNetwork.publishCheckpoint': operator.action(nothing, z.strictObject({ isNew: z.boolean() })),
   /**
    * Replaces the network's TLS certificates, which locks out members with version 0.1.0.
@@ -160,25 +163,26 @@ export const operatorOperations = {
     nothing,
     z.strictObject({ code: line(80), isResumed: z.boolean(), unswitched: z.array(line(300)) }),
   ),
-  'ownNetwork.misbehaviour': operator.query(nothing, z.array(views.misbehaviourView)),
-  'ownNetwork.pace': operator.query(z.strictObject({ minutes: z.int().min(1).max(1440) }), views.paceView),
-  'ownNetwork.proxies': operator.query(nothing, z.array(views.proxyStorageView)),
+  'ownNetwork.misbehaviour': operator.query(nothing, z.array(views.misbehaviourView), ['operator']),
+  'ownNetwork.pace': operator.query(z.strictObject({ minutes: z.int().min(1).max(1440) }), views.paceView, ['operator']),
+  'ownNetwork.proxies': operator.query(nothing, z.array(views.proxyStorageView), ['operator']),
   /** `nodes` are the numbers of storage nodes on this computer. */
   'ownNetwork.setQuotas': operator.action(z.strictObject({ nodes: storageNodes, quotas: quotaSettings }), done),
-  'ownNetwork.memberUsage': operator.query(nothing, z.array(views.memberUsageView)),
+  'ownNetwork.memberUsage': operator.query(nothing, z.array(views.memberUsageView), ['operator']),
   /** Frees the storage of all revoked members at the company's own storage nodes. */
   'ownNetwork.freeStorage': operator.action(nothing, views.freedStorageView),
 
   ...operatorWebhookOperations,
-  'ownNetwork.health': operator.query(nothing, networkHealthView),
-  'ownNetwork.status': operator.query(nothing, nodeStatusView),
+  'ownNetwork.health': operator.query(nothing, networkHealthView, ['operator']),
+  'ownNetwork.status': operator.query(nothing, nodeStatusView, ['operator']),
   /** Returns the address with which other companies invite this authority into their network. */
-  'ownNetwork.address': operator.query(nothing, line(400).nullable()),
-  'ownNetwork.authorities': operator.query(nothing, views.authoritiesView),
+  'ownNetwork.address': operator.query(nothing, line(400).nullable(), ['operator']),
+  'ownNetwork.authorities': operator.query(nothing, views.authoritiesView, ['operator']),
   /** Returns the companies at these addresses. */
   'ownNetwork.companies': operator.query(
     z.strictObject({ addresses: authorityAddresses }),
     z.array(z.strictObject({ name: line(80), isNode: z.boolean() })),
+    ['operator'],
   ),
   /**
    * Adds or removes authorities. A network of version 1 began with a single key service, which holds the whole master secret.
@@ -189,7 +193,7 @@ export const operatorOperations = {
     views.changedAuthoritiesView,
     { cancellable: false, windowRequest: (request) => request.omit({ split: true }) },
   ),
-  'ownNetwork.proposals': operator.query(nothing, z.array(views.proposalView)),
+  'ownNetwork.proposals': operator.query(nothing, z.array(views.proposalView), ['operator']),
   'ownNetwork.decideProposal': operator.task(
     z.strictObject({ id: id32, outcome: z.enum(['approved', 'refused']), reason }),
     views.proposalView,
@@ -198,11 +202,11 @@ export const operatorOperations = {
     },
   ),
 
-  'ownNetwork.qualityKey': operator.query(nothing, views.qualityKeyView),
+  'ownNetwork.qualityKey': operator.query(nothing, views.qualityKeyView, ['operator']),
   /** Adds a development key for proofs of quality tests. `isNew` is false if the network has a usable key already. */
   'ownNetwork.addQualityKey': operator.task(nothing, z.strictObject({ isNew: z.boolean() }), { cancellable: false }),
 
-  'ownNetwork.ceremony': operator.query(nothing, ceremonyView.nullable()),
+  'ownNetwork.ceremony': operator.query(nothing, ceremonyView.nullable(), ['operator']),
   /**
    * Begins a ceremony, in which members make new proving keys. The optional file holds a finished phase 1 (Powers of Tau).
    * Without it, the members contribute to both phases. With `isQuality`, they make only the key for quality tests.
@@ -214,7 +218,7 @@ export const operatorOperations = {
   ),
   'ownNetwork.finishCeremony': operator.task(nothing, z.strictObject({ outcome: z.enum(['phase-2', 'rehearsed', 'finished']) })),
   'ownNetwork.cancelCeremony': operator.action(nothing, done),
-  'ownNetwork.plannedCeremony': operator.query(nothing, planProgressSchema.nullable()),
+  'ownNetwork.plannedCeremony': operator.query(nothing, planProgressSchema.nullable(), ['operator']),
   /**
    * Proposes a ceremony among the companies' nodes, optionally with a public file for phase 1.
    * Returns null if they have already held one, unless `again` is set.

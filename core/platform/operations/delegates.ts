@@ -53,9 +53,9 @@ export const delegateDeliveryView = z.strictObject({
 
 /** No operation returns a delegate's keys. */
 export const delegateOperations = {
-  'delegate.list': vault.query(nothing, z.array(delegateView)),
+  'delegate.list': vault.query(nothing, z.array(delegateView), ['delegates']),
   /** The latest deliveries that the chain shows, newest first. */
-  'delegate.deliveries': vault.query(delegateRef, z.array(delegateDeliveryView)),
+  'delegate.deliveries': vault.query(delegateRef, z.array(delegateDeliveryView), ['delegates']),
   /**
    * Reserves a number for a new delegate, and sends nothing. If a delegate with this name exists and has not been ended, returns that one.
    */

@@ -13,6 +13,6 @@ export const feeOperations = {
   /**
    * Returns the limit. With `estimate`, it also returns the approximate fee for publishing a request now, unless the chain is unreachable.
    */
-  'fees.get': vault.query(z.strictObject({ estimate: z.boolean().optional() }), feesView.extend({ publishing: wei.exactOptional() })),
+  'fees.get': vault.query(z.strictObject({ estimate: z.boolean().optional() }), feesView.extend({ publishing: wei.exactOptional() }), []),
   'fees.setLimit': vault.action(z.strictObject({ limit: wei }), feesView),
 } as const;

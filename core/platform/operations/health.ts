@@ -58,7 +58,7 @@ export function isEntryTroubled({ health, machineState }: HealthEntryView): bool
 
 export const healthOperations = {
   /** Lists the health of all sources, feeds and subscriptions that have not ended. Works while the chain is unreachable. */
-  'health.list': delegate.query(z.strictObject({ withoutFleets: z.boolean().optional() }), z.array(healthEntryView), {
+  'health.list': delegate.query(z.strictObject({ withoutFleets: z.boolean().optional() }), z.array(healthEntryView), ['shares', 'health'], {
     withoutDelegate: 'empty',
   }),
   ...webhookOperations,

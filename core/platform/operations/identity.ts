@@ -74,7 +74,7 @@ const admissionView = z.object({
 export type AdmissionView = z.infer<typeof admissionView>;
 
 export const identityOperations = {
-  'identity.get': vault.query(nothing, identityView),
+  'identity.get': vault.query(nothing, identityView, ['identity']),
   /** Returns the membership as the home has stored it. `roles` is a bit mask. This query needs no network. */
   'identity.stored': noWindow.query(
     nothing,
@@ -87,8 +87,9 @@ export const identityOperations = {
       /** Set if the home is a delegate, which trades unattended with one of the member's pseudonyms. */
       delegate: z.strictObject({ number: z.int(), name: line(80), payout: address, workingBalance: wei }).exactOptional(),
     }),
+    [],
   ),
-  'identity.application': noWindow.query(nothing, admissionView),
+  'identity.application': noWindow.query(nothing, admissionView, []),
   /**
    * Applies for membership. `admission` is the operator's advance approval from an invitation, and the home keeps it until the issuing
    * authority has answered. If the admission is refused, the application waits for the operator like any other.
@@ -116,7 +117,7 @@ export const identityOperations = {
    * Each authority can grant a new member starting coins.
    * Returns the amount on which the most authorities agree, and whether they are a majority. Null if none reports a grant.
    */
-  'identity.startingCoins': noWindow.query(nothing, z.strictObject({ wei, isAgreed: z.boolean() }).nullable()),
+  'identity.startingCoins': noWindow.query(nothing, z.strictObject({ wei, isAgreed: z.boolean() }).nullable(), []),
   /** Renews one pseudonym or all. An enrolment with more than half of its time left stays as it is. */
   'identity.renew': vault.task(
     z.strictObject({ pseudonymIndex: z.int().min(0).optional() }),

@@ -33,9 +33,9 @@ const numbers = z.array(z.int().min(0)).max(100);
 const request = z.strictObject({ name: z.string(), pseudonyms: numbers, delegates: numbers });
 
 export const namingOperations = {
-  'naming.list': vault.query(nothing, z.array(namingView)),
+  'naming.list': vault.query(nothing, z.array(namingView), ['identity']),
   /** Says what a request would reveal. It sends and stores nothing. */
-  'naming.plan': vault.query(request, z.array(namingView)),
+  'naming.plan': vault.query(request, z.array(namingView), ['identity']),
   /** Asks the authorities to confirm the name. Safe to repeat. A pending request continues in the background. */
   'naming.request': vault.task(request, z.array(namingView), { cancellable: false, renewsMembership: true }),
 } as const;

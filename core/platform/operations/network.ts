@@ -143,13 +143,13 @@ export type BlockProofView = z.infer<typeof blockProofView>;
 
 export const networkOperations = {
   /** `readsClock` asks the chain for its time, even if the program did so in the last minutes. */
-  'network.status': vault.query(z.strictObject({ readsClock: z.boolean().optional() }), networkStatusView),
+  'network.status': vault.query(z.strictObject({ readsClock: z.boolean().optional() }), networkStatusView, ['network']),
   /** Unlike `network.status`, this query waits at most a few seconds for a silent host. */
-  'network.connection': noWindow.query(nothing, connectionView),
+  'network.connection': noWindow.query(nothing, connectionView, []),
   /** Returns whether the local index is up to date, without contacting the chain or any service. */
-  'network.freshness': vault.query(nothing, freshnessView),
+  'network.freshness': vault.query(nothing, freshnessView, ['network']),
   /** Returns how the chain's answers are verified, without contacting the chain or any service. */
-  'network.verification': vault.query(whichHome, verificationView, inChosenHome),
+  'network.verification': vault.query(whichHome, verificationView, ['network'], inChosenHome),
   /** Forgets the verified blocks. With `dropCheckpoint`, the home also ignores the present checkpoint. */
   'network.resetAnchor': vault.action(whichHome.extend({ dropCheckpoint: z.boolean() }), done, inChosenHome),
   /**
@@ -161,15 +161,15 @@ export const networkOperations = {
     windowRequest: () => whichHome.extend({ file: fileToken }),
   }),
   /** Returns the network's private addresses that wait for the member's consent, without contacting any service. */
-  'network.addressesToAllow': vault.query(whichHome, addressList, inChosenHome),
+  'network.addressesToAllow': vault.query(whichHome, addressList, ['network'], inChosenHome),
   /** Stores that consent, and looks again for a network file that has waited for it. Safe to repeat. */
   'network.allowAddresses': vault.action(whichHome.extend({ addresses: addressList }), done, inChosenHome),
   'network.dismissWarning': vault.action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': vault.action(nothing, done),
   /** The progress of a running `network.checkKeys`, or null if it computes nothing. */
-  'network.keysProgress': vault.query(nothing, progressView.nullable()),
-  'ceremony.get': vault.query(nothing, ceremonyStateView),
+  'network.keysProgress': vault.query(nothing, progressView.nullable(), ['network']),
+  'ceremony.get': vault.query(nothing, ceremonyStateView, ['ceremony']),
   /** Verifies the proving keys, like `network.checkKeys`, and also the files of an open ceremony. */
   'ceremony.check': noWindow.task(
     nothing,

@@ -1,10 +1,11 @@
 /**
  * The helpers that declare operations. An operation is a call that the app or the command line can make, with a schema for its request and
  * one for its response. It is a query, which only reads, or an action, which changes something.
- * A declaration looks like `vault.query(request, response)`. The command line may call every operation. The prefix (`vault`, `delegate`,
- * `operator` or `noWindow`) says whether the app's windows may call it too, and which of the app's processes then runs it.
+ * A declaration looks like `vault.query(request, response, topics)`. The command line may call every operation. The prefix (`vault`,
+ * `delegate`, `operator` or `noWindow`) says whether the app's windows may call it too, and which of the app's processes then runs it.
  */
 import type { z } from 'zod';
+import type { Topic } from './shapes.ts';
 
 type Schema = z.ZodType;
 type AppProcess = 'main' | 'vault' | 'delegate' | 'data' | 'operator';
@@ -53,20 +54,35 @@ export interface Operation<
   readonly runsIn: Process;
   readonly request: Request;
   readonly response: Response;
+  /** A window repeats a query whenever the data of one of these topics has changed. */
+  readonly reloadsOn: readonly Topic[];
 }
 
 /** Returns the functions that declare the operations of one process. A task is an action that takes long. */
 export function operationsIn<Process extends AppProcess | null>(runsIn: Process, shared: WindowRules = {}) {
-  const declare =
-    (kind: Operation['kind'], rules: WindowRules = {}) =>
+  const action =
+    (rules: WindowRules) =>
     <Request extends Schema, Response extends Schema, WindowRequest extends Schema = Request, WindowResponse extends Schema = Response>(
       request: Request,
       response: Response,
       options: Options<Request, Response, WindowRequest, WindowResponse> = {},
     ): Operation<Request, Response, Process, WindowRequest, WindowResponse> => {
-      return { kind, runsIn, request, response, ...shared, ...rules, ...options };
+      return { kind: 'action', runsIn, request, response, reloadsOn: [], ...shared, ...rules, ...options };
     };
-  return { query: declare('query'), action: declare('action'), task: declare('action', { cancellable: true }) };
+  const query = <
+    Request extends Schema,
+    Response extends Schema,
+    WindowRequest extends Schema = Request,
+    WindowResponse extends Schema = Response,
+  >(
+    request: Request,
+    response: Response,
+    reloadsOn: readonly Topic[],
+    options: Options<Request, Response, WindowRequest, WindowResponse> = {},
+  ): Operation<Request, Response, Process, WindowRequest, WindowResponse> => {
+    return { kind: 'query', runsIn, request, response, reloadsOn, ...shared, ...options };
+  };
+  return { query, action: action({}), task: action({ cancellable: true }) };
 }
 
 /** Declares operations for the vault, the app's process that holds the keys of the active profile. */

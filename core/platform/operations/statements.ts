@@ -115,7 +115,7 @@ export type OwnStatement = z.infer<typeof ownStatement>;
 
 export const statementOperations = {
   /** Returns the exchange rates. They are in the stored network file, so this works offline. */
-  'statement.rates': vault.query(nothing, ratesSchema.nullable()),
+  'statement.rates': vault.query(nothing, ratesSchema.nullable(), ['network']),
   /**
    * Converts `wei`, a total of the member's sales or purchases, to real money.
    * The total covers all trades, those of a `period` (a local month or year), or those `of` one listing or subscription.
@@ -124,8 +124,9 @@ export const statementOperations = {
   'statement.worth': vault.query(
     z.strictObject({ wei, side: roleName, period: periodText.optional(), of: line(66).optional() }),
     z.strictObject({ money: moneyText.nullable() }),
+    [],
   ),
   /** Lists the months in which the member traded, newest first. Trades of its unattended installations (delegates) count too. */
-  'statement.list': vault.query(nothing, z.array(ownMonth)),
-  'statement.get': vault.query(z.strictObject({ month: monthText }), ownStatement),
+  'statement.list': vault.query(nothing, z.array(ownMonth), ['offers']),
+  'statement.get': vault.query(z.strictObject({ month: monthText }), ownStatement, []),
 } as const;

@@ -102,7 +102,7 @@ export const subjectProcess = operationsIn('vault', {
 });
 
 export const viewerOperations = {
-  'viewer.describe': subjectProcess.query(subjectRef, viewerOutline),
+  'viewer.describe': subjectProcess.query(subjectRef, viewerOutline, []),
   /**
    * Returns chart data. The range is divided into at most about `buckets` intervals, which begin at the multiples of `step`. While a large
    * table is being summarised for the first time, `progress` is a fraction and `series` is empty, and the caller must ask again.
@@ -110,11 +110,13 @@ export const viewerOperations = {
   'viewer.read': subjectProcess.query(
     rangeRef.extend({ series: z.array(seriesName).max(SERIES_READ_MAX), buckets: z.int().min(1).max(BUCKETS_MAX) }),
     z.strictObject({ step: z.number(), series: z.array(viewerTrace), progress: figure, warnings }),
+    [],
   ),
   /** Returns a page of rows. Each row has its time in ISO 8601, if the table has times, and then one cell for each series. */
   'viewer.rows': subjectProcess.query(
     tableRef.extend({ offset: z.int().min(0), count: z.int().min(1).max(ROWS_READ_MAX) }),
     z.strictObject({ totalRows: z.int(), rows: z.array(z.array(line(CELL_LENGTH_MAX))), warnings }),
+    [],
   ),
   /** Writes all rows of the range. It replaces an existing file unless `replaces` is false. */
   'viewer.export': subjectProcess.task(

@@ -30,13 +30,13 @@ const fromWindow = {
 };
 
 export const webhookOperations = {
-  'health.webhook': delegate.query(nothing, webhookView),
+  'health.webhook': delegate.query(nothing, webhookView, ['health']),
   'health.changeWebhook': delegate.action(webhookChange, webhookView, fromWindow),
   /** Chooses whether messages about alarms contain values. A new URL starts without them. */
   'health.webhookValues': delegate.action(z.strictObject({ withValues: z.boolean() }), webhookView),
 } as const;
 
 export const operatorWebhookOperations = {
-  'ownNetwork.webhook': operator.query(nothing, webhookView),
+  'ownNetwork.webhook': operator.query(nothing, webhookView, ['operator']),
   'ownNetwork.changeWebhook': operator.action(webhookChange, webhookView, fromWindow),
 } as const;

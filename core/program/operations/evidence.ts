@@ -52,6 +52,7 @@ export const evidenceOperations = {
   'evidence.plan': holder.query(
     tradeRef,
     z.strictObject({ reveals: z.array(localizedText), revealsWithData: z.array(localizedText).nullable() }),
+    [],
   ),
   /** Writes the evidence file. With `keepsExisting`, it fails instead of replacing a file. */
   'evidence.save': holder.task(

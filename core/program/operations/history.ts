@@ -101,17 +101,29 @@ export const historyOperations = {
   'activity.list': vault.query(
     searchRequest.extend({ kind: activityKind.optional(), offerId: offerIdText.optional(), datasetId: id32.optional(), labels }),
     pageView(activityView),
+    ['activity'],
   ),
   /** The events of any member's offer, its request and its dataset, oldest first. Null if the chain has no such offer. */
-  'activity.offer': noWindow.query(offerRef, z.array(eventView.pick({ event: true, blockNumber: true, transactionHash: true })).nullable()),
+  'activity.offer': noWindow.query(
+    offerRef,
+    z.array(eventView.pick({ event: true, blockNumber: true, transactionHash: true })).nullable(),
+    [],
+  ),
   'activity.export': vault.task(z.strictObject({ path }), savedFile, { saveAs: 'activity.csv', windowRequest: () => nothing }),
   /**
    * Lists trading partners, the buyers of open requests, named addresses and the member's own pseudonyms.
    * The address in `first` leads the list, followed by those with the most trades.
    */
-  'person.list': vault.query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView)),
+  'person.list': vault.query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView), [
+    'requirements',
+    'people',
+  ]),
   /** The own pseudonyms, and the addresses with a private or an unconfirmed name. This query needs no network. */
-  'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, unconfirmedName: true, mine: true }))),
+  'person.names': vault.query(nothing, z.array(personView.pick({ address: true, name: true, unconfirmedName: true, mine: true })), [
+    'requirements',
+    'shares',
+    'people',
+  ]),
   /**
    * Returns the names that the network's operator has confirmed for `addresses`, or for all members.
    * The program fetches them from the storage nodes every ten minutes, or at once with `refresh`. Works offline.
@@ -119,6 +131,7 @@ export const historyOperations = {
   'person.confirmed': vault.query(
     z.strictObject({ addresses: z.array(address).optional(), refresh: z.boolean().optional() }),
     z.array(confirmedNameView),
+    ['requirements', 'people'],
   ),
   /**
    * Gives an address a private name. `ofShare` means that the name was copied from another home, which shares data with that address.
@@ -131,12 +144,17 @@ export const historyOperations = {
    * Lists the confirmed partners with whom this home shares data.
    * The app copies them from a profile's background home (its delegate) to its main home.
    */
-  'person.partners': noWindow.query(nothing, z.array(z.strictObject({ address, name: line(80) }))),
+  'person.partners': noWindow.query(nothing, z.array(z.strictObject({ address, name: line(80) })), []),
   /** Returns the real name under which the member applied. Call it only from a form that shows this name. Works offline. */
-  'person.me': vault.query(nothing, z.strictObject({ appliedName: line(1000).nullable() })),
+  'person.me': vault.query(nothing, z.strictObject({ appliedName: line(1000).nullable() }), ['requirements', 'people']),
   /** Whether this home has done anything with a price. Works offline. */
-  'person.usesCoins': vault.query(z.strictObject({ inDelegate: z.boolean().optional() }), z.strictObject({ usesCoins: z.boolean() }), {
-    inDelegate: (request) => request.inDelegate === true,
-  }),
-  'outbox.list': vault.query(nothing, z.array(outboxView)),
+  'person.usesCoins': vault.query(
+    z.strictObject({ inDelegate: z.boolean().optional() }),
+    z.strictObject({ usesCoins: z.boolean() }),
+    ['requirements', 'listings', 'people'],
+    {
+      inDelegate: (request) => request.inDelegate === true,
+    },
+  ),
+  'outbox.list': vault.query(nothing, z.array(outboxView), ['outbox']),
 } as const;

@@ -45,7 +45,7 @@ export type HoldersView = z.infer<typeof holdersView>;
 
 export const holderOperations = {
   /** Covers all versions of the dataset, also deleted ones, and their parts and copies. Works offline. */
-  'dataset.holders': vault.query(datasetRef, holdersView),
+  'dataset.holders': vault.query(datasetRef, holdersView, ['datasets', 'offers', 'listings', 'shares']),
 } as const;
 
 export function newestFirst(holders: readonly HolderView[]): HolderView[] {

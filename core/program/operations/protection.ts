@@ -79,9 +79,9 @@ export type TradeRef = z.infer<typeof tradeRef>;
 
 export const protectionOperations = {
   /** Describes how the trade was protected. Works offline, in the app and on the command line. */
-  'protection.get': holder.query(tradeRef, protectionView),
+  'protection.get': holder.query(tradeRef, protectionView, ['offers']),
   /** Verifies the offer's proof, the data and any quality tests again. `checks` has the values with which the data was compared. */
   'protection.check': holder.task(tradeRef, checksView.extend({ results: z.array(checkResult) })),
   /** Verifies that a block is final. Returns null while offline, and on an external chain. */
-  'protection.block': vault.query(z.strictObject({ number: z.int().min(1) }), blockProofView.nullable()),
+  'protection.block': vault.query(z.strictObject({ number: z.int().min(1) }), blockProofView.nullable(), []),
 } as const;

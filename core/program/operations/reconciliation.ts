@@ -56,7 +56,7 @@ export function needsAttention({ state, isDismissed }: ReconciliationView): bool
 }
 
 export const reconciliationOperations = {
-  'reconciliation.get': vault.query(whichHome, reconciliationView, inChosenHome),
+  'reconciliation.get': vault.query(whichHome, reconciliationView, ['network'], inChosenHome),
   /** Runs the next steps of the reconciliation now. A running program does that automatically. */
   'reconciliation.run': noWindow.task(nothing, done),
   /** Accepts the older network file that has this code. */

@@ -37,24 +37,27 @@ export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), a
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementDescriptionView, price: wei, paid: z.int() });
 
 export const catalogueOperations = {
-  'catalogue.list': vault.query(searchRequest.extend({ datasetId: id32.optional(), owner: address.optional() }), pageView(listedView)),
-  'catalogue.own': vault.query(datasetRef, catalogueEntryView.nullable()),
+  'catalogue.list': vault.query(searchRequest.extend({ datasetId: id32.optional(), owner: address.optional() }), pageView(listedView), [
+    'catalogue',
+  ]),
+  'catalogue.own': vault.query(datasetRef, catalogueEntryView.nullable(), ['catalogue']),
   /** Returns a preview of the dataset's catalogue entry. */
-  'catalogue.proposal': vault.query(datasetRef, catalogueEntryView),
+  'catalogue.proposal': vault.query(datasetRef, catalogueEntryView, ['catalogue']),
   /** Publishes a dataset's description in the catalogue. The default title is the dataset's name. */
   'catalogue.add': vault.action(datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()) }), catalogueEntryView, {
     renewsMembership: true,
   }),
   'catalogue.remove': vault.action(datasetRef, done, { renewsMembership: true }),
-  'terms.attached': vault.query(datasetRef, termsOfUseView),
+  'terms.attached': vault.query(datasetRef, termsOfUseView, ['catalogue']),
   'terms.attach': vault.action(datasetRef.extend({ text: z.string().nullable() }), termsOfUseView, { renewsMembership: true }),
-  'terms.text': vault.query(z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
+  'terms.text': vault.query(z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) }), []),
   /** All requests that were ever published, newest first. `paid` counts their paid sales. */
-  'market.requests': vault.query(searchRequest, pageView(pastRequestView)),
+  'market.requests': vault.query(searchRequest, pageView(pastRequestView), []),
   /** The prices of the paid sales of recent requests that are similar to `words`. Null if there is no such sale. */
   'market.prices': vault.query(
     z.strictObject({ words: requirementDescriptionView }),
     z.strictObject({ sales: z.int(), low: wei, median: wei, high: wei }).nullable(),
+    [],
   ),
-  'market.pastTrades': vault.query(z.strictObject({ owner: address }), pastTradesView),
+  'market.pastTrades': vault.query(z.strictObject({ owner: address }), pastTradesView, []),
 } as const;

@@ -287,11 +287,12 @@ export const datasetOperations = {
       withoutOfferParts: z.boolean().optional(),
     }),
     pageView(datasetView),
+    ['datasets'],
   ),
   /**
    * All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the background jobs.
    */
-  'dataset.stored': noWindow.query(nothing, z.array(listedDataset)),
+  'dataset.stored': noWindow.query(nothing, z.array(listedDataset), []),
   /** `stopped` lists the datasets that cannot be recorded until the user acts. */
   'dataset.summary': vault.query(
     nothing,
@@ -299,13 +300,14 @@ export const datasetOperations = {
       total: z.int(),
       stopped: z.array(datasetView.pick({ datasetId: true, name: true })),
     }),
+    ['datasets'],
   ),
-  'dataset.get': vault.query(datasetRef, datasetView),
+  'dataset.get': vault.query(datasetRef, datasetView, ['datasets']),
   /** Returns one entry for each dataset, also for a deleted one. Works offline. */
-  'dataset.trades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(datasetTrades)),
-  'dataset.historyTrades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(historyTrades)),
+  'dataset.trades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(datasetTrades), ['datasets']),
+  'dataset.historyTrades': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(historyTrades), ['datasets', 'offers']),
   /** All tags that are in use, in alphabetical order. */
-  'dataset.tags': vault.query(nothing, datasetView.shape.tags),
+  'dataset.tags': vault.query(nothing, datasetView.shape.tags, ['datasets']),
   'dataset.tag': vault.action(
     z.strictObject({ datasetIds: z.array(id32), add: z.array(z.string()).optional(), remove: z.array(z.string()).optional() }),
     done,
@@ -336,9 +338,10 @@ export const datasetOperations = {
   'dataset.importSettings': vault.query(
     datasetRef,
     datasetRef.extend({ settings: presetView.nullable(), refusals: z.record(updateMode, errorView.nullable()) }),
+    ['datasets'],
   ),
   /** Lists the similar datasets for each file, the best match first. */
-  'dataset.similar': vault.query(z.strictObject({ path, morePaths }), z.array(z.array(similarDataset)), {
+  'dataset.similar': vault.query(z.strictObject({ path, morePaths }), z.array(z.array(similarDataset)), ['datasets'], {
     windowRequest: () => z.strictObject({ file: fileToken, more: moreFiles }),
   }),
   /**
@@ -348,7 +351,7 @@ export const datasetOperations = {
   'dataset.copyWithUnits': vault.task(datasetRef.extend({ requestId: id32, columns: z.array(z.int().min(0)).optional() }), datasetView, {
     cancellable: false,
   }),
-  'preset.list': vault.query(nothing, z.array(presetView)),
+  'preset.list': vault.query(nothing, z.array(presetView), ['datasets']),
   'preset.remove': vault.action(z.strictObject({ name: z.string() }), done),
   'preset.save': vault.action(
     z.strictObject({ name: z.string(), path, keepsExisting: z.boolean().optional() }),
@@ -358,7 +361,7 @@ export const datasetOperations = {
   'preset.load': vault.action(z.strictObject({ path }), presetView.pick({ name: true }), {
     windowRequest: () => z.strictObject({ file: fileToken }),
   }),
-  'watch.get': vault.query(nothing, watchedFolderView),
+  'watch.get': vault.query(nothing, watchedFolderView, ['datasets']),
   'watch.begin': vault.action(z.strictObject({ path }), watchedFolderView, { windowRequest: () => nothing }),
   'watch.change': vault.action(z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax) }), watchedFolderView),
   'watch.end': vault.action(nothing, watchedFolderView),
@@ -375,7 +378,7 @@ export const datasetOperations = {
   /** Records the user's confirmation that the dataset's units are right, although the imported file disagrees. */
   'dataset.confirm-units': vault.action(datasetRef, done),
   /** One sentence for each column with readings that an earlier import removed. The first call may read the whole original file. */
-  'dataset.removedReadings': vault.query(datasetRef, z.array(localizedText)),
+  'dataset.removedReadings': vault.query(datasetRef, z.array(localizedText), ['datasets']),
   /** Records the user's confirmation that the readings in `dataset.removedReadings` were rightly removed. */
   'dataset.confirm-gaps': vault.action(datasetRef, done),
   /** Copies the imported file. `keepsExisting` refuses to replace a file. In the app, `path` is null if the user cancels the dialog. */

@@ -83,6 +83,7 @@ export const deletionOperations = {
       deletedIds: z.array(id32),
       parts: z.array(datasetRef.extend({ name: line(200) })),
     }),
+    ['datasets', 'offers'],
   ),
   /** Begins or retries a deletion. `parts` lists the deleted parts. For the app, a part that the program has cut counts as its dataset. */
   'dataset.delete': vault.task(deletionRequest, deletionView.extend({ parts: z.array(deletionView), keptVersions }), {
@@ -92,6 +93,7 @@ export const deletionOperations = {
   'deletion.list': vault.query(
     searchRequest.extend({ datasetId: id32.optional(), unfinished: z.boolean().exactOptional() }),
     pageView(deletionView),
+    ['datasets'],
   ),
   /** Deletes received data from this computer. The purchase and its terms of use stay in the lists. */
   'received.delete': vault.action(offerRef, done),

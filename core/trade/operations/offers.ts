@@ -183,6 +183,7 @@ export const offerOperations = {
     z.array(
       offerView.extend({ stated: statedView.exactOptional(), sales: z.strictObject({ paid: z.int(), atFault: z.int() }).exactOptional() }),
     ),
+    ['requirements', 'offers'],
   ),
   /**
    * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
@@ -192,6 +193,7 @@ export const offerOperations = {
   'offer.dryRun': vault.query(
     offeredData.extend({ columns: z.array(columnPosition.nullable()).nullable() }),
     dryRunView.extend({ words: requirementDescriptionView, passingPart: passingPartView.nullable() }),
+    ['offers'],
   ),
   /**
    * Makes an offer. With `part`, only chosen columns and rows are offered, and that part is first created and recorded if needed.
@@ -225,6 +227,7 @@ export const offerOperations = {
       records: z.enum(['alone', 'with-chain']).optional(),
     }),
     pageView(offerView).extend({ wei }),
+    ['offers'],
   ),
   /**
    * Lists the paid trades, newest first. Without `limit`, the result is a complete statement.
@@ -233,6 +236,7 @@ export const offerOperations = {
   'offer.payments': vault.query(
     pageRequest.extend({ side: roleName.optional(), period: periodText.optional() }),
     pageView(paymentView).extend({ wei, asOfMs: z.int().exactOptional() }),
+    ['offers'],
   ),
   /**
    * Sums the paid trades by month, newest first. A year with several months has an entry too.
@@ -241,9 +245,12 @@ export const offerOperations = {
   'offer.earnings': vault.query(
     z.strictObject({ side: roleName, search: z.string().optional() }),
     z.array(z.strictObject({ period: periodText, count: z.int(), wei, isFound: z.boolean() })),
+    ['offers'],
   ),
-  'offer.get': vault.query(offerRef.extend({ side: roleName.exactOptional(), everybody: z.boolean().exactOptional() }), offerView),
-  'offer.trust': noWindow.query(nothing, tradeTrustView),
+  'offer.get': vault.query(offerRef.extend({ side: roleName.exactOptional(), everybody: z.boolean().exactOptional() }), offerView, [
+    'offers',
+  ]),
+  'offer.trust': noWindow.query(nothing, tradeTrustView, []),
   /** Ends a trade. Fails unless the trade has ended in the way that the step asks for. */
   'offer.step': vault.task(z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, {
     cancellable: false,

@@ -73,8 +73,8 @@ export const partOperations = {
     cutRequest.extend({ name: z.string().min(1).optional() }),
     datasetView.extend({ report: importReport, isNew: z.boolean() }),
   ),
-  'dataset.contents': vault.query(cutRequest, contentsView),
-  'offer.contents': vault.query(offeredData, offerContentsView),
+  'dataset.contents': vault.query(cutRequest, contentsView, ['datasets']),
+  'offer.contents': vault.query(offeredData, offerContentsView, ['datasets', 'offers', 'catalogue']),
   /** Lists why `offer.make` would refuse the data even if it meets the request, for example because the request is closed. */
-  'offer.blockingErrors': noWindow.query(offeredData, z.array(errorView)),
+  'offer.blockingErrors': noWindow.query(offeredData, z.array(errorView), []),
 } as const;

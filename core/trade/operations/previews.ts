@@ -73,6 +73,7 @@ export const previewOperations = {
       isChecked: z.boolean(),
       judges: z.strictObject({ outdated: z.array(z.string()), silent: z.array(z.string()) }),
     }),
+    ['offers'],
   ),
   /**
    * Returns the preview that a selection (`cut`) of a dataset would have.
@@ -91,7 +92,8 @@ export const previewOperations = {
         })
         .nullable(),
     }),
+    ['offers'],
   ),
   /** Lists the storage nodes and the judges that need an update, because they lack a feature that this program uses. */
-  'offer.updatesNeeded': vault.query(nothing, z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) })),
+  'offer.updatesNeeded': vault.query(nothing, z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) }), ['offers']),
 } as const;

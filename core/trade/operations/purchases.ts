@@ -124,6 +124,7 @@ export const purchaseOperations = {
   'received.list': vault.query(
     searchRequest.extend({ offerId: offerIdText.optional(), withSent: z.boolean().optional() }),
     pageView(receivedView),
+    ['received'],
   ),
   'received.check': vault.task(offerRef, checksView),
   /**
@@ -163,6 +164,6 @@ export const purchaseOperations = {
     }),
     { saveAs: 'purchases', windowRequest: (request) => request.omit({ path: true }), renewsMembership: true },
   ),
-  'market.stated': vault.query(offerRef, statedView),
-  'market.origin': vault.query(offerRef, originView),
+  'market.stated': vault.query(offerRef, statedView, ['offers']),
+  'market.origin': vault.query(offerRef, originView, []),
 } as const;

@@ -179,11 +179,20 @@ export const requestOperations = {
       unranked: z.boolean().optional(),
     }),
     pageView(openRequestView).extend({ open: z.int() }),
+    ['datasets', 'requirements', 'offers'],
   ),
   /** The user's datasets, the best match for the request first. */
-  'requirement.matches': vault.query(pageRequest.extend({ requestId: id32, datasetId: id32.optional() }), pageView(matchView)),
+  'requirement.matches': vault.query(pageRequest.extend({ requestId: id32, datasetId: id32.optional() }), pageView(matchView), [
+    'datasets',
+    'requirements',
+    'offers',
+  ]),
   /** For each dataset, the number of open requests that it can be offered for. */
-  'requirement.wanted': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(z.int())),
+  'requirement.wanted': vault.query(z.strictObject({ datasetIds: z.array(id32) }), z.array(z.int()), [
+    'datasets',
+    'requirements',
+    'offers',
+  ]),
   /** The user's drafts, open requests and closed requests, each with the latest deadline first. `all` and `open` ignore the filters. */
   'requirement.mine': vault.query(
     searchRequest.extend({
@@ -193,8 +202,9 @@ export const requestOperations = {
       stored: z.boolean().optional(),
     }),
     pageView(requirementView).extend({ all: z.int(), open: z.int() }),
+    ['requirements', 'offers'],
   ),
-  'requirement.get': vault.query(requirementRef, requirementView),
+  'requirement.get': vault.query(requirementRef, requirementView, ['requirements', 'offers']),
   'requirement.check': vault.query(
     z.strictObject({ words: typedRequirement, checkOnDelivery: termsView.shape.checkOnDelivery }),
     z.strictObject({
@@ -203,6 +213,7 @@ export const requestOperations = {
       /** How the quality tests would be checked, if there are any. `reason` says why the network cannot give the demanded proofs. */
       tests: z.strictObject({ check: z.enum(testChecks), reason: localizedText.nullable() }).exactOptional(),
     }),
+    ['requirements', 'offers'],
   ),
   'requirement.publish': vault.task(
     z.strictObject({

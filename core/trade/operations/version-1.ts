@@ -36,11 +36,11 @@ export const version1Operations = {
   /**
    * Returns whether an offer or a request belongs to version 1. Without an id, returns true only if the network has not been upgraded yet.
    */
-  'version1.owns': noWindow.query(z.strictObject({ offerId: offerIdText.optional(), requestId: id32.optional() }), z.boolean()),
+  'version1.owns': noWindow.query(z.strictObject({ offerId: offerIdText.optional(), requestId: id32.optional() }), z.boolean(), []),
   /** Returns the protocol versions whose trades a list command should show. */
-  'version1.listed': noWindow.query(nothing, z.strictObject({ version1: z.boolean(), version2: z.boolean() })),
-  'version1.offers': noWindow.query(nothing, z.array(z.strictObject({ offerId: offerIdText, datasetId: id32, state: z.string() }))),
-  'version1.purchases': noWindow.query(nothing, z.array(purchaseView)),
+  'version1.listed': noWindow.query(nothing, z.strictObject({ version1: z.boolean(), version2: z.boolean() }), []),
+  'version1.offers': noWindow.query(nothing, z.array(z.strictObject({ offerId: offerIdText, datasetId: id32, state: z.string() })), []),
+  'version1.purchases': noWindow.query(nothing, z.array(purchaseView), []),
   'version1.requirements': noWindow.query(
     nothing,
     z.array(
@@ -53,9 +53,10 @@ export const version1Operations = {
         sentence: z.string(),
       }),
     ),
+    [],
   ),
-  'version1.offer': noWindow.query(offerRef, marketOfferView.nullable()),
-  'version1.offersFor': noWindow.query(requirementRef, z.array(marketOfferView)),
+  'version1.offer': noWindow.query(offerRef, marketOfferView.nullable(), []),
+  'version1.offersFor': noWindow.query(requirementRef, z.array(marketOfferView), []),
   /** An offer's events. `side` is null if this member is no party to the trade. */
   'version1.events': noWindow.query(
     offerRef,
@@ -66,5 +67,6 @@ export const version1Operations = {
         events: z.array(z.strictObject({ event: z.string(), blockNumber: z.int(), transactionHash: id32 })),
       })
       .nullable(),
+    [],
   ),
 } as const;

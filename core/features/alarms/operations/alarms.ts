@@ -82,6 +82,7 @@ export const alarmOperations = {
   'alarm.list': delegate.query(
     scope.extend({ onlyCurrent: z.boolean().optional(), count: z.int().min(1).max(ALARMS_LISTED_MAX).optional() }),
     z.array(alarmView),
+    ['subscriptions'],
     { withoutDelegate: 'empty' },
   ),
   /** Acknowledges the given alarms, or otherwise all of the machine, of the fleet, or of all fleets. Safe to repeat. */
@@ -98,5 +99,6 @@ export const alarmOperations = {
         .omit({ alarms: true })
         .extend({ open: z.record(z.enum(alarmKinds), z.int()), unacknowledged: z.int() }),
     ),
+    [],
   ),
 } as const;

@@ -296,8 +296,11 @@ export const feedPlanView = z.strictObject({
 export type FeedPlanView = z.infer<typeof feedPlanView>;
 
 export const feedOperations = {
-  /** A dry run: validates the settings, and reports what the feed would do. With `isChange`, a feed of this name may already exist. */
-  'feed.plan': delegate.query(feedChoice.extend({ isChange: z.boolean().optional() }), feedPlanView, {
+  /**
+   * A dry run: validates the settings, and reports what the feed would do. With `isChange`, a feed of this name may already exist.
+   * No topic reloads it, because it reads up to 48 periods of the source's readings.
+   */
+  'feed.plan': delegate.query(feedChoice.extend({ isChange: z.boolean().optional() }), feedPlanView, [], {
     windowRequest: (request) => request.omit({ pseudonymIndex: true }),
   }),
   'feed.add': delegate.task(feedChoice, feedView, {
@@ -306,12 +309,13 @@ export const feedOperations = {
     windowRequest: (request) => request.omit({ pseudonymIndex: true }),
   }),
   'feed.change': delegate.task(feedChange, feedView, { cancellable: false, funds: 'feed' }),
-  'feed.list': delegate.query(nothing, z.array(feedView), { withoutDelegate: 'empty' }),
-  'feed.get': delegate.query(feedRef, feedView),
+  'feed.list': delegate.query(nothing, z.array(feedView), ['feeds'], { withoutDelegate: 'empty' }),
+  'feed.get': delegate.query(feedRef, feedView, ['feeds']),
   /** The periods within the retention, newest first, or only the one that holds `atMs`. `withColumns` reads their tables. */
   'feed.periods': delegate.query(
     pageRequest.extend({ ...feedRef.shape, atMs: z.int().optional(), withColumns: z.boolean().optional() }),
     pageView(feedPeriodView),
+    ['feeds'],
   ),
   /** A paused feed closes no period and makes no offer. */
   'feed.pause': delegate.action(feedRef, feedView),

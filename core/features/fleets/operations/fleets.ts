@@ -179,8 +179,8 @@ export const fleetOperations = {
       windowResponse: (response) => response.nullable(),
     },
   ),
-  'fleet.list': delegate.query(nothing, z.array(fleetSummaryView), { withoutDelegate: 'empty' }),
-  'fleet.get': delegate.query(fleetRef, fleetView),
+  'fleet.list': delegate.query(nothing, z.array(fleetSummaryView), ['subscriptions'], { withoutDelegate: 'empty' }),
+  'fleet.get': delegate.query(fleetRef, fleetView, ['subscriptions']),
   'fleet.saveTemplate': delegate.action(fleetRef.extend({ path }), z.strictObject({ path }), {
     saveAs: 'template.json',
     windowRequest: (request) => request.omit({ path: true }),
@@ -193,6 +193,7 @@ export const fleetOperations = {
   'fleet.check': delegate.query(
     machineChoice,
     z.strictObject({ subscriptionId: line(66).nullable(), version: z.int(), fromMs: z.int().nullable(), warnings: z.array(localizedText) }),
+    ['subscriptions'],
   ),
   /**
    * Adds a feed to the fleet as a machine. All its subscriptions, including later ones, then write into the fleet's table. Safe to repeat.

@@ -88,7 +88,7 @@ export const customerOperations = {
     customerView.extend({ path }),
   ),
   /** Lists a fleet's customers by name, without contacting the storage nodes. */
-  'customer.list': delegate.query(fleetRef, z.array(customerView)),
+  'customer.list': delegate.query(fleetRef, z.array(customerView), ['subscriptions']),
   /** Fetches the customers' messages from the storage nodes now, and adds their new machines. The background work does the same. */
   'customer.refresh': delegate.action(fleetRef, z.array(customerView)),
   /** Ends the invitation and all its machines. Their rows stay. */
@@ -284,7 +284,7 @@ const home = z.strictObject({ inDelegate: z.boolean().optional() });
 
 export const supplyOperations = {
   /** Checks the file, and the code if one is given. It stores and sends nothing. */
-  'supply.inspect': noWindow.query(acceptance, supplyView.extend({ needsCode: z.boolean() })),
+  'supply.inspect': noWindow.query(acceptance, supplyView.extend({ needsCode: z.boolean() }), []),
   /**
    * Stores an invitation, even before the membership is approved, and answers it as soon as possible. Safe to repeat.
    * With `viaDelegate`, this home sends the maker no message, and waits for `supply.handOver`.
@@ -293,7 +293,7 @@ export const supplyOperations = {
   /** Authorises one of the member's delegates to use the invitation. Returns the request for that delegate's `supply.accept`. */
   'supply.handOver': noWindow.action(supplyRef.extend({ delegate: address }), acceptance),
   /** Lists the accepted invitations, newest first, without contacting the storage nodes. */
-  'supply.list': vault.query(home, z.array(supplyView), {
+  'supply.list': vault.query(home, z.array(supplyView), ['shares', 'feeds'], {
     inDelegate: (request) => request.inDelegate === true,
     withoutDelegate: 'empty',
   }),
@@ -306,10 +306,11 @@ export const supplyOperations = {
   'supply.suggest': delegate.query(
     machineChoice.omit({ columns: true, fromMs: true }).extend({ invitation: acceptance.shape.invitation.optional() }),
     z.array(matchedColumn.extend({ origin: z.enum(['earlier', 'name']) })),
+    [],
     { windowRequest: (request) => request.omit({ invitation: true }) },
   ),
   /** A dry run that reports what a machine would share. With `invitation`, it works before the file is accepted. */
-  'supply.plan': delegate.query(machineChoice.extend({ invitation: acceptance.shape.invitation.optional() }), machinePlanView, {
+  'supply.plan': delegate.query(machineChoice.extend({ invitation: acceptance.shape.invitation.optional() }), machinePlanView, [], {
     windowRequest: (request) => request.omit({ invitation: true }),
   }),
   /** Starts sending a machine's readings: creates its feed, shares that with the maker, and notifies the maker. Safe to repeat. */
@@ -318,6 +319,7 @@ export const supplyOperations = {
   'supply.sent': delegate.query(
     machinesRef.extend({ ...pageRequest.shape, fromMs: exportFields.fromMs, untilMs: exportFields.untilMs }),
     pageView(sentPeriodView),
+    ['shares'],
   ),
   /** Writes the readings of what `supply.sent` lists to one file. */
   'supply.export': delegate.task(machinesRef.extend(exportFields), exportedView, {
@@ -336,7 +338,7 @@ export const supplyOperations = {
   /** Agrees that each period becomes a sale on the chain. It applies only to the machines for which the maker asks for that now. */
   'supply.allowRecords': delegate.action(machinesRef, supplyView),
   /** A dry run of `supply.correct`. */
-  'supply.planCorrection': delegate.query(correctionChoice, correctionPlanView),
+  'supply.planCorrection': delegate.query(correctionChoice, correctionPlanView, []),
   /** Changes the series or units of a machine's columns from a time on. The affected periods are sent again. Safe to repeat. */
   'supply.correct': delegate.action(correctionChoice, supplyView),
   /** Sets whether a period that was sent is sent again with its late readings. */

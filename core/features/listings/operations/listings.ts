@@ -190,14 +190,15 @@ export const listingOperations = {
       kind: z.enum(['dataset', 'feed']).optional(),
     }),
     pageView(entryView).extend({ quantities: z.array(line(100)) }),
+    ['catalogue', 'listings'],
   ),
   /** Returns the newest version of a listing. If the listing is not in the catalogue, the caller must give its link. */
-  'listing.get': vault.query(z.strictObject({ listing: listingName }), entryView.extend({ priced: pricedView })),
-  'listing.preview': vault.query(z.strictObject({ listing: listingName }), previewView.nullable()),
+  'listing.get': vault.query(z.strictObject({ listing: listingName }), entryView.extend({ priced: pricedView }), ['listings']),
+  'listing.preview': vault.query(z.strictObject({ listing: listingName }), previewView.nullable(), []),
   /** The small chart for a list. The program remembers it for each version. */
-  'listing.thumbnail': vault.query(listingRef.extend({ version: z.int().min(1) }), thumbnailView.nullable()),
+  'listing.thumbnail': vault.query(listingRef.extend({ version: z.int().min(1) }), thumbnailView.nullable(), []),
   /** Returns a feed's recent deliveries, or null if the listing is for a dataset. */
-  'listing.trackRecord': vault.query(z.strictObject({ listing: listingName }), trackRecordView.nullable()),
+  'listing.trackRecord': vault.query(z.strictObject({ listing: listingName }), trackRecordView.nullable(), []),
   /**
    * Suggests conditions that the dataset meets, in round numbers.
    * `proofs` is the number of proofs needed for all readings of the columns in those conditions.
@@ -212,6 +213,7 @@ export const listingOperations = {
       entry: catalogueEntryView,
       outliers: pricedView.shape.outliers,
     }),
+    [],
   ),
   /** Gives a dataset a price, or makes a new version of its listing. Records the dataset if needed. */
   'listing.add': vault.task(
@@ -241,10 +243,10 @@ export const listingOperations = {
   ),
   'listing.end': vault.action(listingRef, done),
   /** The user's listings of datasets. Feeds have their own list. */
-  'listing.mine': vault.query(searchRequest.extend({ datasetId: id32.optional() }), pageView(ownListingView)),
+  'listing.mine': vault.query(searchRequest.extend({ datasetId: id32.optional() }), pageView(ownListingView), ['listings']),
   'listing.approve': vault.action(listingRef.extend({ buyer: address, approved: z.boolean() }), done),
   /** Returns how much the program may lock in deposits for automatic offers, and how much is locked now. */
-  'listing.deposits': vault.query(nothing, depositsView),
+  'listing.deposits': vault.query(nothing, depositsView, ['listings']),
   'listing.limitDeposits': vault.action(z.strictObject({ limit: wei }), depositsView),
 } as const;
 
@@ -265,6 +267,10 @@ export const orderOperations = {
    */
   'order.place': vault.task(acceptedListing.extend({ waitSeconds: z.int().min(0) }), orderView),
   /** `withoutData` leaves out the orders whose data is in `received.list`. */
-  'order.list': vault.query(searchRequest.extend({ listingId: id32.optional(), withoutData: z.boolean().optional() }), pageView(orderView)),
+  'order.list': vault.query(
+    searchRequest.extend({ listingId: id32.optional(), withoutData: z.boolean().optional() }),
+    pageView(orderView),
+    ['received', 'orders'],
+  ),
   'order.cancel': vault.task(z.strictObject({ requestId: id32 }), orderView, { cancellable: false }),
 } as const;

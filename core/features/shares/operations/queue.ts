@@ -60,7 +60,7 @@ const entryRef = z.strictObject({ id: z.string().max(40) });
 
 export const queueOperations = {
   /** Lists the entries, oldest first. Works offline. */
-  'queue.list': vault.query(nothing, z.array(queueEntryView)),
+  'queue.list': vault.query(nothing, z.array(queueEntryView), ['outbox']),
   /** Cancels an entry. Works offline. If the call succeeds, the action has not been signed, and will never be sent. */
   'queue.cancel': vault.action(entryRef, queueEntryView),
   /** Queues a share. Queuing the same share again replaces its entry. */

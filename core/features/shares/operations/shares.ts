@@ -208,7 +208,7 @@ export const sinceBackup = z.boolean().optional();
 
 export const shareOperations = {
   /** A dry run: validates the choice, and reports what it would share. */
-  'share.plan': vault.query(shareChoice, sharePlanView, routingOptions),
+  'share.plan': vault.query(shareChoice, sharePlanView, [], routingOptions),
   /**
    * Creates a share, and writes its invitation to `path`.
    * Repeating the same choice for the same partner returns the same share, until that share is ended.
@@ -230,7 +230,7 @@ export const shareOperations = {
     windowResponse: (response) => response.nullable(),
   }),
   /** Lists the owner's shares, newest first. */
-  'share.list': vault.query(home, z.array(shareView), listOptions),
+  'share.list': vault.query(home, z.array(shareView), ['shares'], listOptions),
   /**
    * Confirms the partner. It takes one of: the partner's code, its exact confirmed name, or `again` for the partner of a `restored` share.
    */
@@ -298,6 +298,7 @@ export const invitationOperations = {
   'invitation.list': vault.query(
     home.extend({ shareId: z.string().max(80).optional(), withoutFleets: z.boolean().optional() }),
     z.array(invitationView),
+    ['shares'],
     listOptions,
   ),
   /** Stops the order or subscription, if there is one, and forgets the invitation. Received data stays. */

@@ -205,10 +205,11 @@ export const machineOperations = {
   'source.browse': delegate.query(
     searchRequest.extend({ ...connectionRef.shape, parent: itemId.nullable() }),
     pageView(machineItemView).extend({ note: localizedText.nullable() }),
+    [],
   ),
-  'source.watch': delegate.query(connectionRef.extend({ ids: z.array(itemId).max(200) }), z.array(liveValueView)),
+  'source.watch': delegate.query(connectionRef.extend({ ids: z.array(itemId).max(200) }), z.array(liveValueView), []),
   /** Shows what these rules make of the recent messages of a topic, series or variable. It changes nothing. */
-  'source.preview': delegate.query(connectionRef.extend({ id: itemId, rules }), previewView),
+  'source.preview': delegate.query(connectionRef.extend({ id: itemId, rules }), previewView, []),
   /** Closes one connection, or all connections if no id is given. */
   'source.disconnect': delegate.action(connectionRef.partial(), done),
   /**

@@ -160,11 +160,11 @@ export const sourceOperations = {
   'source.resetSeries': delegate.action(sourceRef.extend({ series: seriesName }), sourceView),
   /** From now on, stores the readings that arrive for the series `from` in `series`. A null `from` ends this redirection. */
   'source.continueSeries': delegate.action(sourceRef.extend({ series: seriesName, from: seriesName.nullable() }), sourceView),
-  'source.list': delegate.query(nothing, z.array(sourceView), { withoutDelegate: 'empty' }),
-  'source.get': delegate.query(sourceRef, sourceView),
+  'source.list': delegate.query(nothing, z.array(sourceView), ['sources'], { withoutDelegate: 'empty' }),
+  'source.get': delegate.query(sourceRef, sourceView, ['sources']),
   /** Replaces a source's token. Only a hash of it is stored, so it cannot be shown again. */
   'source.renewToken': delegate.action(sourceRef, withToken),
-  'source.series': delegate.query(searchRequest.extend(sourceRef.shape), pageView(sourceSeriesView)),
+  'source.series': delegate.query(searchRequest.extend(sourceRef.shape), pageView(sourceSeriesView), ['sources']),
   /** Deletes the source and its journal. Fails while a feed uses the source. */
   'source.remove': delegate.action(sourceRef, done),
 } as const;

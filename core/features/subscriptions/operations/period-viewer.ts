@@ -22,6 +22,7 @@ export const periodViewerOperations = {
   'viewer.periods': subjectProcess.query(
     rangeRef,
     z.strictObject({ items: z.array(viewerPeriods), isComplete: z.boolean(), findings: z.array(periodFinding).optional() }),
+    [],
   ),
-  'viewer.period': subjectProcess.query(subjectRef.extend({ atMs: axisPosition }), viewerPeriod.nullable()),
+  'viewer.period': subjectProcess.query(subjectRef.extend({ atMs: axisPosition }), viewerPeriod.nullable(), []),
 } as const;

@@ -184,13 +184,14 @@ export const subscriptionOperations = {
   'subscription.list': delegate.query(
     z.strictObject({ withoutFleets: z.boolean().optional(), listingId: id32.optional(), brief: z.boolean().optional() }),
     z.array(subscriptionView),
+    ['subscriptions'],
     { withoutDelegate: 'empty' },
   ),
   /**
    * With `refresh`, the call first asks the storage nodes whether the owner has published a new version of the feed's listing (its price
    * and conditions).
    */
-  'subscription.get': delegate.query(subscriptionRef.extend({ refresh: z.boolean().optional() }), subscriptionView),
+  'subscription.get': delegate.query(subscriptionRef.extend({ refresh: z.boolean().optional() }), subscriptionView, ['subscriptions']),
   /**
    * Lists the periods that have ended, newest first, or only the one that contains `atMs`.
    * Coverage and gaps are measured for the first 50 paid periods of a page.
@@ -198,6 +199,7 @@ export const subscriptionOperations = {
   'subscription.periods': delegate.query(
     pageRequest.extend({ ...subscriptionRef.shape, withColumns: z.boolean().optional(), atMs: z.int().optional() }),
     pageView(deliveryView),
+    ['subscriptions'],
   ),
   /**
    * Accepts the newest version of the feed's listing, and continues under it.
@@ -218,13 +220,13 @@ export const subscriptionOperations = {
    * Lists the member's unfinished subscriptions on the chain that this home does not run, for example after a restore.
    * `listing` supplies the link of a feed that is not in the catalogue.
    */
-  'subscription.found': vault.query(listingRef.partial(), z.array(foundSubscriptionView)),
+  'subscription.found': vault.query(listingRef.partial(), z.array(foundSubscriptionView), ['subscriptions']),
   /** Resumes a subscription from `subscription.found` that belongs to one of this home's pseudonyms. */
   'subscription.continue': noWindow.task(listingRef.partial().extend({ ...subscriptionRef.shape, ...destination }), subscriptionView, {
     cancellable: false,
   }),
   /** The member's pseudonyms and delegates that have ever subscribed to a feed. */
-  'subscription.buyers': noWindow.query(listingRef, z.array(address)),
+  'subscription.buyers': noWindow.query(listingRef, z.array(address), []),
   'subscription.change': delegate.action(
     subscriptionRef.extend({ budget: wei.optional(), untilMs: z.int().optional() }),
     subscriptionView,
