@@ -5,7 +5,6 @@
 
 import type { Hex } from '../../base/bytes.ts';
 import { mapConcurrently } from '../../base/task-queue.ts';
-import { requireAgreementFor } from '../../features/shares/consent/exposure.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import { type Handlers, type MemberContext, progressOf } from '../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
@@ -204,7 +203,7 @@ async function publishDataset(
   const { openHome, agenda } = member;
   requireUpgraded(openHome);
   const work = await tableOfDataset(openHome, datasetId, { signal: caller.signal });
-  await requireAgreementFor(member, caller.acceptUnsealed, work);
+  await member.ownerPolicy.upload.requireAgreed(member, caller.acceptUnsealed, work);
   await agenda.attend(jobOf(work.datasetId), caller, prove ? { prove } : {});
   return { ...(await describeDatasetById(member, work.datasetId)), ...(prove ? { engine: await openHome.prover.engine() } : {}) };
 }

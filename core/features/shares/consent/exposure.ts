@@ -8,6 +8,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { lineageOf } from '../../../trade/datasets/lineage.ts';
+import type { PartPlanner } from '../../../trade/owner/policy.ts';
 import type { DatasetWork } from '../../../trade/rules/datasets/dataset-record.ts';
 import type { Footprint } from '../../../trade/rules/overlap.ts';
 import { namesWithReadings } from '../../listings/rules/seals/exposure.ts';
@@ -70,6 +71,19 @@ export async function requireAgreementFor(member: MemberContext, hasAgreed: bool
   const { openHome } = member;
   if (!hasSeals(openHome) || work.sealed || work.ofFeed || !(isNotYetUploaded(work) || hasNewPreview)) return;
   await requireAgreement(member, hasAgreed, [await lineageOf(openHome, work.datasetId)]);
+}
+
+/** Like {@link requireAgreementFor}, for a part that may not exist yet. */
+export async function requireAgreementForPart(
+  member: MemberContext,
+  hasAgreed: boolean | undefined,
+  plan: PartPlanner,
+  hasNewPreview: boolean,
+) {
+  if (!hasSeals(member.openHome)) return;
+  const { existing, planned } = await plan();
+  if (existing === undefined) await requireAgreement(member, hasAgreed, [planned.footprint]);
+  else await requireAgreementFor(member, hasAgreed, existing, hasNewPreview);
 }
 
 /** Extends the text on who can read each sealed share with a warning, if its readings are also uploaded without a seal. */
