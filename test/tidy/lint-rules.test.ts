@@ -199,10 +199,10 @@ test('few modules use more of version 1 than the trades of a home', () => {
   const users = projectFiles().filter((file) => /^(core|electron)\/.*\.ts$/.test(file) && beyondHome.test(readProjectFile(file)));
   expect(users).toEqual([
     'core/cli/requests/requirement-options.ts',
+    'core/program/home/home-opening.ts',
     'core/program/member/version-1-overlay.ts',
     'core/program/table-worker/file-work.ts',
     'core/program/table-worker/files.ts',
-    'core/trade/workers/table-viewer.ts',
-    'core/trade/workers/trade-world.ts',
+    'core/program/table-worker/table-viewer.ts',
   ]);
 });

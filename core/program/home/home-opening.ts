@@ -1,12 +1,21 @@
-/** Creates and opens a member's home with the program's `World`, which adds the features to the trade's. */
+/** Creates and opens a member's home with the program's `World`, which adds the features to the platform's. */
 import * as opening from '../../platform/member/home/home-opening.ts';
 import type { WorldAdditions } from '../../platform/member/home/world.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
-import { tradeWorld } from '../../trade/workers/trade-world.ts';
+import { openFirstFiles, version1Datasets } from '../../trade/version-1/index.ts';
 
 const programWorld: WorldAdditions = {
-  ...tradeWorld,
   openTables: async (home, keys) => (await import('../table-worker/table-datasets.ts')).openTables(home, loadPoseidon, keys),
+  async viewTable(folder, method, request, options) {
+    const { viewer, close } = await (await import('../table-worker/table-viewer.ts')).openTableViewer(folder);
+    try {
+      return await viewer[method](request as never, options);
+    } finally {
+      await close();
+    }
+  },
+  openFirstFiles: async (home, keys) => openFirstFiles(home, await loadPoseidon(), keys),
+  version1Datasets,
 };
 
 export const createMemberHome = opening.createMemberHome.bind(undefined, programWorld);

@@ -5,7 +5,7 @@
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import { forgetSummaries } from '../../platform/tables/viewer/summaries.ts';
 import type { Viewer } from '../../platform/tables/viewer/viewer.ts';
-import { openTableViewer, type TableViewer } from '../../trade/workers/table-viewer.ts';
+import { openTableViewer, type TableViewer } from './table-viewer.ts';
 
 const IDLE_MAX = 6;
 

@@ -11,6 +11,7 @@ import type { FolderKeys } from '../../platform/tables/home-folders.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import type { TableBlocks } from '../../platform/tables/table-file.ts';
 import type { Requirement } from '../../proofs/conditions/requirement.ts';
+import type { Version1Datasets } from '../owner/converted-dataset.ts';
 import type { FirstWorker } from './dataset-work.ts';
 import type { Version1 } from './version-1.ts';
 
@@ -34,6 +35,13 @@ export async function version1Of(openHome: OpenHome): Promise<Version1 | undefin
   opened.set(openHome, version1);
   return version1;
 }
+
+const ownDatasets = () => import('./own-datasets.ts');
+
+export const version1Datasets: Version1Datasets = {
+  convert: async (openHome, work, watch) => (await ownDatasets()).convert(await version1Of(openHome), openHome, work, watch),
+  requireNoTrade: async (openHome, work) => (await ownDatasets()).requireNoTrade(await version1Of(openHome), work),
+};
 
 /** Opens the datasets of version 1 in the home folder `home`. */
 export async function openFirstFiles(home: string, hash: FieldHash, keys: FolderKeys): Promise<FirstWorker> {

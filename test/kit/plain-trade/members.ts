@@ -1,5 +1,6 @@
 /** An owner and a buyer play one whole trade with the code of the trade alone. */
 import { type HomeConfig, unlockMemberHome } from '../../../core/platform/member/home/home-opening.ts';
+import { openPlainTables, type WorldAdditions } from '../../../core/platform/member/home/world.ts';
 import type { Requirement } from '../../../core/proofs/conditions/requirement.ts';
 import type { ChooseBuyerPolicy } from '../../../core/trade/buyer/policy.ts';
 import { advanceBoughtWork, saveBought } from '../../../core/trade/buyer/purchases.ts';
@@ -8,7 +9,6 @@ import { importDataset } from '../../../core/trade/datasets/import.ts';
 import { advanceTable } from '../../../core/trade/datasets/tables.ts';
 import { advanceSale, draftSale } from '../../../core/trade/owner/offers.ts';
 import { type OwnerPolicy, plainDataset, plainSale } from '../../../core/trade/owner/policy.ts';
-import { tradeWorld } from '../../../core/trade/workers/trade-world.ts';
 
 export interface PlainTrade {
   readonly owner: HomeConfig;
@@ -18,12 +18,16 @@ export interface PlainTrade {
   readonly savedAs: string;
 }
 
+/** This trade views no table and has no data of version 1, so it needs no other part. */
+const tradeWorld = { openTables: openPlainTables } as WorldAdditions;
+
 const nothing = async () => undefined;
 
 const ownerPolicy: OwnerPolicy = {
   ofDataset: async (dataset) => plainDataset(dataset),
   ofSale: async (sale) => plainSale(sale),
   deletion: { dropCaches: nothing, endLocally: nothing, wasOnSale: async () => false, endAtNodes: nothing },
+  upload: { requireAgreed: nothing, requirePartAgreed: nothing },
   openToAll: async (requests) => [...requests],
 };
 

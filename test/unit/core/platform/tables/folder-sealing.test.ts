@@ -8,7 +8,7 @@ import { writeFailure } from '../../../../../core/platform/system/atomic-file.ts
 import { KeyedFile } from '../../../../../core/platform/system/keyed-file.ts';
 import { sealFolders } from '../../../../../core/platform/tables/folder-sealing.ts';
 import { plainDescription, readNote } from '../../../../../core/platform/tables/keyed-folder.ts';
-import { openTableViewer } from '../../../../../core/trade/workers/table-viewer.ts';
+import { openTableViewer } from '../../../../../core/program/table-worker/table-viewer.ts';
 import { originalIn, testKeys } from '../../../../kit/crypto/folder-keys.ts';
 import { unpack } from '../../../../kit/released/archive.ts';
 

@@ -20,7 +20,7 @@ import type { Chunk, Series } from '../../../../../../core/platform/tables/viewe
 import { deleteSummaries, forgetSummaries } from '../../../../../../core/platform/tables/viewer/summaries.ts';
 import { periodBlocks } from '../../../../../../core/platform/tables/viewer/tables.ts';
 import { Viewer } from '../../../../../../core/platform/tables/viewer/viewer.ts';
-import { openTableViewer } from '../../../../../../core/trade/workers/table-viewer.ts';
+import { openTableViewer } from '../../../../../../core/program/table-worker/table-viewer.ts';
 import { keyed } from '../../../../../kit/crypto/folder-keys.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'vouchsafe-viewer-'));

@@ -8,7 +8,7 @@ import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import { holdsTable, openCells, readTableDocument } from '../../platform/tables/table-folder.ts';
 import { tableSubject } from '../../platform/tables/viewer/tables.ts';
 import { Viewer } from '../../platform/tables/viewer/viewer.ts';
-import { openFirstBlocks } from '../version-1/index.ts';
+import { openFirstBlocks } from '../../trade/version-1/index.ts';
 
 /**
  * How many blocks are cached.
