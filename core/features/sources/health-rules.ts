@@ -5,14 +5,21 @@
 
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { listed, say, sentenceOf } from '../../base/sentence.ts';
-import { type Demand, errorFinding, type Finding, offHours, worstOf } from '../../platform/member/work/health/findings.ts';
+import { errorFinding, type Finding, offHours, worstOf } from '../../platform/member/work/health/findings.ts';
 import { hasLasted, type SeriesFlow, silenceOf } from '../../platform/member/work/health/silence.ts';
 import type { ErrorView } from '../../platform/operations/shapes.ts';
-import { isOffAt } from '../../platform/rules/periods/calendar.ts';
+import { type Calendar, isOffAt } from '../../platform/rules/periods/calendar.ts';
 
 const checkMachine = say`Check that the machine is running and sends its readings, and that its clock is right.`;
 /** A machine that is switched off causes these errors. */
 const switchedOff: readonly ErrorCode[] = ['MACHINE_UNREACHABLE', 'MACHINE_NAME_UNKNOWN'];
+
+/** What a feed expects of its source. */
+export interface Demand {
+  readonly series: readonly string[];
+  readonly createdMs: number;
+  readonly calendar: Calendar;
+}
 
 export interface SourceFacts {
   readonly series: ReadonlyMap<string, SeriesFlow>;

@@ -24,7 +24,7 @@ import { pinnedChoice } from './connectors/pins.ts';
 import { SourceChild, type SourceWatch } from './connectors/source-child.ts';
 import type { MachineSettings } from './connectors/source-kind.ts';
 import type { SourceOrder } from './connectors/source-process.ts';
-import { type SourceReport, sourceHealth } from './health-rules.ts';
+import { type Demand, type SourceReport, sourceHealth } from './health-rules.ts';
 import { Journal, type JournalContents } from './journal/journal-reader.ts';
 import type { machineOperations } from './operations/machines.ts';
 import type { SourceView, sourceOperations } from './operations/sources.ts';
@@ -61,6 +61,8 @@ type OperationNames = keyof typeof sourceOperations | keyof typeof machineOperat
 export const openSources = (member: SourcePorts) => new Sources(member);
 
 export class Sources implements Feature<OperationNames> {
+  /** What the feeds expect of a source. The feeds set this, because a source does not know their working hours. */
+  demandsOn: (source: string) => readonly Demand[] = () => [];
   readonly handlers: Handlers<OperationNames>;
   readonly #member: SourcePorts;
   readonly #watching: Task;
@@ -200,7 +202,7 @@ export class Sources implements Feature<OperationNames> {
       const facts = {
         ...healthFactsOf(source, contents, child, nowMs),
         startedMs,
-        demands: this.#member.health.demandsOn(source.name),
+        demands: this.demandsOn(source.name),
         isPaused: this.#connections.rivalsOf(source).length > 0,
       };
       return { name: source.name, facts, finding: sourceHealth(facts, nowMs) };

@@ -31,8 +31,8 @@ import {
   type SettledMember,
   type SettlementLine,
   spanOfMonth,
-  type TradePayment,
 } from '../../platform/rules/accounting/settlement.ts';
+import type { TradePayment } from '../../platform/rules/chain/chain-index.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import { statementNumberOf, tradingName } from '../statements/statement-entries.ts';

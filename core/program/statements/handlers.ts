@@ -13,8 +13,8 @@ import type { Handlers, MemberContext } from '../../platform/member/work/member-
 import { networkIn } from '../../platform/network-file/renewal.ts';
 import type { OwnMonth } from '../../platform/operations/statements.ts';
 import type { Rates } from '../../platform/rules/accounting/rates.ts';
-import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf, type TradePayment } from '../../platform/rules/accounting/settlement.ts';
-import type { PaymentFilter } from '../../platform/rules/chain/chain-index.ts';
+import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf } from '../../platform/rules/accounting/settlement.ts';
+import type { PaymentFilter, TradePayment } from '../../platform/rules/chain/chain-index.ts';
 import { entryViews, statementNumberOf, tradingName } from './statement-entries.ts';
 import { totalWorth } from './total-worth.ts';
 

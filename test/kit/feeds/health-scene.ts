@@ -3,13 +3,14 @@
 import { english } from '../../../core/base/sentence.ts';
 import { type FeedFacts, feedHealth } from '../../../core/features/feeds/selling/health-rules.ts';
 import { stateFromHealth } from '../../../core/features/fleets/machine-state.ts';
+import type { Demand } from '../../../core/features/sources/health-rules.ts';
 import { type SourceFacts, type SourceReport, sourceHealth } from '../../../core/features/sources/health-rules.ts';
 import { Batch, Frame } from '../../../core/features/sources/journal/batch.ts';
 import { Problems } from '../../../core/features/sources/journal/problems.ts';
 import { SeriesRegister } from '../../../core/features/sources/journal/series-register.ts';
 import { Summary } from '../../../core/features/sources/journal/summary.ts';
 import { type SubscriptionFacts, subscriptionHealth } from '../../../core/features/subscriptions/health-rules.ts';
-import type { Demand, Finding } from '../../../core/platform/member/work/health/findings.ts';
+import type { Finding } from '../../../core/platform/member/work/health/findings.ts';
 import { HealthMonitor, type Subject } from '../../../core/platform/member/work/health/monitor.ts';
 import { type SeriesFlow, seriesFlow } from '../../../core/platform/member/work/health/silence.ts';
 import type { Notice } from '../../../core/platform/member/work/member-context.ts';

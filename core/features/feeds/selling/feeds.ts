@@ -60,7 +60,7 @@ export class OpenFeeds implements Feature<Operation> {
   constructor(ports: FeedPorts) {
     this.#ports = ports;
     ports.member.health.watch(() => this.#all.map((feed) => feedSubject(ports, feed)));
-    ports.member.health.demandsOn = (source) => this.#readersOf(source).map(demandOf);
+    ports.sources.demandsOn = (source) => this.#readersOf(source).map(demandOf);
   }
 
   readonly handlers: Handlers<Operation> = {

@@ -5,7 +5,6 @@
 
 import { type LocalizedText, say, sentenceOf } from '../../../base/sentence.ts';
 import {
-  type Demand,
   errorFinding,
   type Finding,
   ifConfirmed,
@@ -18,6 +17,7 @@ import { isSilent } from '../../../platform/member/work/health/silence.ts';
 import type { ConnectionPartView } from '../../../platform/operations/connection.ts';
 import type { ErrorView } from '../../../platform/operations/shapes.ts';
 import { isOffAt } from '../../../platform/rules/periods/calendar.ts';
+import type { Demand } from '../../sources/health-rules.ts';
 import { flowFinding, isFirstOverdue, isOffDuty, isSwitchedOff, type SourceReport } from '../../sources/health-rules.ts';
 import type { FeedView } from '../operations/feeds.ts';
 

@@ -14,7 +14,6 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Clock } from '../../../base/ports.ts';
 import { createQueue } from '../../../base/task-queue.ts';
-import type { TradePayment } from '../../rules/accounting/settlement.ts';
 import type {
   ChainChanges,
   EventFilter,
@@ -28,6 +27,7 @@ import type {
   OfferFilter,
   PaymentFilter,
   RequestFilter,
+  TradePayment,
 } from '../../rules/chain/chain-index.ts';
 import type { SaleState } from '../../rules/market/market.ts';
 import { retry } from '../../system/polling.ts';

@@ -9,7 +9,6 @@ import type { SQLInputValue } from 'node:sqlite';
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_SECONDS } from '../../../base/durations.ts';
 import type { PaidPrices } from '../../rules/accounting/rates.ts';
-import type { TradePayment } from '../../rules/accounting/settlement.ts';
 import type {
   EventFilter,
   Found,
@@ -20,6 +19,7 @@ import type {
   OfferFilter,
   PaymentFilter,
   RequestFilter,
+  TradePayment,
 } from '../../rules/chain/chain-index.ts';
 import type { ChainEntity } from '../../rules/chain/chain-reader.ts';
 import { deliveryIn } from '../../rules/market/delivery-claim.ts';

@@ -6,22 +6,12 @@
  */
 import type { Hex } from '../../../base/bytes.ts';
 import { roundedWei } from '../../../base/coins.ts';
+import type { TradePayment } from '../chain/chain-index.ts';
 import { isZeroMoney, negatedMoney, type Rates, rateAt, sumOfMoney, worthOfAll } from './rates.ts';
 
 /** A calendar month in UTC, such as 2026-03. */
 export const monthPattern = /^\d{4}-(?:0[1-9]|1[0-2])$/;
 export const noteLengthMax = 200;
-
-/** A payment at the end of a trade. It is either the price, or a deposit that the owner lost. */
-export interface TradePayment {
-  readonly kind: 'price' | 'deposit';
-  readonly from: Hex;
-  readonly to: Hex;
-  readonly wei: bigint;
-  readonly atSeconds: number;
-  /** If set, this entry represents that many payments on one day, each of the amount `wei`. */
-  readonly count?: number;
-}
 
 export interface SettledMember {
   readonly applicationId: Hex;

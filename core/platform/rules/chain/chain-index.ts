@@ -5,9 +5,19 @@
  */
 import type { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import type { TradePayment } from '../accounting/settlement.ts';
 import type { PublishedOfferData, SaleState, TradeOffer, TradeRequest } from '../market/market.ts';
 import type { TimelineEntry } from './timeline.ts';
+
+/** A payment at the end of a trade. It is either the price, or a deposit that the owner lost. */
+export interface TradePayment {
+  readonly kind: 'price' | 'deposit';
+  readonly from: Hex;
+  readonly to: Hex;
+  readonly wei: bigint;
+  readonly atSeconds: number;
+  /** If set, this entry represents that many payments on one day, each of the amount `wei`. */
+  readonly count?: number;
+}
 
 export interface IndexedEvent extends TimelineEntry {
   /** The time of the event's block, in Unix seconds. */

@@ -2,7 +2,6 @@
 
 import { once } from '../../../../base/once.ts';
 import { fitsInColumn } from '../../../../dataset/readings/table-of-readings.ts';
-import type { Demand } from '../../../../platform/member/work/health/findings.ts';
 import { isSilent } from '../../../../platform/member/work/health/silence.ts';
 import { periodAt } from '../../../../platform/rules/periods/periods.ts';
 import type { MachineStatus } from '../../../alarms/rules/machine-status.ts';
@@ -17,6 +16,7 @@ import { type FeedColumn, type StoredFeed, seriesOf } from '../../../feeds/selli
 import { newestListing } from '../../../listings/listing-records.ts';
 import { isSkipped, type Listing } from '../../../listings/rules/listing.ts';
 import { requireListing } from '../../../listings/selling/own-listings.ts';
+import type { Demand } from '../../../sources/health-rules.ts';
 import { flowFinding, isSwitchedOff, type SourceFacts } from '../../../sources/health-rules.ts';
 import type { SuppliedMachine } from '../../supplies/record.ts';
 import type { SupplyContext } from '../../supplies/supply.ts';

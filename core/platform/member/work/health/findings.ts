@@ -8,7 +8,6 @@ import type { ConnectionPartView } from '../../../operations/connection.ts';
 import type { HealthView } from '../../../operations/health.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import { transientErrors } from '../../../rules/messages/service-ports.ts';
-import type { Calendar } from '../../../rules/periods/calendar.ts';
 
 /** The result of a health check. Without `sinceMs`, the state counts from when it was first seen. */
 export interface Finding extends Pick<HealthView, 'state' | 'cause' | 'why'> {
@@ -57,12 +56,5 @@ export function errorFinding({ code, what, remedy }: ErrorView, state: Finding['
 }
 
 export const offHours: Finding = { state: 'working', cause: 'off-hours', why: say`No data is due outside the working hours.` };
-
-/** What a feed expects of its source. */
-export interface Demand {
-  readonly series: readonly string[];
-  readonly createdMs: number;
-  readonly calendar: Calendar;
-}
 
 export const worstOf = (findings: readonly Finding[]) => findings.find(({ state }) => state === 'stopped') ?? findings[0];

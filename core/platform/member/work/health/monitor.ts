@@ -18,7 +18,7 @@ import { type Documents, singleDocument } from '../../../rules/documents/documen
 import type { Scheduler } from '../../../scheduler/scheduler.ts';
 import type { Notice, Task } from '../../../scheduler/task.ts';
 import { announceAfterMs, type Change, keyOf, needsAttention, noticeOf, postedChanges, severityOf, shouldNotify } from './announcements.ts';
-import { type Demand, errorFinding, type Finding, notRunning } from './findings.ts';
+import { errorFinding, type Finding, notRunning } from './findings.ts';
 
 const CHECK_MS = 10_000;
 /**
@@ -70,8 +70,6 @@ interface Tracked {
 }
 
 export class HealthMonitor {
-  /** What the feeds expect of a source. The feeds set this, because a source does not know their working hours. */
-  demandsOn: (source: string) => readonly Demand[] = () => [];
   readonly webhook: Webhook;
   readonly #ports: HealthPorts;
   readonly #task: Task;

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { Rates } from '../../../../../core/platform/rules/accounting/rates.ts';
-import type { TradePayment } from '../../../../../core/platform/rules/accounting/settlement.ts';
+import type { TradePayment } from '../../../../../core/platform/rules/chain/chain-index.ts';
 import { statementCsv, statementView } from '../../../../../core/program/operations/statement-file.ts';
 import { statementPage } from '../../../../../core/program/operations/statement-page.ts';
 import { settlementSheet, totalsSheet } from '../../../../../core/program/operations/statement-sheets.ts';

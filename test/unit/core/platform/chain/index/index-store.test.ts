@@ -9,7 +9,8 @@ import { IndexFile } from '../../../../../../core/platform/chain/index/index-fil
 import { IndexStore } from '../../../../../../core/platform/chain/index/index-store.ts';
 import { decodeRow, encodeRow } from '../../../../../../core/platform/chain/index/row-codec.ts';
 import { SharedTexts, sharedTextsSchema } from '../../../../../../core/platform/chain/index/shared-texts.ts';
-import { monthlyStatements, spanOfMonth, type TradePayment } from '../../../../../../core/platform/rules/accounting/settlement.ts';
+import { monthlyStatements, spanOfMonth } from '../../../../../../core/platform/rules/accounting/settlement.ts';
+import type { TradePayment } from '../../../../../../core/platform/rules/chain/chain-index.ts';
 import { feedEvents, feedNetwork, feedOwner } from '../../../../../kit/feeds/feed-events.ts';
 
 /** All hours of January, and two days of February. */
