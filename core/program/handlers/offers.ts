@@ -4,8 +4,6 @@
  * In the code, a request is also called a requirement, and `words` holds its published description.
  */
 import type { Hex } from '../../base/bytes.ts';
-import { requireAgreement, requireAgreementFor } from '../../features/shares/consent/exposure.ts';
-import { hasSeals } from '../../features/shares/consent/outlets.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import { type Caller, watchFor } from '../../platform/member/work/progress.ts';
@@ -77,10 +75,7 @@ export function offerHandlers(member: MemberContext) {
   } satisfies Partial<Handlers>;
 }
 
-/**
- * Drafts an offer of a dataset, or of a part of it, and runs its job. If the owner also shares these readings with end-to-end encryption
- * (sealed), the owner must first agree to upload them without that protection.
- */
+/** Drafts an offer of a dataset, or of a part of it, and runs its job. The owner's policy may first demand consent to the upload. */
 async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { openHome } = member;
   const { requestId, datasetId, columns, part, acceptUnsealed, ...accepted } = query;
@@ -93,11 +88,11 @@ async function makeOffer(member: MemberContext, query: RequestOf<'offer.make'>, 
   // A script must request the recording explicitly, with `dataset publish` or `--only-asked`.
   const records = !caller.isCommand || part !== undefined;
   const hasPreview = query.preview !== undefined;
-  if (part !== undefined && hasSeals(openHome)) {
-    const { existing, planned } = await offeredData(openHome, requestId as Hex, source, { ...choices, part }, { signal: caller.signal });
-    if (existing === undefined) await requireAgreement(member, acceptUnsealed, [planned.footprint]);
-    else await requireAgreementFor(member, acceptUnsealed, existing, hasPreview);
-  } else if (records || hasPreview) await requireAgreementFor(member, acceptUnsealed, source, hasPreview);
+  const { upload } = member.ownerPolicy;
+  if (part !== undefined) {
+    const plan = () => offeredData(openHome, requestId as Hex, source, { ...choices, part }, { signal: caller.signal });
+    await upload.requirePartAgreed(member, acceptUnsealed, plan, hasPreview);
+  } else if (records || hasPreview) await upload.requireAgreed(member, acceptUnsealed, source, hasPreview);
 
   const { work, positions } =
     part === undefined

@@ -6,7 +6,6 @@
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { breaksShare } from '../../features/listings/selling/partners.ts';
-import { requireAgreementFor } from '../../features/shares/consent/exposure.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { renewFirst } from '../../platform/member/membership/identity/renewal.ts';
 import type { Attendant } from '../../platform/member/work/agenda/agenda.ts';
@@ -137,7 +136,7 @@ async function publishDataset(
   const { openHome } = member;
   requireUpgraded(openHome);
   const table = await tableOfDataset(openHome, job.id as Hex, watch);
-  await requireAgreementFor(member, acceptUnsealed, table);
+  await member.ownerPolicy.upload.requireAgreed(member, acceptUnsealed, table);
   const { datasetId, state } = table;
   watch.begin(state);
   const work = await advanceTable(openHome, datasetId, watch);

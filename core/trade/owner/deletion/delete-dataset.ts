@@ -7,9 +7,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { say } from '../../../base/sentence.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { Outcome } from '../../../platform/member/work/agenda/schedule.ts';
 import { type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
@@ -21,10 +20,8 @@ import { type Deletion, isAutomatic, loadDeletion, newDeletion, saveDeletion } f
 import { saveDerivedLineage } from '../../datasets/lineage.ts';
 import { deleteAtNodes } from '../../datasets/node-deletion.ts';
 import { withdrawEntry } from '../../market/catalogue/entries.ts';
-import { isOver } from '../../operations/offer-states.ts';
-import { type DatasetWork, datasetDocument } from '../../rules/datasets/dataset-record.ts';
+import { datasetDocument } from '../../rules/datasets/dataset-record.ts';
 import { saleDocument } from '../../rules/sale-record.ts';
-import { version1Of } from '../../version-1/index.ts';
 import type { OwnerPolicy } from '../policy.ts';
 import { finishSending, isDraft, unendedSales, withdrawOffers } from '../withdrawal.ts';
 import { awaitedNodes } from './retired-nodes.ts';
@@ -48,7 +45,7 @@ export async function beginDeletion(openHome: OpenHome, policy: OwnerPolicy, dat
   if (known !== undefined) return void (await saveDeletion(documents, { ...known, state: 'deleting', asksAll: true }));
 
   const work = await requireDataset(openHome, datasetId);
-  if (work.version === 1) await requireNoVersion1Trade(openHome, work);
+  if (work.version === 1) await openHome.world.version1Datasets.requireNoTrade(openHome, work);
   const { name, pseudonymIndex } = work;
   await policy.deletion.dropCaches(openHome, work);
   // Keep the record of where the data came from.
@@ -140,26 +137,4 @@ async function unlist({ openHome, ownerPolicy }: MemberContext, { datasetId, pse
     if (isAppError(error, 'CATALOGUE_UNREACHABLE') || isAppError(error, 'STORAGE_NODES_TOO_FEW')) return false;
     throw error;
   }
-}
-
-/**
- * Throws if a trade on the old market contract (version 1) still needs the dataset.
- * In that version, the owner's program takes part in the delivery.
- */
-async function requireNoVersion1Trade(openHome: OpenHome, { datasetId, name }: DatasetWork): Promise<void> {
-  const version1 = await version1Of(openHome);
-  const locked = ((await version1?.underWay()) ?? []).filter(({ kind }) => kind === 'offer').map(({ id }) => id);
-  const trades = ((await version1?.views.trades()) ?? []).filter(
-    (trade) => trade.datasetId === datasetId && locked.includes(trade.offerId),
-  );
-  // Update the local records of trades that have ended on the chain, which is possible only while the dataset exists.
-  for (const { offerId: id } of trades.filter(isOver))
-    await version1?.advance({ kind: 'offer', id }, { accept: false, confirm: false }, {});
-  const running = trades.find((trade) => !isOver(trade));
-  if (running === undefined) return;
-  throw new AppError('DATASET_IN_TRADE', {
-    what: say`The offer ${running.offerId} of version 1 still needs the dataset "${name}".`,
-    consequence: 'Nothing was deleted.',
-    remedy: 'Finish that trade or take the offer back. Then delete the dataset.',
-  });
 }
