@@ -70,7 +70,10 @@ export function updateLines({ storageNodes, judges }: ResponseOf<'offer.updatesN
 
 export function previewLines(preview: PreviewView): string[] {
   const { rows, first, last, width } = preview;
-  return [`${rows} ${rows === 1 ? 'row' : 'rows'} of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`, ...readingLines(preview)];
+  return [
+    `${rows} ${rows === 1 ? 'row' : 'rows'} of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`,
+    ...readingLines(preview),
+  ];
 }
 
 function readingLines({ width, columns, sample, shown }: PreviewView): string[] {
