@@ -12,6 +12,7 @@ import { z } from 'zod';
 import { networkNameMax, proxiesMax, sessionTokenLengthMax } from '../core/base/limits.ts';
 import { importOptionsSchema } from '../core/dataset/import/options.ts';
 import { exportFormats } from '../core/dataset/table/exported.ts';
+import { delegateName, delegateView } from '../core/features/delegates/operations/delegates.ts';
 import { templateSchema } from '../core/features/feeds/rules/template.ts';
 import { customerName, customerView, downloadUrl, supplyView } from '../core/features/fleets/operations/invited-fleets.ts';
 import { listingName } from '../core/features/listings/operations/listings.ts';
@@ -20,7 +21,6 @@ import { authorityAddresses, host, nodePorts, port } from '../core/network/opera
 import { operatorOperations } from '../core/network/operations/operator.ts';
 import { listedValidatorView } from '../core/network/operations/operator-views.ts';
 import { connectionTestView } from '../core/platform/operations/connection.ts';
-import { delegateName, delegateView } from '../core/platform/operations/delegates.ts';
 import { roleRequestView } from '../core/platform/operations/identity.ts';
 import { type Operation, operationsIn } from '../core/platform/operations/operation.ts';
 import {

@@ -25,7 +25,7 @@ const partedFolder = /^core\/(?:platform|trade|network|features|program)\/[^/]+(
 /** Pure code does no input or output. biome.json has the same list. */
 const pureFile = /^core\/(?:base|crypto|consensus|dataset|ledger|proofs|.+\/(?:rules|operations))\//;
 const cryptographyOrLedger = /^core\/(?:crypto|consensus|ledger)\//;
-const VERSION_1 = 'core/trade/version-1/';
+const VERSION_1 = 'core/features/version-1/';
 
 export interface Import {
   readonly from: string;

@@ -5,10 +5,10 @@ import { describe, expect, test } from 'vitest';
 import { compareDecimals, type Decimal, decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../core/dataset/decimal.ts';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
-import { dataViewOf, segmentPacks, writeStored } from '../../core/trade/version-1/canonical-column.ts';
-import { encodeCell, formatStored } from '../../core/trade/version-1/cell.ts';
-import { SEGMENT_ROWS } from '../../core/trade/version-1/constants.ts';
-import { type CsvRecord, csvRecords, csvText } from '../../core/trade/version-1/csv-records.ts';
+import { dataViewOf, segmentPacks, writeStored } from '../../core/features/version-1/canonical-column.ts';
+import { encodeCell, formatStored } from '../../core/features/version-1/cell.ts';
+import { SEGMENT_ROWS } from '../../core/features/version-1/constants.ts';
+import { type CsvRecord, csvRecords, csvText } from '../../core/features/version-1/csv-records.ts';
 
 const calendar = { format: 'calendar', zoneOffsetMinutes: 0 } as const;
 const decimal = fc.record({ digits: fc.bigInt(-(10n ** 25n), 10n ** 25n), exponent: fc.integer({ min: -30, max: 30 }) });

@@ -182,9 +182,9 @@ import { z } from 'zod';`;
     ['renderer/model/a.ts', 'core/features/feeds/rules/b.ts', 0],
     ['renderer/model/a.ts', 'core/features/feeds/selling/b.ts', 1],
     ['renderer/model/a.ts', 'core/crypto/b.ts', 1],
-    ['electron/main/a.ts', 'core/trade/version-1/index.ts', 0],
-    ['electron/main/a.ts', 'core/trade/version-1/market.ts', 1],
-    ['core/cli/a.ts', 'core/trade/version-1/market.ts', 1],
+    ['electron/main/a.ts', 'core/features/version-1/index.ts', 0],
+    ['electron/main/a.ts', 'core/features/version-1/market.ts', 1],
+    ['core/cli/a.ts', 'core/features/version-1/market.ts', 1],
   ])('from %s to %s have %i problems', (from, to, count) => {
     expect(problemsOf([from, to])).toHaveLength(count);
   });

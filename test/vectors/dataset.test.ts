@@ -9,14 +9,14 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { importCsv } from '../../core/trade/version-1/csv-import.ts';
-import { DatasetFolder } from '../../core/trade/version-1/dataset-folder.ts';
+import { importCsv } from '../../core/features/version-1/csv-import.ts';
+import { DatasetFolder } from '../../core/features/version-1/dataset-folder.ts';
 import { loadPoseidon } from '../../core/platform/proving/poseidon.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
-import { storedValues } from '../../core/trade/version-1/canonical-column.ts';
-import { categoryStored } from '../../core/trade/version-1/cell.ts';
-import { commitDataset, leafSalt } from '../../core/trade/version-1/commitment.ts';
-import { columnHash, keywordHash, type CommittedColumn } from '../../core/trade/version-1/schema.ts';
+import { storedValues } from '../../core/features/version-1/canonical-column.ts';
+import { categoryStored } from '../../core/features/version-1/cell.ts';
+import { commitDataset, leafSalt } from '../../core/features/version-1/commitment.ts';
+import { columnHash, keywordHash, type CommittedColumn } from '../../core/features/version-1/schema.ts';
 import { plainRoot } from './plain-commitment.ts';
 
 interface Vectors {

@@ -13,8 +13,8 @@ import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../../features/fleets/
 import { networkTextOf } from '../../platform/member/home/person-home.ts';
 import { ADMISSION_DAYS_MAX, statedName } from '../../platform/rules/membership/admission.ts';
 import { textFile } from '../../platform/system/text-file.ts';
-import { type Invitee, readInvitees } from '../../platform/tables/import/invitee-list.ts';
 import { type InvitedCustomer, inviteCustomers } from '../../program/member/customer-files.ts';
+import { type Invitee, readInvitees } from '../../program/operator/invitee-list.ts';
 import { nameArgument } from '../feeds/feed-options.ts';
 import { withMember } from '../homes/unlock.ts';
 import { argumentInvalid, parseCoins, statedNameArgument, wholeNumber } from '../input/arguments.ts';

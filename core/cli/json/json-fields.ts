@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { changesShape } from '../../dataset/table/changes.ts';
 import { alarmView, limitView } from '../../features/alarms/operations/alarms.ts';
+import { delegateDeliveryView, delegateView } from '../../features/delegates/operations/delegates.ts';
 import { feedPeriodView, feedPlanView, feedView } from '../../features/feeds/operations/feeds.ts';
 import { fleetMachineView, fleetSummaryView, fleetView } from '../../features/fleets/operations/fleets.ts';
 import {
@@ -42,9 +43,9 @@ import { networkHealthView } from '../../network/operations/network-health.ts';
 import { nodeStatusView } from '../../network/operations/node-status.ts';
 import { operatorOperations } from '../../network/operations/operator.ts';
 import * as operator from '../../network/operations/operator-views.ts';
+import { owedWei, settledMonthView, statementOperations } from '../../network/operations/statements.ts';
 import { planProgressSchema } from '../../network/rules/nodes/plan-progress.ts';
 import { connectionProblemView } from '../../platform/operations/connection.ts';
-import { delegateDeliveryView, delegateView } from '../../platform/operations/delegates.ts';
 import { healthEntryView, healthView } from '../../platform/operations/health.ts';
 import { identityOperations, roleRequestView } from '../../platform/operations/identity.ts';
 import { namingView } from '../../platform/operations/naming.ts';
@@ -58,7 +59,6 @@ import {
   verificationView,
 } from '../../platform/operations/network.ts';
 import { errorView, localizedText, seconds, wei } from '../../platform/operations/shapes.ts';
-import { owedWei, settledMonthView, statementOperations } from '../../platform/operations/statements.ts';
 import { scheduleView } from '../../platform/operations/unattended.ts';
 import { viewerOutline, viewerStatistics } from '../../platform/operations/viewer.ts';
 import { webhookView } from '../../platform/operations/webhook.ts';

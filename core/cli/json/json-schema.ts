@@ -9,8 +9,8 @@
  */
 
 import { z } from 'zod';
+import { owedWei } from '../../network/operations/statements.ts';
 import { errorView, localizedText, seconds, wei } from '../../platform/operations/shapes.ts';
-import { owedWei } from '../../platform/operations/statements.ts';
 import { termsOfUseView } from '../../trade/operations/catalogue.ts';
 import type { Conversion, Plan, PlannedField } from './json-conversion.ts';
 

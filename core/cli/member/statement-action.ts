@@ -6,9 +6,9 @@
 
 import { isFree, roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
-import type { OwnMonth } from '../../platform/operations/statements.ts';
+import type { OwnMonth } from '../../network/operations/statements.ts';
+import { monthPattern } from '../../network/rules/settlement.ts';
 import { isZeroMoney } from '../../platform/rules/accounting/rates.ts';
-import { monthPattern } from '../../platform/rules/accounting/settlement.ts';
 import { ownSheet, reasonForDebt } from '../../program/operations/statement-sheets.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';

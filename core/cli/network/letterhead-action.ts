@@ -3,7 +3,7 @@
  * This command shows or changes the fixed texts on them: the issuer's details, a closing text, and each member's postal address.
  */
 import { typedHex } from '../../base/typed-text.ts';
-import { addressLengthMax, closingLengthMax, letterheadChange } from '../../platform/operations/statements.ts';
+import { addressLengthMax, closingLengthMax, letterheadChange } from '../../network/operations/statements.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { addResult, print } from '../output/output.ts';

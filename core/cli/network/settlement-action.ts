@@ -6,8 +6,8 @@
 import { roundedCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import { typedHex } from '../../base/typed-text.ts';
-import type { SettledMonthView } from '../../platform/operations/statements.ts';
-import { monthPattern, noteLengthMax } from '../../platform/rules/accounting/settlement.ts';
+import type { SettledMonthView } from '../../network/operations/statements.ts';
+import { monthPattern, noteLengthMax } from '../../network/rules/settlement.ts';
 import { settlementSheet } from '../../program/operations/statement-sheets.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid } from '../input/arguments.ts';

@@ -15,7 +15,7 @@ import { admissionIdOf, admissionKeyOf } from '../../platform/rules/membership/a
 import { type Network, readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
 import { textFile } from '../../platform/system/text-file.ts';
-import type { Invitee } from '../../platform/tables/import/invitee-list.ts';
+import type { Invitee } from '../../program/operator/invitee-list.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, hexArgument, parseCoins, statedNameArgument, wholeNumber } from '../input/arguments.ts';
 import { warnOfAddress } from '../network/address-warning.ts';
@@ -72,7 +72,7 @@ async function plannedFiles({ for: name, list, out }: InviteOptions): Promise<Pl
   if (name !== undefined) return [{ invitee: statedNameArgument(name, '--for'), path: resolve(out) }];
   if (list === undefined) throw argumentInvalid('name the company with --for, or a CSV file of companies with --list');
   const taken = new Set<string>();
-  return (await (await import('../../platform/tables/import/invitee-list.ts')).readInvitees(list)).map((each) => {
+  return (await (await import('../../program/operator/invitee-list.ts')).readInvitees(list)).map((each) => {
     // Some file systems ignore the case of a name.
     const keyOf = (copy: number) => invitationFileName(each.invitee, copy).toUpperCase();
     let copy = 1;

@@ -6,6 +6,7 @@
 
 import { DAY_SECONDS } from '../../base/durations.ts';
 import { english } from '../../base/sentence.ts';
+import { readFirstRequirement } from '../../features/version-1/index.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
 import type { Checks } from '../../proofs/conditions/coverage.ts';
 import { claimsOf, testsOf } from '../../proofs/conditions/further-conditions.ts';
@@ -21,7 +22,6 @@ import {
 } from '../../proofs/conditions/requirement.ts';
 import { timeSlot } from '../../proofs/conditions/simple-slots.ts';
 import { DAYS_MAX, type TermsView } from '../../trade/operations/requests.ts';
-import { readFirstRequirement } from '../../trade/version-1/index.ts';
 import { parseGap } from '../feeds/feed-options.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import {

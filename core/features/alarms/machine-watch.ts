@@ -1,9 +1,10 @@
 /** Gathers what a maker knows of a machine's present condition. The machine's state and its alarm for lost contact both build on this. */
-import { expectedPeriods } from '../../platform/member/work/health/silence.ts';
-import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
+
 import type { Template } from '../feeds/rules/template.ts';
 import { promiseOf } from '../listings/rules/coverage.ts';
 import { PeriodSet } from '../listings/rules/period-set.ts';
+import { periodAt, periodRange } from '../periods/rules/periods.ts';
+import { expectedPeriods } from '../periods/rules/silence.ts';
 import type { Subscription } from '../subscriptions/subscription.ts';
 import type { Latest } from './rules/latest.ts';
 import { type Limit, limitsByPosition } from './rules/limits.ts';

@@ -5,7 +5,6 @@ import type { FieldHash } from '../../dataset/field.ts';
 import { TOO_LARGE } from '../../dataset/table/size-limit.ts';
 import type { Table } from '../../dataset/table/table.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import type { PeriodRange } from '../../platform/rules/periods/periods.ts';
 import { renameDurably, writing } from '../../platform/system/atomic-file.ts';
 import { TABLE_BYTES_MAX } from '../../platform/tables/archiving.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
@@ -16,6 +15,7 @@ import type { ListedSeries } from '../feeds/tables/shapes.ts';
 import { deliveryOf, matchesDelivery } from '../listings/rules/delivery.ts';
 import type { Listing } from '../listings/rules/listing.ts';
 import { tableSeals } from '../listings/table-seals.ts';
+import type { PeriodRange } from '../periods/rules/periods.ts';
 import type { MessageRefusal } from './rules/acknowledgement.ts';
 
 export interface SealedTable {

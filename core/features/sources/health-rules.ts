@@ -6,9 +6,9 @@
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { listed, say, sentenceOf } from '../../base/sentence.ts';
 import { errorFinding, type Finding, offHours, worstOf } from '../../platform/member/work/health/findings.ts';
-import { hasLasted, type SeriesFlow, silenceOf } from '../../platform/member/work/health/silence.ts';
 import type { ErrorView } from '../../platform/operations/shapes.ts';
-import { type Calendar, isOffAt } from '../../platform/rules/periods/calendar.ts';
+import { type Calendar, isOffAt } from '../periods/rules/calendar.ts';
+import { hasLasted, type SeriesFlow, silenceOf } from '../periods/rules/silence.ts';
 
 const checkMachine = say`Check that the machine is running and sends its readings, and that its clock is right.`;
 /** A machine that is switched off causes these errors. */

@@ -6,8 +6,8 @@
 
 import { say } from '../../base/sentence.ts';
 import { viewOfError } from '../../platform/hosting/link.ts';
-import { type SeriesFlow, seriesFlow } from '../../platform/member/work/health/silence.ts';
 import type { HealthView } from '../../platform/operations/health.ts';
+import { type SeriesFlow, seriesFlow } from '../periods/rules/silence.ts';
 import { sourceKinds } from './connectors/kinds.ts';
 import { failedStep } from './connectors/machine-errors.ts';
 import type { SourceChild } from './connectors/source-child.ts';

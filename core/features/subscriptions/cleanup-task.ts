@@ -7,10 +7,10 @@
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
-import { periodRange } from '../../platform/rules/periods/periods.ts';
 import { SLOW_RETRY_MS } from '../../platform/scheduler/retry-policy.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { ClockWatch } from '../../platform/system/clock-watch.ts';
+import { periodRange } from '../periods/rules/periods.ts';
 import { archiveFinished } from './archiving.ts';
 import { dropExpired } from './retention.ts';
 import type { Subscription } from './subscription.ts';

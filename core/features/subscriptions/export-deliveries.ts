@@ -11,7 +11,6 @@ import type { Caller } from '../../platform/member/work/progress.ts';
 import { recordedBy } from '../../platform/operations/confirmed-names.ts';
 import { madeOffline } from '../../platform/operations/offline.ts';
 import type { RequestOf, ResponseOf } from '../../platform/operations/table.ts';
-import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
 import { nameOfPurchase } from '../../trade/buyer/owner-names.ts';
 import type { FeedStretch } from '../feeds/tables/deliveries.ts';
 import type { WrittenCheck } from '../feeds/tables/shapes.ts';
@@ -19,6 +18,7 @@ import { cannotBuy } from '../listings/orders/accepted-listing.ts';
 import { findMessage } from '../listings/purchases/stored-messages.ts';
 import { paymentsCovered } from '../listings/rules/buyer-rules.ts';
 import { PeriodSet } from '../listings/rules/period-set.ts';
+import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import type { FleetRecord } from './fleet-records.ts';
 import type { Subscription } from './subscription.ts';
 

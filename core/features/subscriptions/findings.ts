@@ -4,11 +4,11 @@
  * A *finding* marks a period that has values outside their range, lacks readings, or has not arrived although later ones have.
  */
 import { say } from '../../base/sentence.ts';
-import { isExpected } from '../../platform/rules/periods/calendar.ts';
-import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
 import { describeMiss } from '../feeds/rules/template-check.ts';
 import { promiseOf } from '../listings/rules/coverage.ts';
 import { isSkipped } from '../listings/rules/listing.ts';
+import { isExpected } from '../periods/rules/calendar.ts';
+import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import type { PeriodFinding } from './operations/subscriptions.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { CheckResults } from './stored-checks.ts';

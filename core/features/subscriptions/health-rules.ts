@@ -13,12 +13,12 @@ import {
   outageOf,
   worstOf,
 } from '../../platform/member/work/health/findings.ts';
-import { expectedPeriods, MARGIN_MS } from '../../platform/member/work/health/silence.ts';
 import type { ConnectionPartView } from '../../platform/operations/connection.ts';
 import type { ErrorView } from '../../platform/operations/shapes.ts';
-import { isOffAt, type Timetable } from '../../platform/rules/periods/calendar.ts';
 import type { Confirmation } from '../listings/rules/share-rules.ts';
 import { otherPartner } from '../listings/rules/share-rules.ts';
+import { isOffAt, type Timetable } from '../periods/rules/calendar.ts';
+import { expectedPeriods, MARGIN_MS } from '../periods/rules/silence.ts';
 import type { SubscriptionView } from './operations/subscriptions.ts';
 
 /** A subscription counts as late, or as stopped, after this many expected periods without a delivery. */

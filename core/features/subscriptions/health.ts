@@ -4,15 +4,15 @@
  * them. Facts about the blockchain come from the index, its local database, without a new poll.
  */
 
-import { neededParts } from '../../platform/member/work/health/connection.ts';
 import type { Subject } from '../../platform/member/work/health/monitor.ts';
 import type { MemberContext } from '../../platform/member/work/member-context.ts';
 import { forkErrorOf } from '../../platform/network-file/verification-view.ts';
 import type { HealthView } from '../../platform/operations/health.ts';
-import { periodRange } from '../../platform/rules/periods/periods.ts';
+import { neededParts } from '../feeds/needed-parts.ts';
 import { confirmationFor } from '../listings/partners/accepted-invitations.ts';
 import { lastMessageMs } from '../listings/purchases/stored-messages.ts';
 import { promiseOf } from '../listings/rules/coverage.ts';
+import { periodRange } from '../periods/rules/periods.ts';
 import { endedSubscription, type SubscriptionFacts, subscriptionHealth } from './health-rules.ts';
 import { type Snapshot, stateOf } from './snapshot.ts';
 import type { Subscription } from './subscription.ts';

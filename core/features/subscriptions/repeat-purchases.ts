@@ -6,11 +6,11 @@
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
-import { ownAddresses, predecessorsIn } from '../../platform/member/membership/delegates/records.ts';
+import { ownAddresses, predecessorsIn } from '../../platform/member/membership/delegate-records.ts';
 import { deliveryIn } from '../../platform/rules/market/delivery-claim.ts';
-import { periodRange } from '../../platform/rules/periods/periods.ts';
 import { cannotBuy } from '../listings/orders/accepted-listing.ts';
 import { orderIn } from '../listings/rules/order.ts';
+import { periodRange } from '../periods/rules/periods.ts';
 import { type SubscriptionRecord, subscribedIn } from './record.ts';
 
 /** Returns every request that these accounts have published for a subscription, newest first. */

@@ -4,7 +4,6 @@
  * the subscription's requests, offers and payments on the chain.
  */
 import { english, type LocalizedText, type Sentence, say, sentenceOf } from '../../base/sentence.ts';
-import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
 import {
   blockingPurchases,
   endSeconds,
@@ -18,6 +17,7 @@ import {
   type SubscriptionSnapshot,
 } from '../listings/rules/buyer-rules.ts';
 import type { FeedOffer } from '../listings/rules/feed-books.ts';
+import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import type { SubscriptionView } from './operations/subscriptions.ts';
 
 export interface Snapshot extends SubscriptionSnapshot {

@@ -17,7 +17,6 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import type { Caller } from '../../platform/member/work/progress.ts';
 import type { ChainChanges, IndexedEvent } from '../../platform/rules/chain/chain-index.ts';
 import { transientErrors } from '../../platform/rules/messages/service-ports.ts';
-import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
 import type { Task } from '../../platform/scheduler/task.ts';
 import { loadPurchase } from '../../trade/buyer/purchases.ts';
 import { publishDraft } from '../../trade/buyer/requests/publish-request.ts';
@@ -42,6 +41,7 @@ import type { FeedOffer } from '../listings/rules/feed-books.ts';
 import { keepsVersion } from '../listings/rules/later-chart.ts';
 import type { Listing } from '../listings/rules/listing.ts';
 import { buildOrderRequirement, type Order } from '../listings/rules/order.ts';
+import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import { Bookkeeper } from './bookkeeper.ts';
 import { keepVersion } from './bought-versions.ts';
 import { Collector } from './collector.ts';

@@ -9,7 +9,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { TradingHome } from '../../platform/member/home/ports.ts';
-import { type Calendar, fixedCalendar } from '../../platform/rules/periods/calendar.ts';
 import { readCalendar } from '../listings/catalogue/read-calendar.ts';
 import { type KnownListing, readListing } from '../listings/catalogue/read-listings.ts';
 import type { SubscriptionSnapshot } from '../listings/rules/buyer-rules.ts';
@@ -18,6 +17,7 @@ import type { FeedRequest } from '../listings/rules/feed-books.ts';
 import { linkOf } from '../listings/rules/link.ts';
 import { absentColumns, type Listing } from '../listings/rules/listing.ts';
 import { chainPrice } from '../listings/rules/order.ts';
+import { type Calendar, fixedCalendar } from '../periods/rules/calendar.ts';
 import { readBoughtVersion } from './bought-versions.ts';
 import { versionChanges } from './operations/subscriptions.ts';
 

@@ -12,8 +12,6 @@ import type { MemberContext } from '../../platform/member/work/member-context.ts
 import type { Page } from '../../platform/operations/page.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { licenceOf } from '../../platform/rules/market/terms-of-use.ts';
-import { isOff } from '../../platform/rules/periods/calendar.ts';
-import { periodAt, periodRange } from '../../platform/rules/periods/periods.ts';
 import { statedIn } from '../../trade/rules/offer-description.ts';
 import { rulesAndHours } from '../listings/catalogue/read-listings.ts';
 import { whyAbsent } from '../listings/orders/automatic-purchase.ts';
@@ -24,6 +22,8 @@ import { promiseOf, summaryOf } from '../listings/rules/coverage.ts';
 import { type FeedOffer, FREE_WEI, type PaidPeriod } from '../listings/rules/feed-books.ts';
 import type { Listing } from '../listings/rules/listing.ts';
 import { sealedForOf } from '../listings/rules/seals/purpose.ts';
+import { isOff } from '../periods/rules/calendar.ts';
+import { periodAt, periodRange } from '../periods/rules/periods.ts';
 import { findingsOf } from './findings.ts';
 import { readMachineState, subscriptionSubject } from './health.ts';
 import { monthlyCosts } from './monthly-costs.ts';

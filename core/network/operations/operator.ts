@@ -27,25 +27,18 @@ import {
   shortName,
   wei,
 } from '../../platform/operations/shapes.ts';
-import {
-  letterheadChange,
-  letterheadView,
-  monthText,
-  owedWei,
-  settledMonthView,
-  settlementView,
-} from '../../platform/operations/statements.ts';
 import { quotaSettings } from '../../platform/operations/unattended.ts';
 import { operatorWebhookOperations } from '../../platform/operations/webhook.ts';
 import { currencyCode, moneyText, rateChange, ratesSchema } from '../../platform/rules/accounting/rates.ts';
-import { noteLengthMax } from '../../platform/rules/accounting/settlement.ts';
 import { planProgressSchema } from '../rules/nodes/plan-progress.ts';
+import { noteLengthMax } from '../rules/settlement.ts';
 import { admissionOperations } from './admissions.ts';
 import { chainReaderOperations } from './chain-readers.ts';
 import { authorityAddresses, foundingOperations } from './founding.ts';
 import { networkHealthView } from './network-health.ts';
 import { nodeStatusView } from './node-status.ts';
 import * as views from './operator-views.ts';
+import { letterheadChange, letterheadView, monthText, owedWei, settledMonthView, settlementView } from './statements.ts';
 
 const blockRef = z.strictObject({ number: z.int().min(0) });
 const applicationRef = z.strictObject({ applicationId: applicationIdText });

@@ -6,8 +6,8 @@
 import type { SQLInputValue } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { PeriodMap } from '../rules/periods/period-map.ts';
-import type { SentRevision, SentRun } from '../rules/periods/sent-revision.ts';
+import { PeriodMap } from '../rules/archive/period-map.ts';
+import type { SentRevision, SentRun } from '../rules/archive/sent-revision.ts';
 import { FORMAT_WITH_MESSAGES, messageMigration } from './archive-database.ts';
 
 const FEED = '(SELECT key FROM feed WHERE buyer = ? AND listingId = ?)';

@@ -3,23 +3,19 @@
  * merging, so every layer names a request or a response in the same way. core/program/operations/table.ts has the whole table.
  */
 import type { z } from 'zod';
-import { delegateOperations } from './delegates.ts';
 import { feeOperations } from './fees.ts';
 import { healthOperations } from './health.ts';
 import { identityOperations } from './identity.ts';
 import { namingOperations } from './naming.ts';
 import { networkOperations } from './network.ts';
-import { statementOperations } from './statements.ts';
 import { viewerOperations } from './viewer.ts';
 
 export const platformOperations = {
-  ...delegateOperations,
   ...feeOperations,
   ...healthOperations,
   ...identityOperations,
   ...namingOperations,
   ...networkOperations,
-  ...statementOperations,
   ...viewerOperations,
 } as const;
 

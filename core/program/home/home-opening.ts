@@ -1,8 +1,9 @@
 /** Creates and opens a member's home with the program's `World`, which adds the features to the platform's. */
+
+import { openFirstFiles, version1Datasets } from '../../features/version-1/index.ts';
 import * as opening from '../../platform/member/home/home-opening.ts';
 import type { WorldAdditions } from '../../platform/member/home/world.ts';
 import { loadPoseidon } from '../../platform/proving/poseidon.ts';
-import { openFirstFiles, version1Datasets } from '../../trade/version-1/index.ts';
 
 const programWorld: WorldAdditions = {
   openTables: async (home, keys) => (await import('../table-worker/table-datasets.ts')).openTables(home, loadPoseidon, keys),

@@ -6,7 +6,6 @@
 import { say } from '../../base/sentence.ts';
 import { checkClock } from '../../platform/hosting/clock-jumps.ts';
 import { maintainMembership } from '../../platform/member/membership/identity/renewal.ts';
-import { maintainRoles } from '../../platform/member/membership/identity/roles.ts';
 import { watchConnection } from '../../platform/member/membership/network/connection-watch.ts';
 import { watchNews } from '../../platform/member/membership/network/news-watch.ts';
 import { aboutMembership, type MemberContext } from '../../platform/member/work/member-context.ts';
@@ -16,6 +15,7 @@ import { ClockWatch } from '../../platform/system/clock-watch.ts';
 import { unfinishedDeletions } from '../../trade/datasets/deletion-records.ts';
 import { scheduleNewKeys } from '../../trade/datasets/outdated-proofs.ts';
 import { hasBacklog } from '../../trade/datasets/restore-backlog.ts';
+import { maintainRoles } from '../identity/roles.ts';
 import { fetchRemaining } from '../recovery/restore/remaining.ts';
 import { watchChain } from './chain-watch.ts';
 

@@ -23,7 +23,7 @@ import { urlsOf } from '../../platform/rules/network/network-addresses.ts';
 import { readNetworkFile } from '../../platform/rules/network/network-file.ts';
 import { writeFileAtomically, writing } from '../../platform/system/atomic-file.ts';
 import { textFile } from '../../platform/system/text-file.ts';
-import type { Invitee } from '../../platform/tables/import/invitee-list.ts';
+import type { Invitee } from '../operator/invitee-list.ts';
 
 export type Operate = <Name extends OperatorOperation>(name: Name, request: OperatorRequest<Name>) => Promise<OperatorResponse<Name>>;
 

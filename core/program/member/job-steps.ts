@@ -6,6 +6,7 @@
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { breaksShare } from '../../features/listings/selling/partners.ts';
+import { version1Of } from '../../features/version-1/index.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { renewFirst } from '../../platform/member/membership/identity/renewal.ts';
 import type { Attendant } from '../../platform/member/work/agenda/agenda.ts';
@@ -29,7 +30,6 @@ import { requireTestsPass } from '../../trade/owner/quality-tests.ts';
 import { isDraft, withdrawSale } from '../../trade/owner/withdrawal.ts';
 import { requestDocument } from '../../trade/rules/request-workflow.ts';
 import { type SaleWork, saleDocument } from '../../trade/rules/sale-record.ts';
-import { version1Of } from '../../trade/version-1/index.ts';
 import { advanceBuying } from '../policies/buyer.ts';
 import { advanceSale, advanceTable } from '../policies/owner-steps.ts';
 

@@ -85,14 +85,12 @@ export function openRouter(member: MemberContext, watched: () => Promise<Watched
     const { openSupplies } = await import('../../features/fleets/supplies/supplies.ts');
     return openSupplies({ member, sources: await sources(), feeds: await feeds(), selling: await listings(), shares: await shares() });
   });
-  const delegates = feature(async () => (await import('../../platform/member/membership/delegates/delegates.ts')).openDelegates(member));
+  const delegates = feature(async () => (await import('../../features/delegates/delegates.ts')).openDelegates(member));
   const ownNames = feature(async () => (await import('../../platform/member/membership/names/own-names.ts')).openNaming(member));
   const queue = feature(async () => (await import('../history/queue/queue.ts')).openQueue(member));
   const viewer = feature(async () => (await import('../viewer/handlers.ts')).openViewer(member, { sources, feeds, subscriptions }));
 
-  const identity = handlersOnly(async () =>
-    (await import('../../platform/member/membership/identity/handlers.ts')).identityHandlers(member),
-  );
+  const identity = handlersOnly(async () => (await import('../identity/handlers.ts')).identityHandlers(member));
   const network = handlersOnly(async () => (await import('../handlers/network.ts')).networkHandlers(member));
   const fees = handlersOnly(async () => (await import('../../platform/member/membership/fees/handlers.ts')).feeHandlers(member));
   const datasets = handlersOnly(async () => (await import('../handlers/datasets.ts')).datasetHandlers(member, await watched()));

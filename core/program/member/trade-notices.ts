@@ -9,7 +9,7 @@ import { isFree } from '../../base/coins.ts';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { privateLabel } from '../../features/listings/partners/partner-names.ts';
 import type { Order } from '../../features/listings/rules/order.ts';
-import { roleNames } from '../../platform/member/membership/identity/roles.ts';
+import { version1Of } from '../../features/version-1/index.ts';
 import { isOwn, type MemberContext, type Notice } from '../../platform/member/work/member-context.ts';
 import type { RoleName } from '../../platform/operations/shapes.ts';
 import { isEarlierMarket } from '../../platform/rules/authorities/split.ts';
@@ -19,8 +19,8 @@ import { removeCopies } from '../../trade/market/requests/request-copies.ts';
 import { loadPublishedRequest, timeNow } from '../../trade/market/requests/views.ts';
 import { bestMatch } from '../../trade/owner/open-requests.ts';
 import { isPast } from '../../trade/rules/deadline.ts';
-import { version1Of } from '../../trade/version-1/index.ts';
 import { pricedOffer } from '../history/trades/own-trades.ts';
+import { roleNames } from '../identity/roles.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const noticeTexts: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {

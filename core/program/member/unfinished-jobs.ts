@@ -3,6 +3,7 @@
  * The agenda, the member's queue of background jobs, uses this list to finish that work even if no job is stored for it.
  */
 
+import { version1Of } from '../../features/version-1/index.ts';
 import type { OpenHome } from '../../platform/member/home/open-home.ts';
 import type { LocalHome, ReadingHome } from '../../platform/member/home/ports.ts';
 import type { JobName } from '../../platform/member/work/agenda/stored-jobs.ts';
@@ -11,7 +12,6 @@ import { hasDocument } from '../../platform/rules/documents/documents.ts';
 import { unfinishedDeletions } from '../../trade/datasets/deletion-records.ts';
 import { boughtDocument } from '../../trade/rules/purchase-workflow.ts';
 import { saleDocument } from '../../trade/rules/sale-record.ts';
-import { version1Of } from '../../trade/version-1/index.ts';
 
 interface TradeKind {
   readonly kind: JobName['kind'];

@@ -9,6 +9,7 @@ import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
 import { say } from '../../base/sentence.ts';
+import type { Version1 } from '../../features/version-1/index.ts';
 import type { CallContext } from '../../platform/hosting/link.ts';
 import { requireOwnerName } from '../../platform/member/membership/names/demands.ts';
 import { blockingErrorOf, type Handlers, type MemberContext } from '../../platform/member/work/member-context.ts';
@@ -21,7 +22,6 @@ import { saveRequestDraft } from '../../trade/buyer/requests/publish-request.ts'
 import type { OfferView } from '../../trade/operations/offers.ts';
 import { type RequirementView, requestTexts } from '../../trade/operations/requests.ts';
 import { version1Operations } from '../../trade/operations/version-1.ts';
-import type { Version1 } from '../../trade/version-1/index.ts';
 import { evidenceNotAvailable } from '../evidence/rules/refusals.ts';
 import { listReceived, withNote } from '../handlers/received.ts';
 import { unknownRequirement } from '../handlers/requests.ts';

@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { formatCoins, isFree } from '../../base/coins.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { quoted } from '../../dataset/table/csv.ts';
+import { closingLengthMax, statementNumber } from '../../network/operations/statements.ts';
 import { address, type Language, languageName, line, seconds } from '../../platform/operations/shapes.ts';
-import { closingLengthMax, statementNumber } from '../../platform/operations/statements.ts';
 import { dayOf, sumOfMoney } from '../../platform/rules/accounting/rates.ts';
 
 /** A cell of a table. `seconds` is shown as a local day, and `utcSeconds` as a day in UTC. A null `decimal` leaves the cell empty. */

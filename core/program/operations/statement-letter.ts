@@ -5,8 +5,8 @@
 
 import { isFree } from '../../base/coins.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
+import type { EntryView, OwnStatement } from '../../network/operations/statements.ts';
 import type { RoleName } from '../../platform/operations/shapes.ts';
-import type { EntryView, OwnStatement } from '../../platform/operations/statements.ts';
 import { dayOf } from '../../platform/rules/accounting/rates.ts';
 import { type Cell, type Letter, moneyTotal, weiTotal } from './statement-file.ts';
 

@@ -6,9 +6,9 @@
 
 import { roundedCoins } from '../../base/coins.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
+import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from '../../network/operations/statements.ts';
 import { madeOffline } from '../../platform/operations/offline.ts';
 import type { RoleName } from '../../platform/operations/shapes.ts';
-import type { EntryView, OwnStatement, SettlementLineView, SettlementView } from '../../platform/operations/statements.ts';
 import { isZeroMoney, negatedMoney } from '../../platform/rules/accounting/rates.ts';
 import { type Cell, moneyTotal, priceCell, type Sheet, type Table, weiTotal } from './statement-file.ts';
 import { buildLetter, type NameOf, otherRole, pseudonymOf, sectionsOf, type Translate } from './statement-letter.ts';

@@ -6,6 +6,7 @@
  */
 
 import { alarmOperations } from '../../features/alarms/operations/alarms.ts';
+import { delegateOperations } from '../../features/delegates/operations/delegates.ts';
 import { feedOperations } from '../../features/feeds/operations/feeds.ts';
 import { fleetOperations } from '../../features/fleets/operations/fleets.ts';
 import { customerOperations, supplyOperations } from '../../features/fleets/operations/invited-fleets.ts';
@@ -16,6 +17,7 @@ import { machineOperations } from '../../features/sources/operations/machines.ts
 import { sourceOperations } from '../../features/sources/operations/sources.ts';
 import { periodViewerOperations } from '../../features/subscriptions/operations/period-viewer.ts';
 import { subscriptionOperations } from '../../features/subscriptions/operations/subscriptions.ts';
+import { statementOperations } from '../../network/operations/statements.ts';
 import { platformOperations } from '../../platform/operations/table.ts';
 import { tradeOperations } from '../../trade/operations/table.ts';
 import { evidenceOperations } from './evidence.ts';
@@ -25,7 +27,9 @@ import { protectionOperations } from './protection.ts';
 import { reconciliationOperations } from './reconciliation.ts';
 
 export const operations = {
+  ...delegateOperations,
   ...platformOperations,
+  ...statementOperations,
   ...tradeOperations,
   ...evidenceOperations,
   ...protectionOperations,

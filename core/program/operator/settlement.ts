@@ -17,8 +17,7 @@ import {
   type SettledMonthView,
   type SettlementLineView,
   type SettlementView,
-} from '../../platform/operations/statements.ts';
-import { currencyCode, moneyText, type Rates } from '../../platform/rules/accounting/rates.ts';
+} from '../../network/operations/statements.ts';
 import {
   type Entry,
   type MonthlyStatement,
@@ -31,7 +30,8 @@ import {
   type SettledMember,
   type SettlementLine,
   spanOfMonth,
-} from '../../platform/rules/accounting/settlement.ts';
+} from '../../network/rules/settlement.ts';
+import { currencyCode, moneyText, type Rates } from '../../platform/rules/accounting/rates.ts';
 import type { TradePayment } from '../../platform/rules/chain/chain-index.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';

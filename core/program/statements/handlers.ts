@@ -4,16 +4,16 @@
  * delegates, the separate installations that trade for it on unattended computers.
  */
 
+import type { OwnMonth } from '../../network/operations/statements.ts';
+import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf } from '../../network/rules/settlement.ts';
 import { joinedName } from '../../platform/member/home/member-authorities.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
 import { readWithAge } from '../../platform/member/home/stored-index.ts';
-import { ownAddresses } from '../../platform/member/membership/delegates/records.ts';
+import { ownAddresses } from '../../platform/member/membership/delegate-records.ts';
 import { confirmedNames } from '../../platform/member/membership/names/directory.ts';
 import type { Handlers, MemberContext } from '../../platform/member/work/member-context.ts';
 import { networkIn } from '../../platform/network-file/renewal.ts';
-import type { OwnMonth } from '../../platform/operations/statements.ts';
 import type { Rates } from '../../platform/rules/accounting/rates.ts';
-import { type Entry, entriesOf, monthOf, spanOfMonth, sumsOf } from '../../platform/rules/accounting/settlement.ts';
 import type { PaymentFilter, TradePayment } from '../../platform/rules/chain/chain-index.ts';
 import { entryViews, statementNumberOf, tradingName } from './statement-entries.ts';
 import { totalWorth } from './total-worth.ts';

@@ -9,9 +9,9 @@ import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { orderIn } from '../../features/listings/rules/order.ts';
+import type { EntryView, SettlementView } from '../../network/operations/statements.ts';
+import type { Entry } from '../../network/rules/settlement.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
-import type { EntryView, SettlementView } from '../../platform/operations/statements.ts';
-import type { Entry } from '../../platform/rules/accounting/settlement.ts';
 import type { IndexedPayment } from '../../platform/rules/chain/chain-index.ts';
 
 const requestDescriptionSchema = z.object({

@@ -7,7 +7,7 @@ import type { Hex } from '../../base/bytes.ts';
 import { orderIn } from '../../features/listings/rules/order.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
 import type { ReadingHome } from '../../platform/member/home/ports.ts';
-import { ownAddresses } from '../../platform/member/membership/delegates/records.ts';
+import { ownAddresses } from '../../platform/member/membership/delegate-records.ts';
 import type { RequestOf } from '../../platform/operations/table.ts';
 import { type PaidPrices, worthOfAll } from '../../platform/rules/accounting/rates.ts';
 import { secondsOf } from '../history/trades/payments.ts';

@@ -6,11 +6,11 @@
  */
 
 import { z } from 'zod';
+import type { FirstWorker } from '../../features/version-1/index.ts';
 import { offerIdText, path } from '../../platform/operations/shapes.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
-import type { FirstWorker } from '../../trade/version-1/index.ts';
 import { bytes, folderKeys, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);

@@ -7,12 +7,12 @@
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { FieldHash } from '../../dataset/field.ts';
+import { openFirstFiles } from '../../features/version-1/index.ts';
 import type { CallContext, Handlers, Link } from '../../platform/hosting/link.ts';
 import type { ProofResponse } from '../../platform/proving/proof-jobs.ts';
 import { crashed, type JobRunner } from '../../platform/proving/prover.ts';
 import { unlessAborted } from '../../platform/system/polling.ts';
 import { cleanUpFolders } from '../../platform/tables/home-folders.ts';
-import { openFirstFiles } from '../../trade/version-1/index.ts';
 import { fileWork, parseFileWorkArgs, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
 import { openTables } from './table-datasets.ts';

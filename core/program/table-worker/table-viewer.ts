@@ -4,11 +4,11 @@
  */
 
 import type { Cells } from '../../dataset/table/exported.ts';
+import { openFirstBlocks } from '../../features/version-1/index.ts';
 import type { KeyedFolder } from '../../platform/tables/keyed-folder.ts';
 import { holdsTable, openCells, readTableDocument } from '../../platform/tables/table-folder.ts';
 import { tableSubject } from '../../platform/tables/viewer/tables.ts';
 import { Viewer } from '../../platform/tables/viewer/viewer.ts';
-import { openFirstBlocks } from '../../trade/version-1/index.ts';
 
 /**
  * How many blocks are cached.

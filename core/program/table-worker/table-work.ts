@@ -25,11 +25,11 @@ import {
 import { listingSchema, periodNumber } from '../../features/listings/rules/listing.ts';
 import { sealedForSchema } from '../../features/listings/rules/seals/purpose.ts';
 import { fileBytesMax, largestDelivery } from '../../features/listings/rules/size-bound.ts';
+import { cadenceSchema } from '../../features/periods/rules/periods.ts';
 import { offerIdText, path } from '../../platform/operations/shapes.ts';
 import { deliverySchema } from '../../platform/rules/market/delivery-claim.ts';
 import { hexOfLength } from '../../platform/rules/membership/enrolment.ts';
 import type { TransferOptions } from '../../platform/rules/messages/service-ports.ts';
-import { cadenceSchema } from '../../platform/rules/periods/periods.ts';
 import { folderName } from '../../platform/tables/home-folders.ts';
 import type { TableWorker } from '../../platform/tables/home-tables.ts';
 import { notationShape } from '../../platform/tables/import/notation.ts';

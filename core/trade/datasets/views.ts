@@ -1,7 +1,7 @@
 /**
  * Builds what the app and the command line show about one of the owner's datasets: its file and columns, how far its publishing has come,
  * and any error that blocks it. The view combines the dataset's document (`DatasetWork`), its stored table, and its job in the agenda, the
- * queue of background jobs. A dataset in the older version 1 format is described by core/trade/version-1.
+ * queue of background jobs. A dataset in the older version 1 format is described by core/features/version-1.
  */
 
 import { existsSync } from 'node:fs';

@@ -13,7 +13,7 @@ import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { createKeyedQueue } from '../../base/task-queue.ts';
 import type { LocalHome, ReadingHome, TradingHome } from '../../platform/member/home/ports.ts';
 import { tradeTools } from '../../platform/member/home/trade-tools.ts';
-import { delegatesIn } from '../../platform/member/membership/delegates/records.ts';
+import { delegatesIn } from '../../platform/member/membership/delegate-records.ts';
 import { whileOnline } from '../../platform/rules/chain/while-online.ts';
 import type { RequestTerms } from '../../platform/rules/market/market.ts';
 import type { TradeTools } from '../../platform/rules/market/tools.ts';

@@ -8,9 +8,9 @@
 
 import { z } from 'zod';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
+import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/features/delegates/creation.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import { type CallContext, type Handlers, viewOfError } from '../../../core/platform/hosting/link.ts';
-import { createDelegateHome, delegateGrantSchema, keepOnly } from '../../../core/platform/member/membership/delegates/creation.ts';
 import type { Call, MemberEvents, MemberHost } from '../../../core/platform/member/work/member-context.ts';
 import { wei } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';

@@ -3,9 +3,9 @@
  * This runs in the vault, the process with the profile's keys, so the gateway's keys reach no other process.
  */
 import { z } from 'zod';
-import { createGateway } from '../../../core/platform/member/membership/delegates/gateway.ts';
-import { grantOf } from '../../../core/platform/member/membership/delegates/grant.ts';
-import { delegateName } from '../../../core/platform/operations/delegates.ts';
+import { createGateway } from '../../../core/features/delegates/gateway.ts';
+import { grantOf } from '../../../core/features/delegates/grant.ts';
+import { delegateName } from '../../../core/features/delegates/operations/delegates.ts';
 import { path, wei } from '../../../core/platform/operations/shapes.ts';
 import type { MemberProgram } from '../../../core/program/member/program.ts';
 

@@ -9,13 +9,12 @@
 import { z } from 'zod';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
+import { totalBalance } from '../../../core/features/delegates/maintenance.ts';
 import type { CallContext, Link } from '../../../core/platform/hosting/link.ts';
 import { attachNetwork } from '../../../core/platform/member/home/home-opening.ts';
 import { notApplied } from '../../../core/platform/member/home/membership-errors.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
-import { totalBalance } from '../../../core/platform/member/membership/delegates/maintenance.ts';
 import { enrolFirst } from '../../../core/platform/member/membership/identity/renewal.ts';
-import { roleNames } from '../../../core/platform/member/membership/identity/roles.ts';
 import type { Agenda } from '../../../core/platform/member/work/agenda/agenda.ts';
 import { shortName, wei } from '../../../core/platform/operations/shapes.ts';
 import type { OperationName } from '../../../core/platform/operations/table.ts';
@@ -24,6 +23,7 @@ import { setResponseTimeout } from '../../../core/platform/system/timeout.ts';
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';
 import { copyReport, datasetIds } from '../../../core/program/copies/messages.ts';
 import { createMemberHome, unlockMemberHome, withLatestNetwork } from '../../../core/program/home/home-opening.ts';
+import { roleNames } from '../../../core/program/identity/roles.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { operations } from '../../../core/program/operations/table.ts';
 import { madeTable } from '../../../core/program/table-worker/table-work.ts';
@@ -122,7 +122,7 @@ function serve(program: MemberProgram, surroundings: Surroundings): StartedServi
       coinsForDelegate: async () => String(await totalBalance(openHome, openHome.keysOf(0).account.address)),
       grantDelegate: async (value: unknown) => {
         const { name, coins } = z.strictObject({ name: shortName, coins: wei }).parse(value);
-        const { grantDelegate } = await import('../../../core/platform/member/membership/delegates/creation.ts');
+        const { grantDelegate } = await import('../../../core/features/delegates/creation.ts');
         return grantDelegate(member, { name, coins: BigInt(coins) });
       },
     },

@@ -4,8 +4,8 @@
  */
 
 import { useState } from 'react';
-import { delegateName } from '../../../core/platform/operations/delegates.ts';
-import { gatewaySteps } from '../../../core/platform/operations/gateway-steps.ts';
+import { delegateName } from '../../../core/features/delegates/operations/delegates.ts';
+import { gatewaySteps } from '../../../core/features/delegates/operations/gateway-steps.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';

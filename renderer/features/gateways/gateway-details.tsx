@@ -3,7 +3,7 @@
  * gateway runs elsewhere. A button lets the user ask the operator to confirm a company name for the gateway.
  */
 import { useState } from 'react';
-import type { DelegateView } from '../../../core/platform/operations/delegates.ts';
+import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Hint, PersonName, Price, Query, Row, Stack, Text, Time } from '../../ui/index.ts';

@@ -1,8 +1,8 @@
 /** The key figures at the top of Home: the member's coins, what is owed or due, and the figures of each role that are not zero. */
 
 import { roundsToZero } from '../../../core/base/coins.ts';
+import { monthOf as utcMonthOf } from '../../../core/network/rules/settlement.ts';
 import type { RoleName } from '../../../core/platform/operations/shapes.ts';
-import { monthOf as utcMonthOf } from '../../../core/platform/rules/accounting/settlement.ts';
 import { monthOf } from '../../../core/trade/operations/offer-states.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

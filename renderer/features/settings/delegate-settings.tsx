@@ -5,7 +5,7 @@
  */
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
-import type { DelegateView } from '../../../core/platform/operations/delegates.ts';
+import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';

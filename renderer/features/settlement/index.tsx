@@ -6,7 +6,7 @@
 import { Scale } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import type { SettlementLineView } from '../../../core/platform/operations/statements.ts';
+import type { SettlementLineView } from '../../../core/network/operations/statements.ts';
 import { settlementSheet, totalsSheet } from '../../../core/program/operations/statement-sheets.ts';
 import { type OwnNetworkView, sampleNetworkName } from '../../../electron/views.ts';
 import { call, useCall } from '../../api/client.ts';

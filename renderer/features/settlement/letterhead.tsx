@@ -10,7 +10,7 @@ import {
   closingLengthMax,
   type Letterhead,
   type SettlementLineView,
-} from '../../../core/platform/operations/statements.ts';
+} from '../../../core/network/operations/statements.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useField } from '../../app/drafts.tsx';
 import { useTexts } from '../../app/texts.ts';

@@ -5,8 +5,8 @@
 
 import { Check, Undo2 } from 'lucide-react';
 import { useState } from 'react';
-import type { SettlementLineView } from '../../../core/platform/operations/statements.ts';
-import { noteLengthMax } from '../../../core/platform/rules/accounting/settlement.ts';
+import type { SettlementLineView } from '../../../core/network/operations/statements.ts';
+import { noteLengthMax } from '../../../core/network/rules/settlement.ts';
 import { settlementSheet } from '../../../core/program/operations/statement-sheets.ts';
 import { call, useAction } from '../../api/client.ts';
 import { useLanguage, useLocalizedText, useTexts } from '../../app/texts.ts';

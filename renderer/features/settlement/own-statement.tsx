@@ -4,7 +4,7 @@
  */
 import { ReceiptText } from 'lucide-react';
 import { useState } from 'react';
-import type { OwnMonth } from '../../../core/platform/operations/statements.ts';
+import type { OwnMonth } from '../../../core/network/operations/statements.ts';
 import { ownSheet } from '../../../core/program/operations/statement-sheets.ts';
 import { call, useCall } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';

@@ -2,8 +2,9 @@
  * Helpers for the monthly settlement, which shows what each member has bought and sold.
  * They format months and days, and total the lines of a month. There is one line for each member.
  */
+
+import type { SettledMonthView, SettlementLineView } from '../../../core/network/operations/statements.ts';
 import type { Language } from '../../../core/platform/operations/shapes.ts';
-import type { SettledMonthView, SettlementLineView } from '../../../core/platform/operations/statements.ts';
 import { localeOf } from '../../../electron/language.ts';
 
 export type Month = SettledMonthView;

@@ -4,7 +4,7 @@
  */
 
 import { roundedCoins } from '../../../core/base/coins.ts';
-import type { OwnMonth, SettlementLineView } from '../../../core/platform/operations/statements.ts';
+import type { OwnMonth, SettlementLineView } from '../../../core/network/operations/statements.ts';
 import { isZeroMoney } from '../../../core/platform/rules/accounting/rates.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, formatCoins, formatMoney, type KeyValue } from '../../ui/index.ts';

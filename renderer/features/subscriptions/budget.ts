@@ -3,7 +3,7 @@
  * price per period. Its budget is the most that it may spend in total.
  */
 import type { CadenceView } from '../../../core/features/listings/operations/listings.ts';
-import { periodAt } from '../../../core/platform/rules/periods/periods.ts';
+import { periodAt } from '../../../core/features/periods/rules/periods.ts';
 
 /** Counts the feed's periods from the one that holds `fromMs` to the last one that ends by `untilMs`. */
 export function periodsBetween(cadence: Pick<CadenceView, 'periodSeconds' | 'zone' | 'firstMs'>, fromMs: number, untilMs: number): number {

@@ -12,8 +12,8 @@ import { fleetDocument } from '../../../core/features/subscriptions/fleet-record
 import { subscriptionDocument } from '../../../core/features/subscriptions/record.ts';
 import { archiveOf } from '../../../core/platform/home/archive.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
-import { PeriodMap } from '../../../core/platform/rules/periods/period-map.ts';
-import type { SentRevision } from '../../../core/platform/rules/periods/sent-revision.ts';
+import { PeriodMap } from '../../../core/platform/rules/archive/period-map.ts';
+import type { SentRevision } from '../../../core/platform/rules/archive/sent-revision.ts';
 import { range } from '../feeds/fleet-scene.ts';
 
 export const YEAR_HOURS = 8760;

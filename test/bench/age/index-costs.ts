@@ -1,8 +1,8 @@
 /** Measures the size of an index with a year of generated events, and one month's statement from it. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { monthlyStatements, spanOfMonth } from '../../../core/network/rules/settlement.ts';
 import { IndexStore } from '../../../core/platform/chain/index/index-store.ts';
-import { monthlyStatements, spanOfMonth } from '../../../core/platform/rules/accounting/settlement.ts';
 import { feedEvents, feedNetwork } from '../../kit/feeds/feed-events.ts';
 import { withFolder } from '../../kit/ledger/ledger-network.ts';
 

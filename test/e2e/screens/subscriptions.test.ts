@@ -1,8 +1,8 @@
 /** Tests a buyer's screens for a feed: its listing, the changes to a subscription, and a subscription of a lost computer. */
 import { expect as expectOfPage } from '@playwright/test';
 import { expect, test } from 'vitest';
+import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
 import type { FoundSubscriptionView, SubscriptionView } from '../../../core/features/subscriptions/operations/subscriptions.ts';
-import type { DelegateView } from '../../../core/platform/operations/delegates.ts';
 import { pageOf } from '../../../core/platform/operations/page.ts';
 import { typedHours } from '../../kit/feeds/working-hours.ts';
 import { COIN, coverageOf, HOUR_MS, hourMs } from '../kit/feed-views.ts';

@@ -1,7 +1,7 @@
 /** Tests a customer's screens for a maker's fleet: the invitation, the consent for each machine, and later changes. */
 import { expect, test } from 'vitest';
+import type { DelegateView } from '../../../core/features/delegates/operations/delegates.ts';
 import type { MachinePlanView, SuppliedMachineView, SupplyView } from '../../../core/features/fleets/operations/invited-fleets.ts';
-import type { DelegateView } from '../../../core/platform/operations/delegates.ts';
 import type { FleetInvitationView } from '../../../electron/ipc-contract.ts';
 import { supplyRoute } from '../../../renderer/app/item-routes.ts';
 import { sharePlan } from '../../kit/feeds/share-plan.ts';

@@ -10,6 +10,8 @@ import { toQuantity, Wallet } from 'ethers';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english, say } from '../../../core/base/sentence.ts';
+import { advancePurchase, saveReceivedFile } from '../../../core/features/version-1/buying.ts';
+import { advanceOffer } from '../../../core/features/version-1/offers.ts';
 import { accountDocument } from '../../../core/network/authority/account.ts';
 import { createAuthorityHome } from '../../../core/network/authority/home.ts';
 import { loadContractArtifact } from '../../../core/platform/chain/contracts/contract-artifacts.ts';
@@ -34,8 +36,6 @@ import { isMarketClosed, publishRequest, requests, saveRequestDraft } from '../.
 import { importTable } from '../../../core/trade/datasets/tables.ts';
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { tableOfDataset } from '../../../core/trade/owner/converted-dataset.ts';
-import { advancePurchase, saveReceivedFile } from '../../../core/trade/version-1/buying.ts';
-import { advanceOffer } from '../../../core/trade/version-1/offers.ts';
 import { originalIn } from '../../kit/crypto/folder-keys.ts';
 import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../../kit/released/first-network.ts';
 

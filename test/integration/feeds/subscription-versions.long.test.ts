@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { createDelegateHome, grantDelegate } from '../../../core/platform/member/membership/delegates/creation.ts';
+import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';
 import { restoreMemberHome } from '../../../core/program/recovery/restore/restore.ts';

@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
+import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { BuildProgress } from '../../../core/platform/chain/index/build-progress.ts';
-import { createDelegateHome, grantDelegate } from '../../../core/platform/member/membership/delegates/creation.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { openProgram } from '../../../core/program/member/program.ts';
 import { runMember } from '../../../core/program/member/run/server.ts';

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import { ServiceConnection } from '../../../core/platform/http/connection/service-connection.ts';
-import { createDelegateHome, grantDelegate } from '../../../core/platform/member/membership/delegates/creation.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import { networkIn, renewedNetwork } from '../../../core/platform/network-file/renewal.ts';
 import { addressesDocument } from '../../../core/platform/rules/network/network-addresses.ts';

@@ -10,11 +10,11 @@ import { storedListings } from '../../../core/features/listings/listing-records.
 import { columnsHash, deliveryOf } from '../../../core/features/listings/rules/delivery.ts';
 import { buildOrderRequirement } from '../../../core/features/listings/rules/order.ts';
 import { knownListing } from '../../../core/features/listings/selling/own-listings.ts';
+import { periodRange } from '../../../core/features/periods/rules/periods.ts';
 import type { OpenHome } from '../../../core/platform/member/home/open-home.ts';
 import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { deliveryIn } from '../../../core/platform/rules/market/delivery-claim.ts';
-import { periodRange } from '../../../core/platform/rules/periods/periods.ts';
 import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { openSelling } from '../../../core/program/member/open-selling.ts';
 import { type MemberProgram, openProgram } from '../../../core/program/member/program.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { createDelegateHome, grantDelegate } from '../../../core/platform/member/membership/delegates/creation.ts';
+import { createDelegateHome, grantDelegate } from '../../../core/features/delegates/creation.ts';
 import type { Call } from '../../../core/platform/member/work/member-context.ts';
 import { reportCopies, takeCopy } from '../../../core/program/copies/delegate-copies.ts';
 import { grantCopy, noteCopies } from '../../../core/program/copies/member-copies.ts';

@@ -3,6 +3,8 @@
 import { english } from '../../../core/base/sentence.ts';
 import { type FeedFacts, feedHealth } from '../../../core/features/feeds/selling/health-rules.ts';
 import { stateFromHealth } from '../../../core/features/fleets/machine-state.ts';
+import type { Calendar, Timetable } from '../../../core/features/periods/rules/calendar.ts';
+import { type SeriesFlow, seriesFlow } from '../../../core/features/periods/rules/silence.ts';
 import type { Demand } from '../../../core/features/sources/health-rules.ts';
 import { type SourceFacts, type SourceReport, sourceHealth } from '../../../core/features/sources/health-rules.ts';
 import { Batch, Frame } from '../../../core/features/sources/journal/batch.ts';
@@ -12,9 +14,7 @@ import { Summary } from '../../../core/features/sources/journal/summary.ts';
 import { type SubscriptionFacts, subscriptionHealth } from '../../../core/features/subscriptions/health-rules.ts';
 import type { Finding } from '../../../core/platform/member/work/health/findings.ts';
 import { HealthMonitor, type Subject } from '../../../core/platform/member/work/health/monitor.ts';
-import { type SeriesFlow, seriesFlow } from '../../../core/platform/member/work/health/silence.ts';
 import type { Notice } from '../../../core/platform/member/work/member-context.ts';
-import type { Calendar, Timetable } from '../../../core/platform/rules/periods/calendar.ts';
 import { testScheduler } from '../runner/scheduler.ts';
 import { MemoryDocuments } from '../services/services-scene.ts';
 

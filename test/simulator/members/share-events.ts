@@ -1,10 +1,10 @@
 /** The shares that begin and end within a run. The fleet's buyer is their partner. */
 import { readFileSync } from 'node:fs';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { grantOf } from '../../../core/features/delegates/grant.ts';
 import { newestListing } from '../../../core/features/listings/listing-records.ts';
 import { requireListing } from '../../../core/features/listings/selling/own-listings.ts';
 import type { ShareChoice } from '../../../core/features/shares/operations/shares.ts';
-import { grantOf } from '../../../core/platform/member/membership/delegates/grant.ts';
 import { Computer } from './computer.ts';
 import { COIN } from './network.ts';
 import type { GivenShare, Owner } from './people.ts';

@@ -1,8 +1,8 @@
 /** What the players of one game share. Ada owns the feed, Carl subscribes, and Eve is a third owner. */
 import type { Hex } from '../../../core/base/bytes.ts';
 import { orderMac } from '../../../core/features/listings/rules/order.ts';
+import { periodRange } from '../../../core/features/periods/rules/periods.ts';
 import { DELIVERY_VERSION, type Delivery } from '../../../core/platform/rules/market/delivery-claim.ts';
-import { periodRange } from '../../../core/platform/rules/periods/periods.ts';
 import { type Asked, hex, Market, PERIOD, type Table, TICK_SECONDS } from './market.ts';
 
 /** Faults end at the tick CALM. A request lasts LIFE ticks. OPEN_MAX stands for the limit of 24 open offers. */

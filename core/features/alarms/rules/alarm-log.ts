@@ -9,9 +9,9 @@
  * - The size of a log is bounded.
  */
 import { z } from 'zod';
-import { periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
 import type { Template } from '../../feeds/rules/template.ts';
 import { type PeriodRun, PeriodSet } from '../../listings/rules/period-set.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { Evidence } from './evidence.ts';
 import { latestSchema, updateLatest } from './latest.ts';
 import { excess, type Limit, sides } from './limits.ts';

@@ -1,6 +1,6 @@
 /** Keeps each column's latest value, and one value for each recent period, so that a fleet's page reads no table. */
 import { z } from 'zod';
-import { type Cadence, periodAt } from '../../../platform/rules/periods/periods.ts';
+import { type Cadence, periodAt } from '../../periods/rules/periods.ts';
 import type { Evidence, Sample } from './evidence.ts';
 
 export const TREND_PERIODS = 24;

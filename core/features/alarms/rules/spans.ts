@@ -1,7 +1,7 @@
 /** A span is a stretch of time in which a measurement was beyond one limit. Spans that lie close together form one excursion. */
 import { z } from 'zod';
-import { type PeriodRange, periodAt } from '../../../platform/rules/periods/periods.ts';
 import type { Template } from '../../feeds/rules/template.ts';
+import { type PeriodRange, periodAt } from '../../periods/rules/periods.ts';
 import { excess, type Side } from './limits.ts';
 
 const CALM_MS = 15 * 60_000;

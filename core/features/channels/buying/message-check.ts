@@ -3,9 +3,9 @@
 import { assert } from '../../../base/assert.ts';
 import { FIELD_ORDER } from '../../../dataset/constants.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { messageIdOf } from '../../listings/rules/sent-periods.ts';
 import { deliveryBound, fileBytesMax } from '../../listings/rules/size-bound.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import { suppliedColumns } from '../../subscriptions/fleet-rules.ts';
 import type { SubscriptionRecord } from '../../subscriptions/record.ts';
 import type { OpenedTable } from '../message-table.ts';

@@ -1,6 +1,6 @@
 /** Keeps and explains the data messages that a maker has refused. The customer learns them from the acknowledgement. */
 import { type Sentence, say } from '../../../base/sentence.ts';
-import { PeriodMap, partOf } from '../../../platform/rules/periods/period-map.ts';
+import { PeriodMap, partOf } from '../../../platform/rules/archive/period-map.ts';
 import type { RefusedRun } from '../../subscriptions/record.ts';
 import type { MessageRefusal } from '../rules/acknowledgement.ts';
 import type { ReceivingTerms } from '../rules/receiver-rules.ts';

@@ -3,7 +3,7 @@
  * (docs/spec/channels.md#sending-through-a-channel). sender-rules.ts decides from this state what to send next.
  */
 import { z } from 'zod';
-import { PeriodMap, partOf, type ValueRun } from '../../../platform/rules/periods/period-map.ts';
+import { PeriodMap, partOf, type ValueRun } from '../../../platform/rules/archive/period-map.ts';
 import type { RevisionRun } from '../../feeds/rules/revisions.ts';
 import { type Acknowledgement, acknowledgement, type MessageRefusal } from './acknowledgement.ts';
 import type { DataHeader } from './data-message.ts';

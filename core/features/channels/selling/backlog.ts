@@ -5,13 +5,13 @@
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { viewOfError } from '../../../platform/hosting/link.ts';
 import { errorFinding, type Finding } from '../../../platform/member/work/health/findings.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import type { Feed, FeedPorts } from '../../feeds/selling/feed.ts';
 import { hasChannel, newestListing } from '../../listings/listing-records.ts';
 import { hasShareEnded, sharedPeriods } from '../../listings/rules/share-rules.ts';
 import { recordedDeliveries } from '../../listings/selling/delivered.ts';
 import { requireListing } from '../../listings/selling/own-listings.ts';
 import { type OwnShare, sharesOf, validClaim } from '../../listings/selling/partners.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import type { MessageRefusal } from '../rules/acknowledgement.ts';
 import { receiptsOf } from '../rules/sender-state.ts';
 import { loadSenderState } from './acknowledged.ts';

@@ -7,12 +7,12 @@
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { indexOfFact } from '../../../dataset/table/facts.ts';
 import type { Table } from '../../../dataset/table/table.ts';
-import { type PeriodRange, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { boundOf } from '../../../proofs/conditions/requirement.ts';
 import { sampleColumns } from '../../../proofs/conditions/sample-trial.ts';
 import { type KnownColumn, type TriedClaim, tryColumns } from '../../../proofs/conditions/trial.ts';
 import { type ColumnCoverage, coverageOfPeriod, type PeriodPromise, rowTimes } from '../../listings/rules/coverage.ts';
+import { type PeriodRange, periodRange } from '../../periods/rules/periods.ts';
 
 export interface PeriodCheck {
   readonly known: readonly KnownColumn[];

@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
-import { type Cadence, periodAt } from '../../../platform/rules/periods/periods.ts';
 import { periodNumber } from '../../listings/rules/listing.ts';
+import { type Cadence, periodAt } from '../../periods/rules/periods.ts';
 
 export const ANCESTORS_MAX = 64;
 export const REVISION_MAX = 999;

@@ -8,7 +8,7 @@ import { roleByName } from '../../../dataset/column-role.ts';
 import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import { unitForPeople } from '../../../dataset/units/for-people.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
-import { type Cadence, cadenceSchema } from '../../../platform/rules/periods/periods.ts';
+import { type Cadence, cadenceSchema } from '../../periods/rules/periods.ts';
 import { invalidTemplate, isOrdered, RANGES_MAX, type Template, type TemplateColumn, validatedTemplate } from './template.ts';
 import { extremeColumns } from './template-extremes.ts';
 

@@ -14,7 +14,6 @@ import type { MadeTable } from '../../../dataset/readings/table-of-readings.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { whileOnline } from '../../../platform/rules/chain/while-online.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { deleteSummaries } from '../../../platform/tables/viewer/summaries.ts';
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { newDataset } from '../../../trade/datasets/tables.ts';
@@ -24,6 +23,7 @@ import { type PeriodPromise, summaryOf } from '../../listings/rules/coverage.ts'
 import { type DeadlinePromise, deadlineMs, isInTime } from '../../listings/rules/deadline.ts';
 import { claimedColumns, columnsHash, deliveryOf } from '../../listings/rules/delivery.ts';
 import type { StockItem, Wanted } from '../../listings/selling/stock.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import type { PeriodCheck } from '../rules/period-check.ts';
 import { periodSalt } from '../rules/period-salt.ts';
 import { deletePeriodDataset } from './delete-period.ts';

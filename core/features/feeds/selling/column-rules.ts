@@ -6,7 +6,7 @@
 import { type LocalizedText, listed, say } from '../../../base/sentence.ts';
 import { type ColumnRole, roleByName, roleByValues, roleOf } from '../../../dataset/column-role.ts';
 import { type JournalReader, numberOfReading, type SeriesReadings } from '../../../dataset/readings/readings.ts';
-import type { Cadence } from '../../../platform/rules/periods/periods.ts';
+import type { Cadence } from '../../periods/rules/periods.ts';
 import { invalidChoice } from './choice.ts';
 import { readIfPossible } from './rates.ts';
 import type { FeedColumn } from './records.ts';

@@ -4,8 +4,8 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../dataset/readings/readings.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import { type ClosedPeriod, type FeedColumn, type StoredFeed, seriesOf } from './records.ts';
 
 type Corrected = Pick<StoredFeed, 'columns' | 'corrections'>;

@@ -7,10 +7,10 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
-import { periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { isSkipped, type Listing } from '../../listings/rules/listing.ts';
 import type { Selling } from '../../listings/selling/listings.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import { deadlineRemedy } from './health-rules.ts';
 import type { StoredFeed } from './records.ts';

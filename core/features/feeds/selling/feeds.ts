@@ -13,7 +13,6 @@ import type { Handlers } from '../../../platform/member/work/member-context.ts';
 import { requireUpgraded } from '../../../platform/network-file/upgraded.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
 import { removeRecord } from '../../../platform/rules/documents/documents.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { saveTerms } from '../../../trade/datasets/terms-of-use.ts';
 import type { Footprint } from '../../../trade/rules/overlap.ts';
 import { newestListing } from '../../listings/listing-records.ts';
@@ -21,6 +20,7 @@ import { requireNoNewPublicColumns } from '../../listings/partners/public-condit
 import { type Listing, listingIdOf, skippedField } from '../../listings/rules/listing.ts';
 import { footprintOfSeries } from '../../listings/rules/seals/exposure.ts';
 import { currentListing, loadListing, requireListing } from '../../listings/selling/own-listings.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import { type FeedChoice, type FeedView, type feedOperations, feedSettings } from '../operations/feeds.ts';
 import { feedError, invalidChoice, requireTimeToRecord } from './choice.ts';
 import { Feed, type FeedPorts } from './feed.ts';

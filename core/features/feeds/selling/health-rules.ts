@@ -13,10 +13,10 @@ import {
   outageOf,
   worstOf,
 } from '../../../platform/member/work/health/findings.ts';
-import { isSilent } from '../../../platform/member/work/health/silence.ts';
 import type { ConnectionPartView } from '../../../platform/operations/connection.ts';
 import type { ErrorView } from '../../../platform/operations/shapes.ts';
-import { isOffAt } from '../../../platform/rules/periods/calendar.ts';
+import { isOffAt } from '../../periods/rules/calendar.ts';
+import { isSilent } from '../../periods/rules/silence.ts';
 import type { Demand } from '../../sources/health-rules.ts';
 import { flowFinding, isFirstOverdue, isOffDuty, isSwitchedOff, type SourceReport } from '../../sources/health-rules.ts';
 import type { FeedView } from '../operations/feeds.ts';

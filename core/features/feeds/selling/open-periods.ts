@@ -7,7 +7,7 @@
 
 import type { Cursor, JournalReader, MinuteArrivals } from '../../../dataset/readings/readings.ts';
 import { HEARTBEAT_GAP_MS_MAX } from '../../../dataset/readings/value-holder.ts';
-import { closingTime, periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
+import { closingTime, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { ClosedPeriods } from './closed-periods.ts';
 import { feedArrivals } from './corrected-columns.ts';
 import { gapWaitEndMs, type StoredFeed } from './records.ts';

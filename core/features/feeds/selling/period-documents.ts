@@ -9,7 +9,7 @@ import { DAY_MS } from '../../../base/durations.ts';
 import { periodId } from '../../../platform/member/home/period-names.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
-import { periodAt } from '../../../platform/rules/periods/periods.ts';
+import { periodAt } from '../../periods/rules/periods.ts';
 import { type ClosedPeriod, maxPeriods, periodDocument, type StoredFeed } from './records.ts';
 
 type Home = Pick<LocalHome, 'documents' | 'record'>;

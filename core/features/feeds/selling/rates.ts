@@ -6,7 +6,7 @@
 import { DAY_MS } from '../../../base/durations.ts';
 import { type JournalReader, NS_PER_MS, type SeriesSummary } from '../../../dataset/readings/readings.ts';
 import { steadyInterval } from '../../../dataset/readings/steady-interval.ts';
-import type { Cadence } from '../../../platform/rules/periods/periods.ts';
+import type { Cadence } from '../../periods/rules/periods.ts';
 import { isUnreadable } from './period-table.ts';
 import { type FeedColumn, seriesOf } from './records.ts';
 

@@ -11,8 +11,8 @@ import { takes } from '../../../dataset/table/cut-choice.ts';
 import { localizedText } from '../../../platform/operations/shapes.ts';
 import { documentFamily } from '../../../platform/rules/documents/documents.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
-import { cadenceSchema, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
+import { cadenceSchema, periodRange } from '../../periods/rules/periods.ts';
 import { type FeedSettings, feedSettings } from '../operations/feeds.ts';
 import { hasOptionalColumns, templateSchema } from '../rules/template.ts';
 

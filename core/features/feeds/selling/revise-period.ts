@@ -4,8 +4,8 @@
  * Invariant: a column that keeps its series never loses readings. A single write of the period's document switches to the new table.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { Journal } from '../../sources/journal/journal-reader.ts';
 import { REVISION_MAX } from '../rules/revisions.ts';
 import { type ClosingContext, withDataset } from './close-period.ts';

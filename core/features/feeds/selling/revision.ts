@@ -6,10 +6,10 @@
 import { say } from '../../../base/sentence.ts';
 import type { JournalReader } from '../../../dataset/readings/readings.ts';
 import type { RequestOf } from '../../../platform/operations/table.ts';
-import { periodAt } from '../../../platform/rules/periods/periods.ts';
 import { plain } from '../../../proofs/conditions/columns-asked.ts';
 import { type FeedPromise, promiseOf } from '../../listings/rules/coverage.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
+import { periodAt } from '../../periods/rules/periods.ts';
 import type { FeedChoice } from '../operations/feeds.ts';
 import { columnsOf, invalidChoice } from './choice.ts';
 import { observeRoles, withRules } from './column-rules.ts';

@@ -7,8 +7,8 @@
 import { DAY_MS } from '../../../base/durations.ts';
 import { type LocalizedText, listed, say } from '../../../base/sentence.ts';
 import type { WorkingHours } from '../../../dataset/working-hours.ts';
-import { canComplete, fixedCalendar, type Timetable, workingTimes } from '../../../platform/rules/periods/calendar.ts';
-import { type Cadence, isPeriodLength, isRowLength, periodAt } from '../../../platform/rules/periods/periods.ts';
+import { canComplete, fixedCalendar, type Timetable, workingTimes } from '../../periods/rules/calendar.ts';
+import { type Cadence, isPeriodLength, isRowLength, periodAt } from '../../periods/rules/periods.ts';
 
 const PERIODS_SECONDS = Array.from({ length: 1440 }, (_, index) => 60 * (index + 1)).filter(isPeriodLength);
 /** One week in each season is tried, because periods follow UTC while shifts follow daylight saving time. */

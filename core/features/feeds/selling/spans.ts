@@ -1,11 +1,11 @@
 /** Works out which times a feed covers. The check of consent compares these times with those of the owner's sealed shares. */
 import type { Hex } from '../../../base/bytes.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { newestListing, type StoredListing } from '../../listings/listing-records.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
 import type { Span } from '../../listings/rules/seals/exposure.ts';
 import { hasShareEnded } from '../../listings/rules/share-rules.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import type { StoredFeed } from './records.ts';
 
 /** Returns the times whose readings a feed has sent, or may send. A feed for partners sends only what its shares cover. */

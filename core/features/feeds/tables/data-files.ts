@@ -6,9 +6,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { type AsyncBuffer, type ColumnData, parquetMetadataAsync, parquetRead } from 'hyparquet';
 import { isAppError, isCancelled } from '../../../base/app-error.ts';
-import { periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { parquetOfValues } from '../../../platform/tables/export/parquet.ts';
 import { compressors } from '../../../platform/tables/import/parquet/pages.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import { type HeldColumn, MACHINE_COLUMN, TIME_COLUMN } from './columns.ts';
 import type { Add } from './delta-actions.ts';
 import { namesOf, Statistics } from './delta-schema.ts';

@@ -4,7 +4,7 @@
  * Invariant: a period's number never falls, even if its rows are lost. So no repair can bring older rows back.
  */
 import { z } from 'zod';
-import { PeriodMap } from '../../../platform/rules/periods/period-map.ts';
+import { PeriodMap } from '../../../platform/rules/archive/period-map.ts';
 import { type MachinePeriod, MachinePeriods } from './machine-periods.ts';
 
 interface Revision {

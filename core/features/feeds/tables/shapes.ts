@@ -11,7 +11,7 @@ import type { Table } from '../../../dataset/table/table.ts';
 import { bucketAccess, destinationFields } from '../../../platform/operations/destination.ts';
 import { offerIdText, path } from '../../../platform/operations/shapes.ts';
 import { hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
-import { cadenceSchema } from '../../../platform/rules/periods/periods.ts';
+import { cadenceSchema } from '../../periods/rules/periods.ts';
 import { type HeldRevision, type RevisionRun, revisionNumber } from '../rules/revisions.ts';
 import { checkResults } from '../rules/template-check.ts';
 

@@ -6,11 +6,11 @@
 
 import { DAY_MS } from '../../../base/durations.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
-import { isExpected } from '../../../platform/rules/periods/calendar.ts';
-import { type Cadence, periodAt } from '../../../platform/rules/periods/periods.ts';
 import { lastMessageMs } from '../../listings/purchases/stored-messages.ts';
 import { promiseOf } from '../../listings/rules/coverage.ts';
 import { isSkipped } from '../../listings/rules/listing.ts';
+import { isExpected } from '../../periods/rules/calendar.ts';
+import { type Cadence, periodAt } from '../../periods/rules/periods.ts';
 import { machineFindings, type SubscriptionWithSnapshot } from '../../subscriptions/findings.ts';
 import type { PeriodFinding } from '../../subscriptions/operations/subscriptions.ts';
 import type { Subscription } from '../../subscriptions/subscription.ts';

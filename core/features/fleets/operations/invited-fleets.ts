@@ -15,9 +15,9 @@ import { delegate, noWindow, vault } from '../../../platform/operations/operatio
 import { pageRequest, pageView } from '../../../platform/operations/page.ts';
 import { address, errorView, id32, line, localizedText, path, shortName } from '../../../platform/operations/shapes.ts';
 import { invitationExtrasSchema, statedName } from '../../../platform/rules/membership/admission.ts';
-import { type Cadence, periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { templateSchema } from '../../feeds/rules/template.ts';
 import { INVITATION_LENGTH_MAX } from '../../listings/rules/invitation.ts';
+import { type Cadence, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import { shareDeliveryView, sharePlanView, shareView, sinceBackup } from '../../shares/operations/shares.ts';
 import { exportedView, exportFields } from '../../subscriptions/operations/subscriptions.ts';
 import { CUSTOMER_MACHINES_MAX, CUSTOMER_NAME_MAX } from '../rules/limits.ts';

@@ -6,8 +6,8 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { intervalText } from '../../../dataset/table/intervals.ts';
-import type { Cadence } from '../../../platform/rules/periods/periods.ts';
 import { type TemplateColumn, takeOf } from '../../feeds/rules/template.ts';
+import type { Cadence } from '../../periods/rules/periods.ts';
 
 export interface AgreedSeries {
   readonly series: string;

@@ -4,13 +4,13 @@
  */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { termsHash } from '../../../platform/rules/market/terms-of-use.ts';
-import { type Cadence, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { takeOf } from '../../feeds/rules/template.ts';
 import { seriesStretches } from '../../feeds/selling/corrected-columns.ts';
 import type { FeedColumn, StoredFeed } from '../../feeds/selling/records.ts';
 import { newestListing } from '../../listings/listing-records.ts';
 import { requireListing } from '../../listings/selling/own-listings.ts';
 import { sharesOf } from '../../listings/selling/partners.ts';
+import { type Cadence, periodRange } from '../../periods/rules/periods.ts';
 import type { MachineChoice } from '../operations/invited-fleets.ts';
 import { type AgreedSeries, addedRules, type Consent, changesFromModel, changesOfMachine } from '../rules/consent.ts';
 import { nameKey } from '../rules/invitation.ts';

@@ -11,7 +11,6 @@ import { progressOf, whileOnline } from '../../../platform/member/work/member-co
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import { pageOf } from '../../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { loadDeletion } from '../../../trade/datasets/deletion-records.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
 import { type Receipts, receiptsOf } from '../../channels/rules/sender-state.ts';
@@ -23,6 +22,7 @@ import { revisionDatasets } from '../../feeds/selling/period-versions.ts';
 import type { SentTable } from '../../feeds/tables/sent-tables.ts';
 import { orderIn } from '../../listings/rules/order.ts';
 import { recordedDeliveries } from '../../listings/selling/delivered.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 import { shareError } from '../../shares/common/lookup.ts';
 import type { SentPeriodView } from '../operations/invited-fleets.ts';
 import { nameKey } from '../rules/invitation.ts';

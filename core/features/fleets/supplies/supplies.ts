@@ -12,7 +12,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../base/task-queue.ts';
 import type { CallContext } from '../../../platform/hosting/link.ts';
-import { delegatesIn, predecessorsIn } from '../../../platform/member/membership/delegates/records.ts';
+import { delegatesIn, predecessorsIn } from '../../../platform/member/membership/delegate-records.ts';
 import type { Feature } from '../../../platform/member/work/feature.ts';
 import type { Handlers } from '../../../platform/member/work/member-context.ts';
 import type { MachineStateView } from '../../../platform/operations/machine-state.ts';

@@ -6,7 +6,7 @@
 import { isAppError } from '../../../base/app-error.ts';
 import { mapConcurrently } from '../../../base/task-queue.ts';
 import type { TradingHome } from '../../../platform/member/home/ports.ts';
-import type { Calendar } from '../../../platform/rules/periods/calendar.ts';
+import type { Calendar } from '../../periods/rules/calendar.ts';
 import { linkOf } from '../rules/link.ts';
 import type { Listing } from '../rules/listing.ts';
 import { calendarOf } from '../rules/listing-calendar.ts';

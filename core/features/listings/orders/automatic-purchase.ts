@@ -7,7 +7,6 @@
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type LocalizedText, say } from '../../../base/sentence.ts';
-import { finalNonce } from '../../../platform/chain/transactions/final-nonce.ts';
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';
@@ -20,6 +19,7 @@ import { isKept } from '../purchases/lost-payments.ts';
 import { isReceivedFor } from '../purchases/sealed-purchase.ts';
 import { emptiedByCorrection, findMessage } from '../purchases/stored-messages.ts';
 import type { SealedFor } from '../rules/seals/purpose.ts';
+import { finalNonce } from './final-nonce.ts';
 
 /**
  * Returns a check to run just before a transaction is signed.

@@ -6,9 +6,9 @@
 import { GAP_INTERVALS, steadyInterval } from '../../../dataset/readings/steady-interval.ts';
 import { powerOfTen } from '../../../dataset/table/integers.ts';
 import { EMPTY, type Table } from '../../../dataset/table/table.ts';
-import { type Cadence, periodRange } from '../../../platform/rules/periods/periods.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { boundOf, type RequirementSlot } from '../../../proofs/conditions/requirement.ts';
+import { type Cadence, periodRange } from '../../periods/rules/periods.ts';
 import type { Listing } from './listing.ts';
 
 /** What one version of a feed's listing says about each period. */

@@ -5,7 +5,7 @@
  */
 
 import { DAY_SECONDS } from '../../../base/durations.ts';
-import { type Cadence, periodRange } from '../../../platform/rules/periods/periods.ts';
+import { type Cadence, periodRange } from '../../periods/rules/periods.ts';
 
 /** The minimum time that an owner has to upload a finished period and record it on the chain. */
 export const RECORDING_SECONDS = 600;

@@ -9,7 +9,7 @@ import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
 import { floorDivide, powerOfTen } from '../../../dataset/table/integers.ts';
 import { type Column, EMPTY, type Table } from '../../../dataset/table/table.ts';
 import { DELIVERY_VERSION, type Delivery } from '../../../platform/rules/market/delivery-claim.ts';
-import type { PeriodRange } from '../../../platform/rules/periods/periods.ts';
+import type { PeriodRange } from '../../periods/rules/periods.ts';
 
 /** The name of the rule by which a judge checks a sale against a `delivery` claim of version 1. */
 export const DELIVERY_RULE = 'delivery:1';

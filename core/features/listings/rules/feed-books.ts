@@ -7,9 +7,9 @@
 
 import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import type { SentRevision } from '../../../platform/rules/archive/sent-revision.ts';
 import type { Delivery } from '../../../platform/rules/market/delivery-claim.ts';
 import type { SaleState } from '../../../platform/rules/market/market.ts';
-import type { SentRevision } from '../../../platform/rules/periods/sent-revision.ts';
 import type { Proved } from './as-listed.ts';
 import { chainPrice } from './order.ts';
 import { type PeriodRun, PeriodSet } from './period-set.ts';

@@ -3,7 +3,7 @@
  * Invariant: the hours in a later version of the listing apply only from that version's time.
  * Stored versions never change, so the results for the past do not change either.
  */
-import type { Calendar } from '../../../platform/rules/periods/calendar.ts';
+import type { Calendar } from '../../periods/rules/calendar.ts';
 import type { Listing } from './listing.ts';
 
 /**

@@ -26,8 +26,8 @@ import type { CatalogueDeployment } from '../../../platform/rules/market/catalog
 import { datasetDescriptionSchema } from '../../../platform/rules/market/dataset-description.ts';
 import { outliersField } from '../../../platform/rules/market/stated-outliers.ts';
 import { contractDomain, hexOfLength } from '../../../platform/rules/membership/enrolment.ts';
-import { cadenceSchema } from '../../../platform/rules/periods/periods.ts';
 import { hasTests, requirementSchemaFor } from '../../../proofs/conditions/requirement.ts';
+import { cadenceSchema } from '../../periods/rules/periods.ts';
 import { RECORD_WITHIN_SECONDS_MAX, RECORDING_SECONDS } from './deadline.ts';
 import { columnsHash } from './delivery.ts';
 import type { ListingName } from './link.ts';

@@ -1,7 +1,7 @@
 /** The periods of one feed that a buyer has received through a channel, without a sale (docs/spec/channels.md). */
 import { fromBigEndian, fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
-import { PeriodMap } from '../../../platform/rules/periods/period-map.ts';
-import type { SentRevision, SentRun } from '../../../platform/rules/periods/sent-revision.ts';
+import { PeriodMap } from '../../../platform/rules/archive/period-map.ts';
+import type { SentRevision, SentRun } from '../../../platform/rules/archive/sent-revision.ts';
 import { derived } from './listing.ts';
 
 /** Why the maker does not take a message. Each side has its own sentence for a cause, so no text travels. */

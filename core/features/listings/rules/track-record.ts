@@ -7,8 +7,8 @@
 import type { Hex } from '../../../base/bytes.ts';
 import { DAY_MS } from '../../../base/durations.ts';
 import type { SaleState } from '../../../platform/rules/market/market.ts';
-import { type Calendar, isOff } from '../../../platform/rules/periods/calendar.ts';
-import { periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
+import { type Calendar, isOff } from '../../periods/rules/calendar.ts';
+import { periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { ListedFeed } from './listing.ts';
 import { orderIn } from './order.ts';
 

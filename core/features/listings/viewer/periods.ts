@@ -4,8 +4,8 @@
  * A period is a numbered time span in which the feed is sold, and the feed's *cadence* gives its length and time zone.
  */
 
-import { type Cadence, periodAt, periodRange } from '../../../platform/rules/periods/periods.ts';
 import type { Range, Series } from '../../../platform/tables/viewer/subject.ts';
+import { type Cadence, periodAt, periodRange } from '../../periods/rules/periods.ts';
 import type { PeriodRun } from '../operations/period-views.ts';
 import { type FeedPromise, type PeriodPromise, promiseOf } from '../rules/coverage.ts';
 

@@ -11,7 +11,7 @@ import { say } from '../../../base/sentence.ts';
 import { createQueue, mapConcurrently } from '../../../base/task-queue.ts';
 import { type CallContext, viewOfError } from '../../../platform/hosting/link.ts';
 import { networkTextOf } from '../../../platform/member/home/person-home.ts';
-import { delegatesIn, predecessorsIn } from '../../../platform/member/membership/delegates/records.ts';
+import { delegatesIn, predecessorsIn } from '../../../platform/member/membership/delegate-records.ts';
 import { saveSenderName, unconfirmedNames } from '../../../platform/member/membership/names/private-names.ts';
 import type { Feature } from '../../../platform/member/work/feature.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';

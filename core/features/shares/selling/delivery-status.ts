@@ -6,9 +6,7 @@
  */
 
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
-import { expectedPeriods } from '../../../platform/member/work/health/silence.ts';
 import { whileOnline } from '../../../platform/rules/chain/while-online.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { receiptsOf } from '../../channels/rules/sender-state.ts';
 import { loadSenderState } from '../../channels/selling/acknowledged.ts';
 import { hasChannel, newestListing } from '../../listings/listing-records.ts';
@@ -21,6 +19,8 @@ import { type Buyer, latestSeconds, listBuyers } from '../../listings/selling/bu
 import { recordedDeliveries } from '../../listings/selling/delivered.ts';
 import { knownListing } from '../../listings/selling/own-listings.ts';
 import type { OwnShare } from '../../listings/selling/partners.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
+import { expectedPeriods } from '../../periods/rules/silence.ts';
 import { ownerDelivery, unknown } from '../common/delivery.ts';
 import type { ShareView } from '../operations/shares.ts';
 

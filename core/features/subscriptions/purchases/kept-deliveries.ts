@@ -9,7 +9,6 @@ import { type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { LocalHome, ReadingHome } from '../../../platform/member/home/ports.ts';
 import type { TransferOptions } from '../../../platform/rules/messages/service-ports.ts';
-import { periodRange } from '../../../platform/rules/periods/periods.ts';
 import { loadOrigin, storedPositions } from '../../../trade/buyer/origin.ts';
 import { requestDocument } from '../../../trade/rules/request-workflow.ts';
 import type { PaidDelivery } from '../../feeds/tables/shapes.ts';
@@ -20,6 +19,7 @@ import { deliveryOf } from '../../listings/rules/delivery.ts';
 import type { KeptPeriod, PaidPeriod } from '../../listings/rules/feed-books.ts';
 import type { Listing } from '../../listings/rules/listing.ts';
 import { type Order, orderIn } from '../../listings/rules/order.ts';
+import { periodRange } from '../../periods/rules/periods.ts';
 
 /**
  * Returns the order (the listing, version and subscription) under which the data of an offer was bought. The order is part of `words`, the

@@ -30,7 +30,7 @@ export function awaitedSteps(documents: Documents): IsAwaited {
   return async (name) => {
     const [, series, count] = /^(payments-.+)-(\d+)$/.exec(name) ?? [];
     // A numbered payment is awaited until its series has counted it, which happens only after it is final
-    // (../membership/delegates/payments.ts).
+    // (../../../features/delegates/payments.ts).
     if (series !== undefined) return isIn(`paying-${count}`, series);
 
     const [, step, id] = /^(publish|record)-([0-9a-f]{64})$/.exec(name) ?? [];

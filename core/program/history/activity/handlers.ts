@@ -13,8 +13,9 @@ import { orderDocument } from '../../../features/listings/orders/record.ts';
 import { searchedNames } from '../../../features/listings/partners/searched-names.ts';
 import { type Order, orderIn } from '../../../features/listings/rules/order.ts';
 import { subscriptionDocument } from '../../../features/subscriptions/record.ts';
+import { version1Of } from '../../../features/version-1/index.ts';
 import { orStoredIndex, readWithAge } from '../../../platform/member/home/stored-index.ts';
-import { ownAddresses } from '../../../platform/member/membership/delegates/records.ts';
+import { ownAddresses } from '../../../platform/member/membership/delegate-records.ts';
 import type { Handlers, MemberContext } from '../../../platform/member/work/member-context.ts';
 import { matches } from '../../../platform/operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../platform/operations/table.ts';
@@ -27,7 +28,6 @@ import { datasetNameOf, tradedIdsOf } from '../../../trade/datasets/offer-parts.
 import { loadPublishedRequest } from '../../../trade/market/requests/views.ts';
 import type { OfferView } from '../../../trade/operations/offers.ts';
 import { requestTexts } from '../../../trade/operations/requests.ts';
-import { version1Of } from '../../../trade/version-1/index.ts';
 import type { ActivityKind, ActivityView, EventView } from '../../operations/history.ts';
 import { pricedOffer } from '../trades/own-trades.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';

@@ -6,17 +6,17 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { partnerNames, privateNames } from '../../../features/listings/partners/partner-names.ts';
+import { version1Of } from '../../../features/version-1/index.ts';
 import { joinedName } from '../../../platform/member/home/member-authorities.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
-import { ownAddresses } from '../../../platform/member/membership/delegates/records.ts';
-import { roleNames } from '../../../platform/member/membership/identity/roles.ts';
+import { ownAddresses } from '../../../platform/member/membership/delegate-records.ts';
 import { confirmedNames } from '../../../platform/member/membership/names/directory.ts';
 import { savePartnerName, saveTypedName, unconfirmedNames } from '../../../platform/member/membership/names/private-names.ts';
 import { type Handlers, type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
 import { matches, pageOf } from '../../../platform/operations/page.ts';
 import type { RoleName } from '../../../platform/operations/shapes.ts';
-import { version1Of } from '../../../trade/version-1/index.ts';
+import { roleNames } from '../../identity/roles.ts';
 import type { PersonView } from '../../operations/history.ts';
 import { usesCoins } from './uses-coins.ts';
 

@@ -9,7 +9,7 @@ import { PRICE_MIN_WEI } from '../../../base/coins.ts';
 import { storedListings } from '../../../features/listings/listing-records.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { ReadingHome } from '../../../platform/member/home/ports.ts';
-import { ownAddresses } from '../../../platform/member/membership/delegates/records.ts';
+import { ownAddresses } from '../../../platform/member/membership/delegate-records.ts';
 import { whileOnline } from '../../../platform/rules/chain/while-online.ts';
 
 /**

@@ -6,6 +6,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import { newestListing, type StoredListing, storedListings } from '../../../features/listings/listing-records.ts';
 import { chainPrice, orderIn } from '../../../features/listings/rules/order.ts';
 import { sharesOf } from '../../../features/listings/selling/partners.ts';
+import { version1Of } from '../../../features/version-1/index.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
@@ -27,7 +28,6 @@ import type { Lineage } from '../../../trade/rules/datasets/lineage.ts';
 import { isPast } from '../../../trade/rules/deadline.ts';
 import { statedIn } from '../../../trade/rules/offer-description.ts';
 import type { SaleWork } from '../../../trade/rules/sale-record.ts';
-import { version1Of } from '../../../trade/version-1/index.ts';
 import { type CoveredDataset, type HoldersView, type HolderView, newestFirst } from '../../operations/holders.ts';
 
 type List = Exclude<keyof HoldersView, 'covered'>;

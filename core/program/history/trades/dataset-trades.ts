@@ -3,6 +3,7 @@
  * program has cut for offers, and the copies that a delegate sells. While the chain is unreachable, it comes from what the home has stored.
  */
 import type { Hex } from '../../../base/bytes.ts';
+import { version1Of } from '../../../features/version-1/index.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import { orStoredIndex } from '../../../platform/member/home/stored-index.ts';
 import { type MemberContext, whileOnline } from '../../../platform/member/work/member-context.ts';
@@ -15,7 +16,6 @@ import { offerFilters } from '../../../trade/operations/offer-states.ts';
 import { sales } from '../../../trade/owner/offers.ts';
 import { isDraft } from '../../../trade/owner/withdrawal.ts';
 import { datasetDocument } from '../../../trade/rules/datasets/dataset-record.ts';
-import { version1Of } from '../../../trade/version-1/index.ts';
 
 export async function datasetTrades(member: MemberContext, datasetIds: readonly Hex[]): Promise<DatasetTrades[]> {
   const { openHome } = member;

@@ -11,7 +11,7 @@ import { isReceivedFor } from '../../../features/listings/purchases/sealed-purch
 import { findMessage } from '../../../features/listings/purchases/stored-messages.ts';
 import { orderIn } from '../../../features/listings/rules/order.ts';
 import { sealedListingOf } from '../../../features/subscriptions/purchases/sealed-listing.ts';
-import { delegatesIn } from '../../../platform/member/membership/delegates/records.ts';
+import { delegatesIn } from '../../../platform/member/membership/delegate-records.ts';
 import { blockingErrorOf, isQueued, type MemberContext, secondsView, whileOnline } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';
 import type { RoleName } from '../../../platform/operations/shapes.ts';

@@ -9,7 +9,7 @@ import type { Hex } from '../../../base/bytes.ts';
 import type { PriceTotal } from '../../../platform/chain/index/index-tables.ts';
 import { archiveOf } from '../../../platform/home/archive.ts';
 import { readWithAge } from '../../../platform/member/home/stored-index.ts';
-import { delegatesIn } from '../../../platform/member/membership/delegates/records.ts';
+import { delegatesIn } from '../../../platform/member/membership/delegate-records.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import { pageOf } from '../../../platform/operations/page.ts';
 import type { RoleName } from '../../../platform/operations/shapes.ts';

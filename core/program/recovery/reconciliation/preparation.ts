@@ -17,7 +17,7 @@ import { createAuthoritiesReader } from '../../../platform/chain/readers/ethers-
 import { fillNonces } from '../../../platform/chain/transactions/nonce-filling.ts';
 import type { Follower } from '../../../platform/chain/verified/follower.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
-import { delegatesIn } from '../../../platform/member/membership/delegates/records.ts';
+import { delegatesIn } from '../../../platform/member/membership/delegate-records.ts';
 import { trustIn } from '../../../platform/network-file/home-trust.ts';
 import { fileInForce, type HeldNetwork, networkIn, requireKnownContracts } from '../../../platform/network-file/renewal.ts';
 import { type Network, networkFileHash } from '../../../platform/rules/network/network-file.ts';

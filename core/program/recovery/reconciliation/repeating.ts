@@ -7,13 +7,13 @@
 
 import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { enrolDelegate, withMutex } from '../../../features/delegates/maintenance.ts';
 import { periodOfSalt } from '../../../features/feeds/rules/period-salt.ts';
 import { feedDocument } from '../../../features/feeds/selling/records.ts';
 import { createChainHistory } from '../../../platform/chain/readers/chain-history.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import { tradeTools } from '../../../platform/member/home/trade-tools.ts';
-import { enrolDelegate, withMutex } from '../../../platform/member/membership/delegates/maintenance.ts';
-import { delegatesIn } from '../../../platform/member/membership/delegates/records.ts';
+import { delegatesIn } from '../../../platform/member/membership/delegate-records.ts';
 import type { JobName } from '../../../platform/member/work/agenda/stored-jobs.ts';
 import type { MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { Caller } from '../../../platform/member/work/progress.ts';

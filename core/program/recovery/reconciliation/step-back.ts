@@ -5,12 +5,12 @@
  * Nothing else may use the home meanwhile.
  */
 
+import { Payments } from '../../../features/delegates/payments.ts';
 import type { BlockMark } from '../../../platform/chain/index/final-events.ts';
 import type { IndexTables } from '../../../platform/chain/index/index-tables.ts';
 import type { Loss } from '../../../platform/member/home/chain-memory.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { LocalHome } from '../../../platform/member/home/ports.ts';
-import { Payments } from '../../../platform/member/membership/delegates/payments.ts';
 import { nameRecords, saveRecord } from '../../../platform/member/membership/names/own-name-records.ts';
 import { type KindsWith, kindOf, memberKindsWhere } from '../../../platform/rules/documents/document-kinds.ts';
 import { compareOwned } from './owned.ts';

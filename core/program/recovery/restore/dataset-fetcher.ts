@@ -21,6 +21,7 @@ import { listingIdOf } from '../../../features/listings/rules/listing.ts';
 import { isKeySalt } from '../../../features/listings/rules/seals/key-trade.ts';
 import { innerKeyOf } from '../../../features/listings/rules/seals/keys.ts';
 import type { SealedFor } from '../../../features/listings/rules/seals/purpose.ts';
+import { version1Of } from '../../../features/version-1/index.ts';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../platform/chain/readers/chain-history.ts';
 import type { OpenHome } from '../../../platform/member/home/open-home.ts';
 import type { ChainDataRecord } from '../../../platform/rules/chain/chain-reader.ts';
@@ -41,7 +42,6 @@ import {
   sealPurposeSchema,
 } from '../../../trade/rules/datasets/dataset-record.ts';
 import { datasetIdentity } from '../../../trade/rules/datasets/dataset-workflow.ts';
-import { version1Of } from '../../../trade/version-1/index.ts';
 
 interface FolderDescription {
   readonly version: 1 | 2;

@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cursor, JournalReader, MinuteArrivals, SeriesReadings } from '../../../../dataset/readings/readings.ts';
-import type { PeriodRange } from '../../../../platform/rules/periods/periods.ts';
+import type { PeriodRange } from '../../../periods/rules/periods.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -2,8 +2,6 @@
 
 import { once } from '../../../../base/once.ts';
 import { fitsInColumn } from '../../../../dataset/readings/table-of-readings.ts';
-import { isSilent } from '../../../../platform/member/work/health/silence.ts';
-import { periodAt } from '../../../../platform/rules/periods/periods.ts';
 import type { MachineStatus } from '../../../alarms/rules/machine-status.ts';
 import { CLOCK_OFFSET_MS_MAX, UNCHANGED_MS_MAX, WINDOW_MS } from '../../../alarms/rules/status-rules.ts';
 import type { Channel } from '../../../channels/rules/channel.ts';
@@ -16,6 +14,8 @@ import { type FeedColumn, type StoredFeed, seriesOf } from '../../../feeds/selli
 import { newestListing } from '../../../listings/listing-records.ts';
 import { isSkipped, type Listing } from '../../../listings/rules/listing.ts';
 import { requireListing } from '../../../listings/selling/own-listings.ts';
+import { periodAt } from '../../../periods/rules/periods.ts';
+import { isSilent } from '../../../periods/rules/silence.ts';
 import type { Demand } from '../../../sources/health-rules.ts';
 import { flowFinding, isSwitchedOff, type SourceFacts } from '../../../sources/health-rules.ts';
 import type { SuppliedMachine } from '../../supplies/record.ts';

@@ -6,12 +6,12 @@ import type { JournalReader } from '../../../../dataset/readings/readings.ts';
 import { convertedTable, type MadeTable, tableOfReadings } from '../../../../dataset/readings/table-of-readings.ts';
 import { powerOfTen } from '../../../../dataset/table/integers.ts';
 import { type Column, EMPTY } from '../../../../dataset/table/table.ts';
-import { type Cadence, type PeriodRange, periodAt, periodRange } from '../../../../platform/rules/periods/periods.ts';
 import type { ColumnStatus } from '../../../alarms/rules/machine-status.ts';
 import { SETTLE_MS, WINDOW_MS } from '../../../alarms/rules/status-rules.ts';
 import { columnsAt } from '../../../feeds/selling/corrected-columns.ts';
 import { readColumns } from '../../../feeds/selling/period-table.ts';
 import type { StoredFeed } from '../../../feeds/selling/records.ts';
+import { type Cadence, type PeriodRange, periodAt, periodRange } from '../../../periods/rules/periods.ts';
 
 type Shape = Pick<StoredFeed, 'columns' | 'corrections' | 'cadence'>;
 

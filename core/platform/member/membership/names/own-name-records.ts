@@ -15,7 +15,7 @@ import { currentSignatures, type NameEntry, nameDigest, validEntry } from '../..
 import { hexOfLength, nameStates } from '../../../rules/membership/enrolment.ts';
 import type { OpenHome } from '../../home/open-home.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { delegatesIn } from '../delegates/records.ts';
+import { delegatesIn } from '../delegate-records.ts';
 import { publishedEntries } from './read-names.ts';
 
 const recordSchema = z.strictObject({

@@ -8,7 +8,7 @@ import type { NamingView } from '../../../operations/naming.ts';
 import type { ErrorView } from '../../../operations/shapes.ts';
 import { panelOf } from '../../../rules/authorities/panel.ts';
 import type { LocalHome } from '../../home/ports.ts';
-import { delegatesIn } from '../delegates/records.ts';
+import { delegatesIn } from '../delegate-records.ts';
 import { type Holder, hasMajority, isFixed, type NameRecord } from './own-name-records.ts';
 
 export async function namingView(home: LocalHome, record: NameRecord, blockingError: ErrorView | null): Promise<NamingView> {

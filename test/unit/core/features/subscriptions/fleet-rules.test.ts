@@ -11,6 +11,8 @@ import { readVersionNumbers, versionNumbersAt } from '../../../../../core/featur
 import { deliveryOf } from '../../../../../core/features/listings/rules/delivery.ts';
 import { FeedBooks, type FeedOffer, type FeedRequest } from '../../../../../core/features/listings/rules/feed-books.ts';
 import type { Listing } from '../../../../../core/features/listings/rules/listing.ts';
+import type { Calendar } from '../../../../../core/features/periods/rules/calendar.ts';
+import { periodRange } from '../../../../../core/features/periods/rules/periods.ts';
 import { findingsOf } from '../../../../../core/features/subscriptions/findings.ts';
 import { type FleetRecord, isNewFormat, tableIdOf } from '../../../../../core/features/subscriptions/fleet-records.ts';
 import {
@@ -26,8 +28,6 @@ import type { Subscription } from '../../../../../core/features/subscriptions/su
 import { VersionWatch } from '../../../../../core/features/subscriptions/version-watch.ts';
 import type { CatalogueSources } from '../../../../../core/platform/member/home/storage-nodes.ts';
 import type { MemberContext } from '../../../../../core/platform/member/work/member-context.ts';
-import type { Calendar } from '../../../../../core/platform/rules/periods/calendar.ts';
-import { periodRange } from '../../../../../core/platform/rules/periods/periods.ts';
 import type { TaskOptions } from '../../../../../core/platform/scheduler/task.ts';
 import { usualBudget } from '../../../../../renderer/features/subscriptions/budget.ts';
 import { id } from '../../../../kit/tables/delivered-tables.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FeedBooks, type FeedRequest } from '../../../../../../core/features/listings/rules/feed-books.ts';
-import { PeriodMap } from '../../../../../../core/platform/rules/periods/period-map.ts';
+import { PeriodMap } from '../../../../../../core/platform/rules/archive/period-map.ts';
 
 const periods = Array.from({ length: 20 }, (_, period) => period);
 const runs = fc.array(fc.record({ first: fc.nat(15), count: fc.integer({ min: 1, max: 4 }), revision: fc.nat(2) }));

@@ -14,8 +14,8 @@ import {
   shareKey,
   signMandate,
 } from '../../../../../../core/features/listings/rules/share-rules.ts';
+import { periodRange } from '../../../../../../core/features/periods/rules/periods.ts';
 import { isSameCode } from '../../../../../../core/platform/rules/network/signer-code.ts';
-import { periodRange } from '../../../../../../core/platform/rules/periods/periods.ts';
 import { seededRandom } from '../../../../../kit/runner/seeded-random.ts';
 
 const random = seededRandom('shares');

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { say } from '../../../../../../core/base/sentence.ts';
+import { createEthersMarket } from '../../../../../../core/features/version-1/ethers-market.ts';
 import { ChainProvider } from '../../../../../../core/platform/chain/connection/ethers-provider.ts';
 import { ChainIndex } from '../../../../../../core/platform/chain/index/chain-index.ts';
 import { EthersTransactionSender } from '../../../../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
@@ -16,7 +17,6 @@ import { ServiceConnection } from '../../../../../../core/platform/http/connecti
 import type { SignedTransaction } from '../../../../../../core/platform/rules/chain/chain.ts';
 import { systemClock } from '../../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
-import { createEthersMarket } from '../../../../../../core/trade/version-1/ethers-market.ts';
 import { writeCertificate } from '../../../../../kit/services/certificate.ts';
 import { codeOf } from '../../../../../kit/services/services-scene.ts';
 

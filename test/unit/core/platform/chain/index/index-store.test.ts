@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { toHex } from '../../../../../../core/base/bytes.ts';
+import { monthlyStatements, spanOfMonth } from '../../../../../../core/network/rules/settlement.ts';
 import type { StoredEvent } from '../../../../../../core/platform/chain/index/final-events.ts';
 import { IndexFile } from '../../../../../../core/platform/chain/index/index-file.ts';
 import { IndexStore } from '../../../../../../core/platform/chain/index/index-store.ts';
 import { decodeRow, encodeRow } from '../../../../../../core/platform/chain/index/row-codec.ts';
 import { SharedTexts, sharedTextsSchema } from '../../../../../../core/platform/chain/index/shared-texts.ts';
-import { monthlyStatements, spanOfMonth } from '../../../../../../core/platform/rules/accounting/settlement.ts';
 import type { TradePayment } from '../../../../../../core/platform/rules/chain/chain-index.ts';
 import { feedEvents, feedNetwork, feedOwner } from '../../../../../kit/feeds/feed-events.ts';
 

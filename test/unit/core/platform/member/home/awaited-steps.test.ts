@@ -2,10 +2,10 @@
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
+import { requirementDocument } from '../../../../../../core/features/version-1/requirement-workflow.ts';
 import { awaitedSteps } from '../../../../../../core/platform/member/home/awaited-steps.ts';
 import { datasetDocument } from '../../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { requestDocument } from '../../../../../../core/trade/rules/request-workflow.ts';
-import { requirementDocument } from '../../../../../../core/trade/version-1/requirement-workflow.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 const id: Hex = `0x${'ab'.repeat(32)}`;

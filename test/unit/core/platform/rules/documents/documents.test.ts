@@ -1,11 +1,11 @@
 import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
+import type { FirstHome } from '../../../../../../core/features/version-1/home.ts';
+import { owns } from '../../../../../../core/features/version-1/jobs.ts';
 import { homeDocuments } from '../../../../../../core/platform/home/home-documents.ts';
 import { documentFamily, hasDocument, removeRecord } from '../../../../../../core/platform/rules/documents/documents.ts';
 import { datasetDocument } from '../../../../../../core/trade/rules/datasets/dataset-record.ts';
 import { boughtDocument } from '../../../../../../core/trade/rules/purchase-workflow.ts';
-import type { FirstHome } from '../../../../../../core/trade/version-1/home.ts';
-import { owns } from '../../../../../../core/trade/version-1/jobs.ts';
 import { MemoryDocuments } from '../../../../../kit/services/services-scene.ts';
 
 function homeWith(...names: string[]): MemoryDocuments {

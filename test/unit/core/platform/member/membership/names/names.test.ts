@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import type { Hex } from '../../../../../../../core/base/bytes.ts';
 import type { OpenHome } from '../../../../../../../core/platform/member/home/open-home.ts';
 import type { TradingHome } from '../../../../../../../core/platform/member/home/ports.ts';
-import { saveDelegate } from '../../../../../../../core/platform/member/membership/delegates/records.ts';
+import { saveDelegate } from '../../../../../../../core/platform/member/membership/delegate-records.ts';
 import { requireOwnerName } from '../../../../../../../core/platform/member/membership/names/demands.ts';
 import { confirmedNames } from '../../../../../../../core/platform/member/membership/names/directory.ts';
 import { nameRecords, restoreNames } from '../../../../../../../core/platform/member/membership/names/own-name-records.ts';
