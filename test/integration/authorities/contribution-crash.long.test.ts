@@ -1,6 +1,6 @@
 /**
  * Kills the command `ceremony contribute` and the ceremony's host at each step of a contribution, then repeats the command.
- * The ceremony is a rehearsal (a practice ceremony), which uses the smallest circuit. The tests run in order.
+ * The ceremony is a rehearsal (a practice ceremony), on a tiny circuit. The tests run in order.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { findCeremony } from '../../../core/platform/ceremony/hosts.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { memberAt } from '../../kit/commands/cli-member.ts';
 import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
+import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { startTradeNetwork, type TradeNetwork } from '../../kit/networks/trade-network.ts';
 
 const patiently = { timeout: 300_000, interval: 500 };
@@ -65,6 +66,7 @@ async function kill(victim: 'member' | 'host' | 'both', step: string): Promise<v
 
 beforeAll(async () => {
   net = await startTradeNetwork();
+  await enableTinyCeremonies(net.folder);
   expect(await ceremony('network', 'begin', '--rehearsal')).toEqual({ phase: 1, rehearsal: true, contributors: [] });
   await nextMember();
   await net.stop(net.services.pkg);

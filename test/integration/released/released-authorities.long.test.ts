@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { draft, jsonCli, memberAt, sell } from '../../kit/commands/cli-member.ts';
 import { serve } from '../../kit/commands/command-line.ts';
+import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { storyServices } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { setClock } from '../../kit/runner/shifted-clock.ts';
@@ -15,6 +16,7 @@ test('all authorities work with this program, old purchases are kept, and an upd
   const checkout = await releasedCheckout('ffa6960');
   const folder = mkdtempSync(join(tmpdir(), 'released-authorities-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  await enableTinyCeremonies(folder);
   const at = (name: string) => join(folder, 'demo', name);
   const demo = await jsonCli({ checkout, msMax: 3_000_000 })('demo', '--authorities', '5', '--rows', '50', '--keep', at(''));
   const { passphrase } = demo.kept;

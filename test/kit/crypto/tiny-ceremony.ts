@@ -11,6 +11,9 @@ import { chainSection } from '../../../core/platform/proving/ceremony/powers-fil
 import { readSections, sectionOf, writeSections } from '../../../core/platform/proving/ceremony/section-file.ts';
 import { writeKnownPowers, writeTinyCircuit } from './ceremony-files.ts';
 
+/** With this many constraints, each step of a rehearsal still lasts long enough for a test to interrupt it. */
+const REHEARSAL_CONSTRAINTS = 200;
+
 /**
  * Applies to the processes that start from now on. Returns a phase 1 file that counts as public, and one that does not.
  * The resulting keys can prove a trade only with `forTrades`, which takes longer, because its circuits have the real ones' wires.
@@ -24,6 +27,7 @@ export async function enableTinyCeremonies(folder: string, { forTrades = false }
     if (forTrades) await writeWithoutConstraints(circuit, path);
     else await writeTinyCircuit(path, circuit === 'quality' ? 12 : 20, publicSignals);
   }
+  await writeTinyCircuit(join(folder, 'small-readings.r1cs'), REHEARSAL_CONSTRAINTS, 3);
   await writeKnownPowers(privateFile, power);
   const preload = join(folder, 'tiny-ceremony.mjs');
   writeFileSync(preload, preloadFor(power, await writeAsPublic(privateFile, publicFile)));
@@ -57,11 +61,11 @@ function preloadFor(power: number, hash: string): string {
     if (process.argv[1]?.endsWith('ceremony-process.ts')) {
       const program = pathToFileURL(process.argv[1]);
       const { Constraints } = await import(new URL('constraints.ts', program));
-      // Released programs have this file in other folders.
+      // Released programs have this file in other folders, and the second preview lacks it.
       const places = ['rules/network/', 'sharing/network/', 'sharing/'].map((folder) => new URL('../../' + folder + 'public-files.ts', program));
-      const { publicFiles } = await import(places.find(existsSync));
+      const place = places.find(existsSync);
       const { read } = Constraints;
       Constraints.read = (path) => read(join(import.meta.dirname, basename(dirname(path)) + '.r1cs'));
-      publicFiles.push({ power: ${power}, algorithm: 'sha256', hash: '${hash}' });
+      if (place) (await import(place)).publicFiles.push({ power: ${power}, algorithm: 'sha256', hash: '${hash}' });
     }`;
 }
