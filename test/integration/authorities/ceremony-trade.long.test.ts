@@ -1,6 +1,7 @@
 /**
- * Uses the command line to run a ceremony for the real circuits. Then sells a dataset that was recorded before the ceremony.
- * contribution-crash.long.test.ts interrupts the same commands, on a small circuit.
+ * Uses the command line to run a ceremony. Then sells a dataset that was recorded before the ceremony.
+ * The circuits have no constraints. With CEREMONY_SIZE=real, the test uses the real circuits, and takes many minutes.
+ * contribution-crash.long.test.ts interrupts the same commands.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,10 +19,12 @@ import { scheduleNewKeys } from '../../../core/trade/datasets/outdated-proofs.ts
 import { importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { cachedKnownPowers } from '../../kit/crypto/ceremony-files.ts';
+import { enableTinyCeremonies } from '../../kit/crypto/tiny-ceremony.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
-disableQuickProofs();
+const isRealSize = process.env.CEREMONY_SIZE === 'real';
+if (isRealSize) disableQuickProofs();
 
 const warm: Requirement = {
   version: 2,
@@ -91,7 +94,8 @@ beforeAll(async () => {
 afterAll(() => net.end());
 
 test('a ceremony replaces the proving keys', async () => {
-  expect(await ceremony('network', 'begin', await cachedKnownPowers(17))).toMatchObject({ phase: 2 });
+  const powers = isRealSize ? await cachedKnownPowers(17) : (await enableTinyCeremonies(net.folder, { forTrades: true })).privateFile;
+  expect(await ceremony('network', 'begin', powers)).toMatchObject({ phase: 2 });
   await pinFirstKeysForOwner();
   const { contributor: own } = await ceremony('owner', 'contribute', '--name', 'Ada');
   expect(await ceremony('network', 'finish')).toEqual({ outcome: 'finished' });
