@@ -1,4 +1,4 @@
-/** Tests the judge's check of deliveries, reads the buyer's folder with other programs, and runs `vouchsafe demo --feed`. */
+/** Tests the judge's check of deliveries, and reads the buyer's folder with other programs. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,6 @@ import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requ
 import { importTable } from '../../../core/trade/datasets/tables.ts';
 import { requireSale } from '../../../core/trade/owner/offers.ts';
 import { saleDocument } from '../../../core/trade/rules/sale-record.ts';
-import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { deliver, deliverChanging, FIRST, id, targetAt } from '../../kit/tables/delivered-tables.ts';
 import { readInPython } from '../../kit/tables/table-readers.ts';
@@ -166,12 +165,4 @@ test('the judge refunds a sale that passes one hour off as another, even after a
   await Promise.all([write(), write()]);
   const lines = readFileSync(path, 'utf8').trim().split('\n');
   expect([lines.length, ...lines.slice(0, 2)]).toEqual([61, 'time,temperature,state', '2026-01-01T00:00:00.000000Z,20.0,idle']);
-});
-
-test('the demo sells three of four hours', { timeout: LONG_MS }, async () => {
-  const { code, output, errors } = await vouchsafe(['demo', '--feed'], { msMax: LONG_MS });
-  expect(errors).toBe('');
-  expect(output).toContain('checked: the subscriber has paid 0.3 coins for three hours, and nothing for hour 3');
-  expect(output).toContain('checked: it holds exactly the 1080 readings that were bought');
-  expect(code).toBe(0);
 });

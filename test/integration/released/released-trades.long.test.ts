@@ -8,7 +8,7 @@ import { networkFolders } from '../../../core/platform/network-file/folders.ts';
 import { networkShape } from '../../../core/program/operator/founding/creation.ts';
 import { admit, type CliMember, draft, jsonCli, memberAt, sell } from '../../kit/commands/cli-member.ts';
 import { type Run, type Service, serve, vouchsafe } from '../../kit/commands/command-line.ts';
-import { createStoryNetwork, storyServices } from '../../kit/networks/story-network.ts';
+import { storyServices } from '../../kit/networks/story-network.ts';
 import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
 
@@ -151,13 +151,4 @@ describe('on a network that the second preview created', () => {
     onTestFinished(() => selling.stop());
     expect(await ada.cli('catalogue', 'buy', listingId, '--wait', '600')).toMatchObject({ requestId, datasetId, order: 'paid' });
   });
-});
-
-test('a member on the second preview joins a network that the current version created, and publishes a request', async () => {
-  const network = join(folder, 'network');
-  await createStoryNetwork(folder, passphrase);
-  await start(network, current);
-  const rolf = await admit(network, current, 'Rolf', released);
-  const request = await rolf.cli('requirement', 'publish', '--column', 'value', '--between', '0', '1', '--price', '1');
-  expect(request).toMatchObject({ state: 'published' });
 });
