@@ -14,8 +14,9 @@ permissions:
 # Only the official Electron may test a release. A called workflow does not inherit the variables of release.yml.
 env:
   VOUCHSAFE_NO_ELECTRON_FALLBACK: "1"
-  # Also plays the simulated members' ordinary seed without a fault.
+  # The full volumes: every simulated run without its planted fault, and a trade after a ceremony of the real circuits.
   MEMBERS_ALL_RUNS: "1"
+  CEREMONY_SIZE: real
 
 jobs:
   suite:
