@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
+import { type OrderRecord, orderDocument } from '../../../core/features/listings/orders/record.ts';
 import { columnsHash } from '../../../core/features/listings/rules/delivery.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { openSelling } from '../../../core/program/member/open-selling.ts';
@@ -171,6 +172,36 @@ test('an order that is repeated after a lost request and a lost payment publishe
   await expect(duringOutage('transaction', () => order(60))).rejects.toMatchObject(mayHaveHappened);
   expect(await order(60)).toMatchObject({ requestId, state: 'paid' });
   expect(await offers()).toEqual(['paid']);
+});
+
+test('an interrupted order stays cancelled if another order of its listing is paid', async () => {
+  const { address } = await addBuyer('hans');
+  const owner = await open('owner');
+  const path = writeReadings(join(net.folder, 'kiln.csv'), 30);
+  const { datasetId } = await owner.call('dataset.import', { path, columns: null, pseudonymIndex: 0 });
+  const listing = { datasetId, keywords: [], price: '1000', admits: 'all' as const, checkOnDelivery: true };
+  const { priced } = await owner.call('listing.add', listing, asCommand);
+  /** Runs like a single command, which has no background work. */
+  async function inBuyer<Result>(work: (buyer: MemberProgram) => Promise<Result>): Promise<Result> {
+    const buyer = await openProgram(await net.reopen('hans'), host);
+    return work(buyer).finally(() => buyer.close());
+  }
+  const order = (buyer: MemberProgram) =>
+    buyer.call('order.place', { listing: priced.link, pseudonymIndex: 0, waitSeconds: 60 }, asCommand);
+
+  // Version 0.6.0 placed a second order beside the interrupted one. Hiding that one leads to the same state.
+  const interrupted = await inBuyer(async (buyer) => {
+    await expect(duringOutage('transaction', () => order(buyer))).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    const [record] = (await buyer.member.openHome.records(orderDocument)) as [OrderRecord];
+    await buyer.member.openHome.documents.remove(orderDocument(record.requestId));
+    return record;
+  });
+  await owner.begin();
+  const { requestId } = await inBuyer(order);
+  await inBuyer(({ member }) => member.openHome.documents.save(orderDocument(interrupted.requestId), interrupted));
+
+  expect(await inBuyer(order)).toMatchObject({ requestId, state: 'paid' });
+  expect((await net.buyer.index.offers({ buyers: [address], states: ['sold', 'paid'] })).items).toHaveLength(1);
 });
 
 test('a subscription whose request is lost says that it buys nothing, and its repetition is the only one that runs', async () => {

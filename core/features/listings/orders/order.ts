@@ -143,12 +143,18 @@ export class Order {
     return this.#save({ isCancelled: true });
   }
 
-  /** Takes back the cancellation of an order that failed while it was published, if its request has reached the chain all the same. */
-  async resumeIfInterrupted(): Promise<void> {
-    if (!this.record.isCancelled) return;
-    await this.task.mutex(async () => {
+  /**
+   * Takes back the cancellation of an order that failed while it was published, if its request has reached the chain all the same.
+   * Returns whether it did.
+   */
+  async resumeIfInterrupted(): Promise<boolean> {
+    if (!this.record.isCancelled) return false;
+    return this.task.mutex(async () => {
       const request = await this.#member.openHome.documents.load(requestDocument(this.#newestRequest));
-      if (request?.state === 'proved' && (await this.#read()).isOpen) await this.#save({ isCancelled: false });
+      const { isOpen, bought } = await this.#read();
+      if (request?.state !== 'proved' || !isOpen || bought !== undefined) return false;
+      await this.#save({ isCancelled: false });
+      return true;
     });
   }
 

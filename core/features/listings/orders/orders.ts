@@ -100,18 +100,21 @@ export class Orders implements Feature<'order.'> {
     const stored = this.#ofListing(listing.listingId);
     // A failed order can have left a signed request or payment. Send it first, because the order's state is read from the chain.
     if (stored.length > 0) await member.openHome.outbox.finish(signal);
+    const isSameVersion = (order: Order) => order.record.listing.version === listing.version;
     for (const order of stored) {
-      const isSameVersion = order.record.listing.version === listing.version;
-      if (isSameVersion) await order.resumeIfInterrupted();
       const { state, offerId } = await order.view();
-      if (state === 'buying' || (state === 'waiting' && isSameVersion)) return order;
+      if (state === 'buying' || (state === 'waiting' && isSameVersion(order))) return order;
       if (state === 'paid' && offerId !== null && (await canSupplyData(member, offerId))) return order;
       if (state !== 'waiting') continue;
       await order.cancel();
       order.task.wake();
     }
 
-    const record = (await adoptOrder(member, request.listing, known, stored)) ?? (await draftOrder(member, known, request.pseudonymIndex));
+    const adopted = await adoptOrder(member, request.listing, known, stored);
+    // An interrupted order comes last, because another order of this listing may have been placed or paid since.
+    if (adopted === undefined) for (const order of stored.filter(isSameVersion)) if (await order.resumeIfInterrupted()) return order;
+
+    const record = adopted ?? (await draftOrder(member, known, request.pseudonymIndex));
     await member.openHome.documents.save(orderDocument(record.requestId), record);
     return this.#add(record);
   }
