@@ -67,7 +67,8 @@ export async function requireCoins(openHome: TradingHome, request: TradeRequest,
     consequence,
     remedy: say`Ask the network operator for coins, then repeat the step.`,
   };
-  throw new AppError('CHAIN_INSUFFICIENT_FUNDS', sentences, { data: { account: owner } });
+  // If the deposit is covered, the offer's job keeps trying, because fees can fall again.
+  throw new AppError('CHAIN_INSUFFICIENT_FUNDS', sentences, { data: { account: owner, lacksOnlyFees: missing <= fees } });
 }
 
 /** A network's own chain charges no fees. */

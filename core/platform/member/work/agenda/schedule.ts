@@ -51,6 +51,7 @@ export function verdictOf(end: RunEnd, tries: number): Verdict {
   // Without a retry, an offer could miss its deadline, and the owner would lose the deposit.
   if (isTransient(end.error)) return { state: 'waiting-for-network', againMs };
   const code = isAppError(end.error) ? end.error.code : null;
+  if (isAppError(end.error) && end.error.data.lacksOnlyFees === true) return { state: 'failed', againMs };
   const isRepeated = code !== null && (changingErrors.includes(code) || (processErrors.includes(code) && tries < REPETITIONS_MAX));
   return { state: 'failed', againMs: isRepeated ? againMs : null };
 }

@@ -45,6 +45,11 @@ describe('after a run, the agenda', () => {
     expect(verdictOf({ kind: 'error', error: new TypeError('a fault') }, 0)).toEqual({ state: 'failed', againMs: null });
   });
 
+  it('keeps trying while an account lacks coins only for fees, which can fall', () => {
+    const error = new AppError('CHAIN_INSUFFICIENT_FUNDS', text, { data: { lacksOnlyFees: true } });
+    expect(verdictOf({ kind: 'error', error }, 50)).toEqual({ state: 'failed', againMs: 60_000 });
+  });
+
   it('treats a cancelled run as paused', () => {
     expect(verdictOf({ kind: 'error', error: new DOMException('cancelled', 'AbortError') }, 0)).toEqual({ state: 'paused', againMs: null });
   });
