@@ -17,6 +17,8 @@ export interface ButtonProps {
   readonly icon?: ReactNode;
   /** Shows a spinner and ignores further presses. Give it to every button that starts an action, which then also rests after a press. */
   readonly busy?: boolean;
+  /** Lets every click of a quick series count. Use it only for a step that sends nothing, such as adding a row to a form. */
+  readonly repeats?: boolean;
   readonly isDisabled?: boolean;
   readonly autoFocus?: boolean;
   readonly type?: 'button' | 'submit';
@@ -30,6 +32,7 @@ export function Button({
   size = 'normal',
   icon,
   busy,
+  repeats = false,
   isDisabled = false,
   autoFocus = false,
   type = 'button',
@@ -51,7 +54,7 @@ export function Button({
       type={type}
       {...(label === undefined ? {} : { 'aria-label': label })}
       {...(type === 'submit' ? { onClickCapture: guardSubmit } : {})}
-      {...(onPress === undefined ? {} : { onPress: () => accept() && onPress() })}
+      {...(onPress === undefined ? {} : { onPress: () => (repeats || accept()) && onPress() })}
     >
       {busy ? <LoaderCircle className={styles.turning} /> : icon}
       <span className={styles.words}>{children}</span>

@@ -33,7 +33,7 @@ export default function Reader({ start }: { readonly start: HelpLocation }) {
       <div className={styles.main}>
         <div className={styles.bar}>
           {visited.length > 0 && (
-            <Button icon={<ArrowLeft />} onPress={() => show(visited.slice(0, -1))}>
+            <Button icon={<ArrowLeft />} repeats onPress={() => show(visited.slice(0, -1))}>
               {t('back')}
             </Button>
           )}

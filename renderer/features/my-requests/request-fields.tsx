@@ -61,7 +61,7 @@ export function Columns({
           />
         ))}
         <div className={styles.start}>
-          <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= SLOTS_MAX - 1} onPress={add}>
+          <Button kind="secondary" icon={<Plus />} isDisabled={draft.columns.length >= SLOTS_MAX - 1} repeats onPress={add}>
             {t('addColumn')}
           </Button>
         </div>
