@@ -72,7 +72,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
     value: wei && <Amount wei={wei} />,
     to: name === 'balance' || name === 'aside' ? '/settings/identity' : '/activity',
   }));
-  const reasons = holdings.slice(1).map(({ name }) => t(`figure.${name}.why`));
+  const reasons = holdings.some(({ name }) => name === 'aside') ? [t('figure.aside.why')] : [];
   const figures = roles.flatMap((role) => ofRole[role]).filter(({ value }) => value !== 0);
   // Several holdings get a row of their own, so that the row adds up to the total.
   const hasOwnRow = coins.length > 1;
@@ -81,7 +81,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   return (
     <Stack gap={2}>
       {hasOwnRow && <Figures label={t('figures.coins')} items={coins} />}
-      {hasOwnRow && <Hint>{[...sum, ...reasons].join(' ')}</Hint>}
+      {hasOwnRow && sum.length + reasons.length > 0 && <Hint>{[...sum, ...reasons].join(' ')}</Hint>}
       {others.length > 0 && <Figures label={t('figures')} items={others} />}
       {debts.some(({ isDebt }) => isDebt) && <Hint>{t(isSample ? 'figure.pays.sample' : 'figure.pays.why')}</Hint>}
     </Stack>

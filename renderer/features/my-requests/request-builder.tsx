@@ -69,7 +69,8 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const verdict = useFeasibilityCheck(reading.words, draft.checkOnDelivery);
   const { checks, reason } = useChecks(draft);
   const unprovable = reason !== null && hasTests(reading.sketch) && <Notice kind="warning">{localize(reason)}</Notice>;
-  const tooFewRows = lacksMinimumOfRows(reading.sketch) && <Notice kind="warning">{t('minRowsMissing')}</Notice>;
+  // The practice trade has only the sample's two datasets to choose from.
+  const tooFewRows = !isGuided && lacksMinimumOfRows(reading.sketch) && <Notice kind="warning">{t('minRowsMissing')}</Notice>;
   const publication = usePublication();
   // Empty fields are marked as invalid only after the user has tried to publish.
   const problemAt: ProblemAt = (path) => {
