@@ -169,7 +169,10 @@ describe('three companies', () => {
     const home = join(folder, 'restored');
     await run({ home }, 'backup', 'restore', backup, '--backup-passphrase-file', secret);
     birch = await start('Birch', { home });
-    const { id, words } = await run(birch, 'node', 'add', birch.address, '--no-wait');
+    const command = ['node', 'add', birch.address, '--no-wait'];
+    // The restored node must first catch up with the others.
+    await expect.poll(async () => (await attempt(birch, ...command)).output, patience).not.toContain('PLAN_DELAYED');
+    const { id, words } = await run(birch, ...command);
     expect(words).toContain('Birch gets new validator keys. These authorities get new shares');
     await approve(id, alder, cedar);
     await untilDone(id, alder, birch, cedar);
