@@ -14,7 +14,9 @@ import os from 'node:os';
 /** test/kit/runner/ports.ts has this many ranges of ports. */
 const SLOTS_MAX = 6;
 const IDLE_CORES_MIN = 0.5;
-const SAMPLE_MS = 15_000;
+/** With less idle time than this, a job that ends is not replaced. */
+const SATURATED_IDLE_CORES = 0.1;
+const SAMPLE_MS = 6000;
 
 /**
  * Calls `runJob` with each job, and with a slot number that no other running job has. `runJob` must not reject.
@@ -34,15 +36,18 @@ export function runQueue(jobs, runJob, { signal, cores = os.availableParallelism
   }
 
   return new Promise((resolve) => {
+    let wanted = cores;
     let last = { ms: performance.now(), busy: readBusy() };
     const timer = setInterval(() => {
       const now = { ms: performance.now(), busy: readBusy() };
       const busyCores = (1000 * (now.busy - last.busy)) / (now.ms - last.ms);
       last = now;
-      if (cores - busyCores >= IDLE_CORES_MIN) fill(running().length + 1);
+      if (cores - busyCores < SATURATED_IDLE_CORES) wanted = Math.max(cores, running().length - 1);
+      if (cores - busyCores >= IDLE_CORES_MIN) wanted = Math.max(cores, running().length + 1);
+      fill();
     }, sampleMs);
 
-    function fill(wanted) {
+    function fill() {
       while (!signal.aborted && running().length < Math.min(wanted, slots.length)) {
         const index = waiting.findIndex(mayStart);
         if (index < 0) break;
@@ -50,7 +55,7 @@ export function runQueue(jobs, runJob, { signal, cores = os.availableParallelism
         [slots[slot]] = waiting.splice(index, 1);
         runJob(slots[slot], slot).finally(() => {
           slots[slot] = undefined;
-          fill(cores);
+          fill();
         });
       }
       if (running().length > 0) return;
@@ -58,7 +63,7 @@ export function runQueue(jobs, runJob, { signal, cores = os.availableParallelism
       resolve();
     }
 
-    fill(cores);
+    fill();
   });
 }
 
