@@ -9,8 +9,11 @@ import { checksFolder, git, readResults, resultsFileOf } from '../test-results.m
 import { isTestPath } from './suites.mjs';
 
 const docs = /^docs\/|^[^/]+\.md$|^(?:core|electron)\/(?:.*\/)?README\.md$/;
-/** A changed command in suites.json is a new check, which has no result yet. */
-const tables = /^scripts\/check-all\/(?:suites|times)\.json$/;
+/** These files only decide what runs. A changed command in suites.json is a new check, which has no result yet. */
+const tables = /^scripts\/check-all\/(?:suites\.json|times\.json|carry-over\.mjs)$/;
+const windowHelpers = /^test\/e2e\/.*\.ts$/;
+/** The runner starts these for the window tests. */
+const windowPrograms = ['test/e2e/kit/sample-app.ts', 'test/e2e/kit/after-each.ts'];
 const readersOfAll = /^npm run (?:lint|typecheck)$|^test\/(?:tidy|unit\/scripts)\//;
 
 /** The checks of circuits, contracts and models read only these folders, the runner, and the modules that they import. */
@@ -60,12 +63,17 @@ export function reads(check, file) {
   if (!isTestPath(check)) {
     const runsTests = /npm (?:test|run (?:test|e2e))\b/.test(check);
     if (docs.test(file)) return runsTests || check.includes('npm run package');
-    return isTest ? runsTests : !tables.test(file);
+    if (isTest) return runsTests;
+    return windowHelpers.test(file) ? runsTests || /check:secrets|package/.test(check) : !tables.test(file);
   }
   const folders = namedFolders.find(([checks]) => checks.test(check))?.[1];
   if (docs.test(file)) return hasMention(check, 'all', 'docs') || (check.startsWith('test/e2e/') && hasMention(check, 'help'));
   if (isTest) return hasMention(check, 'all', 'tests');
   if (tables.test(file)) return hasMention(check, 'all');
+  if (windowHelpers.test(file)) {
+    const programs = check.startsWith('test/e2e/') ? [check, ...windowPrograms] : [check];
+    return hasMention(check, 'all') || programs.some((program) => listHelpers(program).includes(file));
+  }
   return folders === undefined || folders.test(file) || runner.test(file) || listModules(check).has(file);
 }
 
