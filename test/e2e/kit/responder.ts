@@ -55,6 +55,8 @@ export class Responder {
       'app.get': () => this.app,
       'app.settings': (changes) => change({ settings: Object.assign({}, this.app.settings, changes) }),
       'app.copy': {},
+      // The window makes this call if the profile's list of invitations arrives before its delegate's.
+      'link.handOver': {},
       'draft.list': ({ profileId }) => drafts.get(profileId) ?? {},
       'draft.save': ({ profileId, key, text }) => {
         const { [key]: _, ...others } = drafts.get(profileId) ?? {};

@@ -755,6 +755,7 @@ describe('a preview', () => {
       least: '22.0',
       mean: '22.0',
       greatest: '24.0',
+      grid: '1.0',
     });
     expect(preview.sample[0]).toEqual(['2026-01-01T02:22:00Z', '24.2', 'running']);
 
