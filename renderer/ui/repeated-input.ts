@@ -34,8 +34,14 @@ export function useSinglePress(rests: boolean): { readonly isResting: boolean; r
   const [isResting, setResting] = useState(false);
   useEffect(() => {
     if (!isResting) return;
-    const timer = setTimeout(() => setResting(false), REST_MS);
-    return () => clearTimeout(timer);
+    const endRest = () => setResting(false);
+    const timer = setTimeout(endRest, REST_MS);
+    // A corrected entry is a new intention, for example a pasted passphrase after a wrong one.
+    addEventListener('input', endRest);
+    return () => {
+      clearTimeout(timer);
+      removeEventListener('input', endRest);
+    };
   }, [isResting]);
   const accept = () => {
     if (isResting || isSecondClick()) return false;
