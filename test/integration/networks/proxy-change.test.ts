@@ -22,7 +22,7 @@ import type { Requirement } from '../../../core/proofs/conditions/requirement.ts
 import { noteOfferRead } from '../../../core/trade/buyer/offers-read.ts';
 import { saveBought } from '../../../core/trade/buyer/purchases.ts';
 import { publishRequest, saveRequestDraft } from '../../../core/trade/buyer/requests/publish-request.ts';
-import { importTable } from '../../../core/trade/datasets/tables.ts';
+import { importTable, proveReadings } from '../../../core/trade/datasets/tables.ts';
 import { listDataset, readCatalogue } from '../../../core/trade/market/catalogue/entries.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { takeBack } from '../../kit/networks/owner-steps.ts';
@@ -150,6 +150,8 @@ test('an existing dataset is sold on the new market without the retired proxies,
 
 test('a dataset cannot be offered on the new market until its exclusive offer on the old market is taken back', async () => {
   await expect(offered(newRequest, reserved)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
+  // The owner's program would refuse again before its proofs. With those made, the offer reaches the storage nodes.
+  await proveReadings(owner, reserved);
   await expect(offered(newRequest, reserved, true)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));
   await takeBack(owner, String(await offered(newRequest, reserved)));
