@@ -15,6 +15,11 @@ vi.mock('../../../../../core/trade/market/requests/published-requests.ts', async
   ...(await importOriginal<object>()),
   requirePublishedRequest: async () => ({ requirement: { version: 2, slots: [], keywords: [] } }),
 }));
+// Nothing is in the way of the offer.
+vi.mock('../../../../../core/trade/owner/offers.ts', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
+  requireDraftPossible: async () => undefined,
+}));
 
 const offer = { kind: 'offer', id: '5' } as const;
 const dataset = { kind: 'dataset', id: `0x${'11'.repeat(32)}` } as const;
