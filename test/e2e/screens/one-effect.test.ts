@@ -293,14 +293,21 @@ test('a held Enter key submits a form once, and a new press submits it again', a
   await expect.poll(() => screen.calls('ownNetwork.decide')).toHaveLength(2);
 });
 
-test('a button ignores a second press that arrives before it shows its spinner', async () => {
-  const { button, expectOneCall } = await open(ownerCases['more pseudonyms'] as Case, quickAnswer);
-  await button.evaluate(async (element: HTMLElement) => {
-    element.click();
-    await Promise.resolve();
-    element.click();
+test('a button rests after a quick answer, until an entry changes', async () => {
+  const { screen, button } = await open(operatorCases['an approval with starting coins'] as Case, quickAnswer);
+  // The rest must not end by itself on a slow computer, so timers of half a second or more never fire.
+  await screen.window.evaluate(() => {
+    const start = window.setTimeout;
+    Object.assign(window, { setTimeout: (handler: () => void, ms = 0) => (ms < 500 ? start(handler, ms) : 0) });
   });
-  await expectOneCall();
+  await button.click();
+  await screen.sees('DISK_FULL');
+  await button.click({ force: true });
+  await settled(screen.window);
+  expect(screen.calls('ownNetwork.decide')).toHaveLength(1);
+  await screen.type({ 'Starting coins': '7' });
+  await screen.window.keyboard.press('Enter');
+  await expect.poll(() => screen.calls('ownNetwork.decide')).toHaveLength(2);
 });
 
 test('neither a double click nor a held Enter key answers the question that it has opened', async () => {
