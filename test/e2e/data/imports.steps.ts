@@ -278,6 +278,8 @@ test('an archive with one file for each tag raises questions about the files and
   await window.getByRole('row', { name: /^TI101 .*Number/ }).waitFor();
   await window.getByRole('button', { name: 'Import 4 rows' }).click();
   await window.getByText(/tags.* is imported: 4 rows/).waitFor();
+  // The dataset opens after the notice, and would replace the next test's screen.
+  await window.getByRole('heading', { name: 'tags', exact: true }).waitFor();
 });
 
 test('doubtful times raise questions, and the user can choose a zone that is not among the answers', async () => {
