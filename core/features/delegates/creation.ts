@@ -14,7 +14,7 @@ export { keepOnly } from './own-work.ts';
 export function grantDelegate({ openHome, closing, changed }: MemberContext, wanted: NewDelegate): Promise<DelegateGrant> {
   return withMutex(openHome, async () => {
     const { number } = await startDelegate(openHome, await reserveDelegate(openHome, wanted), closing);
-    changed('identity');
+    changed('delegates', 'identity');
     return grantOf(openHome, number);
   });
 }
