@@ -33,6 +33,7 @@ import { changeAuthorities } from '../program/operator/changes/authorities.ts';
 import { createNetwork, type NetworkPlan } from '../program/operator/founding/creation.ts';
 import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../program/operator/operator.ts';
 import { ready, spawnService, stopService } from './service-processes.ts';
+import { whenVisible } from './when-visible.ts';
 
 export interface Company extends AuthorityCard {
   readonly home: string;
@@ -114,6 +115,13 @@ export class DemoCompanies {
     const change = { add: await this.#addCompanies(leaving.length), remove: leaving.map(({ name }) => name) };
     await this.agreeTo(changeAuthorities(home, lock, change));
     await changeAuthorities(home, lock, change);
+    // A storage node refuses the judges of the new companies until its next poll has brought the new network file.
+    const { serial } = (await renewedNetwork(home)).network;
+    for (const proxyHome of networkFolders(home, this.#plan).proxies)
+      await whenVisible(
+        () => networkIn(proxyHome),
+        ({ network }) => network.serial === serial,
+      );
   }
 
   state() {
