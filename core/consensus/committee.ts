@@ -87,6 +87,11 @@ export class Committee {
     return members;
   }
 
+  /** Returns the groups in which a majority of the members meets a condition. */
+  groupsWhere(meets: (member: MemberId) => boolean): GroupId[] {
+    return this.#groups.flatMap((members, group) => (members.filter(meets).length >= this.majority(group) ? [group] : []));
+  }
+
   /** Returns whether the member exists. Check an untrusted id with this method before passing the id to other methods. */
   has(member: MemberId): boolean {
     return Number.isInteger(member) && member >= 0 && member < this.size;

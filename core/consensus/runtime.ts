@@ -61,7 +61,7 @@ export interface Envelope {
   readonly messages: readonly Message[];
 }
 
-/** Why a member signs nothing (docs/spec/consensus.md, "Whether a validator can vote"). */
+/** Why the network cannot rely on a member's votes (docs/spec/consensus.md, "Whether a validator can vote"). */
 type MuteReason = 'recovering' | 'restore-waiting' | 'votes-lost';
 
 interface RuntimeOptions {
@@ -170,14 +170,36 @@ export class Runtime {
     this.#startMachine(records);
   }
 
-  /** Whether signing is disabled because the vote log is, or may be, incomplete. */
+  /** Whether signing is disabled, at least for VIEW-CHANGEs, because the vote log is, or may be, incomplete. */
   get isMute(): boolean {
     return this.muteReason !== null;
   }
 
   get muteReason(): MuteReason | null {
-    if (!this.#machine?.status.isMute) return this.#observesBecause;
-    return this.#machine.isWaiting ? 'restore-waiting' : 'recovering';
+    if (!this.#machine?.recovery.isAsking) return this.#observesBecause;
+    return this.#machine.recovery.isWaiting ? 'restore-waiting' : 'recovering';
+  }
+
+  /** The public keys of the validators that the recovery of lost votes waits for. */
+  get awaitedPeers(): Hex[] {
+    return this.#machine?.recovery.awaitedPeers.map((member) => this.committee.nameOf(member)) ?? [];
+  }
+
+  /**
+   * Whether the caller should submit a transaction that changes nothing.
+   * The recovery of lost votes ends only with new blocks, and an idle chain makes none.
+   */
+  get needsTransaction(): boolean {
+    return this.#machine?.recovery.needsBlocks === true && !this.#options.ledger.hasExecutable;
+  }
+
+  /**
+   * Lets a running recovery go on without the validators that it waits for. Blocks that only those validators know can be lost.
+   * Only the operator may decide this, because a peer that is cut off looks the same as one that is gone for good.
+   */
+  stopWaiting(): void {
+    this.#machine?.step({ kind: 'stop-waiting' });
+    this.#pump();
   }
 
   /** The members of the current epoch. */
@@ -442,7 +464,7 @@ export class Runtime {
     // A validator that was restored from a backup must not sign while the original still runs with the same key. It therefore waits as long
     // as its peers hold signatures that it does not know. A new epoch clears those signatures, even if the original is still running. So a
     // member that is still waiting only observes from here on.
-    if (this.#machine?.isWaiting) this.#observesBecause = 'restore-waiting';
+    if (this.#machine?.recovery.isWaiting) this.#observesBecause = 'restore-waiting';
     const epoch = this.committee.epoch + 1;
     this.#options.log.append([{ kind: 'epoch', epoch, start, members }], () => undefined);
     this.#followed = start;

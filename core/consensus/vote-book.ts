@@ -37,11 +37,16 @@ export class VoteBook {
   /** The lowest height at which this member may sign. */
   #height = 0;
   #view = 0;
+  /** The highest view in which this member has signed. Nobody requests view 0. */
+  #signedView = 0;
   /** True while signing is disabled, because the vote log may be incomplete and the member is asking its peers what it has signed. */
   #isMute: boolean;
+  /** True while the member may have forgotten a lock, which its VIEW-CHANGE would have to report. */
+  #mayLackLock: boolean;
 
   constructor(committee: Committee, self: MemberId, sign: Sign, isMute = false) {
     this.#isMute = isMute;
+    this.#mayLackLock = isMute;
     this.#committee = committee;
     this.#self = self;
     this.#sign = sign;
@@ -95,9 +100,14 @@ export class VoteBook {
     return this.#proposals.get(slotKey(height, view));
   }
 
-  /** Enables signing after recovery. */
+  /** Enables votes and proposals after the first round of a recovery. */
   unmute(): void {
     this.#isMute = false;
+  }
+
+  /** Enables VIEW-CHANGEs after the second round of a recovery. */
+  allowViewChanges(): void {
+    this.#mayLackLock = false;
   }
 
   /** Returns whether the book has this vote. Votes at final heights are not kept. */
@@ -137,9 +147,12 @@ export class VoteBook {
     return { outcome: 'new', value };
   }
 
-  /** Signs a VIEW-CHANGE. Afterwards the member never votes in a view below `newView`. */
+  /**
+   * Signs a VIEW-CHANGE. Afterwards the member never votes in a view below `newView`.
+   * It may request its current view only if it has signed nothing in that view, which happens after a recovery.
+   */
   signViewChange(newView: number, finalHeight: number, finalHash: Hex, lock: LockedBlock | null): Signed<ViewChange> {
-    if (this.#isMute || newView <= this.#view) return refused;
+    if (this.#mayLackLock || newView < this.#view || newView <= this.#signedView) return refused;
     const unsigned = { member: this.#self, newView, finalHeight, finalHash, lock };
     const value = { ...unsigned, signature: this.#sign(viewChangeBytes(this.#committee, this.#committee.groupOf(this.#self), unsigned)) };
     this.#viewChange = value;
@@ -170,6 +183,7 @@ export class VoteBook {
   #advanceTo(height: number, view: number): void {
     this.#height = Math.max(this.#height, height);
     this.#view = Math.max(this.#view, view);
+    this.#signedView = Math.max(this.#signedView, view);
   }
 }
 

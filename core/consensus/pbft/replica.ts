@@ -82,6 +82,8 @@ export class Replica {
   readonly #executed = new Map<string, boolean | undefined>();
   /** The COMMIT certificate of a final block whose content (body) has not arrived yet. */
   #awaited: Certificate | null = null;
+  /** The current view's PREPARE certificate, if its block's body has not arrived yet. */
+  #awaitedLock: Certificate | null = null;
   readonly #viewChanges: ViewChangePool;
   #hasExecutable = false;
   #awaitsFirstBlock = false;
@@ -193,7 +195,8 @@ export class Replica {
   get hasPendingWork(): boolean {
     if (this.#isEpochOver) return false;
     const isLeaving = !this.#isEntered && this.ownViewChange !== null;
-    return this.#hasExecutable || this.#proposal !== null || this.#lock !== null || this.#awaitsFirstBlock || isLeaving;
+    const hasUnfinishedBlock = this.#proposal !== null || this.#lock !== null || this.#awaitedLock !== null;
+    return this.#hasExecutable || hasUnfinishedBlock || this.#awaitsFirstBlock || isLeaving;
   }
 
   body(hash: Hex): ProposedBlock | undefined {
@@ -257,13 +260,15 @@ export class Replica {
     while (this.#bodies.size >= bodiesMax || this.#bodyBytes + block.bytes.length > bodiesBytesMax) {
       if (this.#forgetBody()) continue;
       // The new body does not fit, and no body can be evicted.
-      // Exceed the limits only if the new body belongs to a final block, or if the cache is empty.
-      if (block.hash !== this.#awaited?.blockHash && this.#bodies.size > 0) return;
+      // Exceed the limits only if a certificate waits for the new body, or if the cache is empty.
+      const isAwaited = block.hash === this.#awaited?.blockHash || block.hash === this.#awaitedLock?.blockHash;
+      if (!isAwaited && this.#bodies.size > 0) return;
       break;
     }
     this.#bodies.set(block.hash, block);
     this.#out.persist({ kind: 'body', block });
     if (this.#awaited?.blockHash === block.hash) this.onCertificate(this.#awaited);
+    if (this.#awaitedLock?.blockHash === block.hash) this.onCertificate(this.#awaitedLock);
   }
 
   onExecuted(hash: Hex, isFresh: boolean, isValid: boolean): void {
@@ -291,11 +296,16 @@ export class Replica {
     else this.#onPrepared(certificate);
   }
 
+  /** Notes the view in a member's poll. A recovering member skips to a view without a VIEW-CHANGE, so only its polls show that view. */
+  onPoll(member: MemberId, view: number): void {
+    this.#viewChanges.notePoll(member, view);
+  }
+
   /** Handles a verified VIEW-CHANGE. */
   onViewChange(proven: ProvenViewChange): void {
     if (!this.#viewChanges.add(proven)) return;
     if (proven.viewChange.finalHeight > this.#final.height) this.#out.fellBehind();
-    this.#joinViewChange();
+    this.joinViewChange();
   }
 
   /**
@@ -329,30 +339,41 @@ export class Replica {
   }
 
   tick(): void {
-    // After a member has sent a VIEW-CHANGE, its view timer stays stopped until a quorum has requested that view or a higher one (rule V3).
-    // An isolated member therefore moves at most one view ahead.
-    // Right after a member recovers its lost votes, its timer keeps running, because the member has sent no VIEW-CHANGE for its view.
-    const mayLeave =
-      this.#isEntered || this.ownViewChange === null || this.#viewChanges.groupsAtOrAbove(this.view) >= this.#committee.quorum;
-    if (!this.hasPendingWork || !mayLeave) {
+    // A member requests a view only if it has entered the view before that one, or if a quorum has reached that view (rule V3).
+    // An isolated member therefore moves at most one view ahead. Vote recovery relies on this to bound a forgotten VIEW-CHANGE.
+    const nextView = this.#nextView;
+    if (!this.hasPendingWork || !(this.#isEntered || this.#viewChanges.isReached(nextView - 1))) {
       this.#elapsed = 0;
       return;
     }
     this.#elapsed += tickMs;
-    if (this.#elapsed >= this.#timeout()) this.#startViewChange(this.view + 1, 'the view timer expired');
+    if (this.#elapsed >= this.#timeout()) this.#startViewChange(nextView, 'the view timer expired');
   }
 
-  /**
-   * Resumes voting after this member has lost part of its vote log and has asked its peers what it signed (rbft/lost-votes.ts). The member
-   * adopts `lock`, because it may have had this lock and forgotten it. From now on, the member signs nothing in views below `view`.
-   */
-  rejoin(view: number, lock: Certificate | null): void {
-    if (lock !== null && lock.view > (this.#lock?.view ?? -1)) {
+  /** Skips all views below `view`, because this member may have forgotten its votes in them (rbft/lost-votes.ts). */
+  rejoin(view: number): void {
+    this.#out.persist({ kind: 'asked', view });
+    this.#skipTo(view);
+  }
+
+  /** Takes over a peer's lock at the next height, because this member may have had that lock and forgotten it. */
+  adoptLock(lock: Certificate): void {
+    if (lock.view >= this.view) this.#onPrepared(lock);
+    else if (lock.view > (this.#lock?.view ?? -1)) {
       this.#lock = lock;
       this.#out.persist({ kind: 'lock', certificate: lock });
     }
-    this.#out.persist({ kind: 'asked', view });
-    this.#skipTo(view);
+  }
+
+  /** Joins a view change that more than F groups have started, where F is the tolerated number of unsafe groups (rule V3). */
+  joinViewChange(): void {
+    const view = this.#viewChanges.viewToJoin(this.#nextView - 1);
+    if (view !== null) this.#startViewChange(view, 'other groups started it');
+  }
+
+  /** The lowest view that this member may request. After `rejoin`, it has neither entered nor requested its current view. */
+  get #nextView(): number {
+    return this.#isEntered || this.ownViewChange !== null ? this.view + 1 : this.view;
   }
 
   #onPrepared(certificate: Certificate): void {
@@ -361,6 +382,13 @@ export class Replica {
     if (this.#lock !== null && this.#lock.height === height && this.#lock.view >= view) return;
     // The PREPARE certificate is from the current view or a higher one, so this member may vote COMMIT in the certificate's view (rule V2).
     this.#enterBy(view);
+    if (height <= this.#final.height) return;
+    // A lock obliges later primaries to propose its block. If all members that hold the block lost it, the chain would stop for good.
+    this.#awaitedLock = this.#bodies.has(blockHash) ? null : certificate;
+    if (this.#awaitedLock !== null) {
+      this.#out.bodyWanted(blockHash);
+      return;
+    }
     const signed = this.#book.vote({ phase: 'commit', height, view, blockHash });
     if (signed.outcome === 'refused') return;
     this.#lock = certificate;
@@ -473,12 +501,6 @@ export class Replica {
     this.#elapsed = Math.min(this.#elapsed, this.#timeout() - voteGraceMs);
   }
 
-  /** Joins a view change that more than F groups have started, where F is the tolerated number of unsafe groups (rule V3). */
-  #joinViewChange(): void {
-    const view = this.#viewChanges.viewToJoin(this.view);
-    if (view !== null) this.#startViewChange(view, 'other groups started it');
-  }
-
   #startViewChange(view: number, reason: string): void {
     if (this.#isEpochOver) return;
     const { height, blockHash, certificate } = this.#final;
@@ -500,7 +522,7 @@ export class Replica {
     this.#viewChanges.add(proven);
     this.#out.transition(`started a view change to view ${view}: ${reason}`);
     this.#out.viewChangeSigned(proven);
-    this.#joinViewChange();
+    this.joinViewChange();
   }
 
   /**
@@ -519,6 +541,7 @@ export class Replica {
   #dropProposals(): void {
     this.#proposal = null;
     this.#proposedBy.clear();
+    this.#awaitedLock = null;
   }
 
   get #bodyBytes(): number {

@@ -9,6 +9,8 @@ import { type NewView, type ProvenViewChange, summarizeViewChanges } from '../vi
 export class ViewChangePool {
   readonly #committee: Committee;
   readonly #highest = new Map<MemberId, ProvenViewChange>();
+  /** The view in each member's latest poll. */
+  readonly #polled = new Map<MemberId, number>();
 
   constructor(committee: Committee) {
     this.#committee = committee;
@@ -31,23 +33,30 @@ export class ViewChangePool {
     return [...this.#highest.values()];
   }
 
-  /** Counts the groups in which a majority of the members has requested `view` or a higher view. */
-  groupsAtOrAbove(view: number): number {
-    const counts = new Array<number>(this.#committee.groups).fill(0);
-    for (const [member, { viewChange }] of this.#highest)
-      if (viewChange.newView >= view) counts[this.#committee.groupOf(member)] = (counts[this.#committee.groupOf(member)] ?? 0) + 1;
-    return counts.filter((count, group) => count >= this.#committee.majority(group)).length;
+  notePoll(member: MemberId, view: number): void {
+    this.#polled.set(member, view);
+  }
+
+  /** Returns whether a quorum of groups has reached `view` or a higher view, as their VIEW-CHANGEs or polls show. */
+  isReached(view: number): boolean {
+    const hasReached = (member: MemberId) => Math.max(this.#requestedBy(member), this.#polled.get(member) ?? 0) >= view;
+    return this.#committee.groupsWhere(hasReached).length >= this.#committee.quorum;
+  }
+
+  #requestedBy(member: MemberId): number {
+    return this.#highest.get(member)?.viewChange.newView ?? 0;
   }
 
   /**
-   * Returns the view whose view change this member should join: the highest view that more than F groups have reached (rule V3). F is the
+   * Returns the view whose view change this member should join: the highest view that more than F groups have requested (rule V3). F is the
    * number of unsafe (Byzantine) groups that the network tolerates. Returns null unless that view is higher than the argument `view`.
    */
   viewToJoin(view: number): number | null {
     const views = [...new Set([...this.#highest.values()].map(({ viewChange }) => viewChange.newView))]
       .filter((newView) => newView > view)
       .sort((left, right) => right - left);
-    return views.find((newView) => this.groupsAtOrAbove(newView) > this.#committee.unsafeGroupsMax) ?? null;
+    const groupsAtOrAbove = (newView: number) => this.#committee.groupsWhere((member) => this.#requestedBy(member) >= newView);
+    return views.find((newView) => groupsAtOrAbove(newView).length > this.#committee.unsafeGroupsMax) ?? null;
   }
 
   /**

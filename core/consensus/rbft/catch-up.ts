@@ -82,6 +82,12 @@ export class CatchUp {
     this.#parts.out.send(this.#randomPeer(), message);
   }
 
+  /** Requests a block body as `want` does, and also from a member that claims to hold it. */
+  wantFrom(holder: MemberId, blockHash: Hex): void {
+    this.want(blockHash);
+    this.#parts.out.send(holder, { kind: 'body-wanted', height: this.#parts.replica.final.height + 1, blockHash });
+  }
+
   /** Answers a request for a body. Replies are rate-limited per member. */
   onWanted(from: MemberId, { blockHash, height }: Extract<Message, { kind: 'body-wanted' }>, now: number): void {
     const block = this.#parts.replica.body(blockHash);

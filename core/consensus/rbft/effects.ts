@@ -24,7 +24,9 @@ export type Input =
   /** Whether the mempool has an executable transaction. */
   | { readonly kind: 'executable'; readonly waits: boolean }
   /** Too many final blocks have omitted an executable transaction while including newer ones (see `blocksLeftOutMax`). */
-  | { readonly kind: 'left-out' };
+  | { readonly kind: 'left-out' }
+  /** The operator accepts that the recovery of lost votes goes on without the peers that it waits for. */
+  | { readonly kind: 'stop-waiting' };
 
 /** An action for the runtime to carry out. Before it does so, the runtime must write the records in `Ready.persist` to disk. */
 export type Action =

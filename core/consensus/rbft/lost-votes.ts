@@ -1,14 +1,15 @@
 /**
  * Recovers a validator (member) whose vote log, the file of everything that it has signed, was truncated or restored from a backup.
  * Such a validator could accidentally contradict a vote that it has forgotten (docs/spec/consensus.md, "Vote recovery").
- * The validator asks its peers to send back the signatures that they received from it, and signs nothing until a quorum of groups replies.
- * It then skips every view in which it may have voted, and adopts the highest lock that its peers report.
+ * It asks its peers in two rounds. The first shows W, the highest view in which it may have voted, and it then votes only above W.
+ * The second shows whether a forgotten COMMIT vote can still make a block final, and only then does it sign VIEW-CHANGEs again.
  * A *lock* is the PREPARE certificate behind a member's latest COMMIT vote.
  */
 import { assert } from '../../base/assert.ts';
-import type { MemberId } from '../committee.ts';
-import { pollResponseMs, resendMs, tickMs, viewTimeoutMaxMs } from '../limits.ts';
+import type { GroupId, MemberId } from '../committee.ts';
+import { pollResponseMs, resendMs, tickMs, viewsSkippedMax, viewTimeoutMaxMs } from '../limits.ts';
 import type { Certificate } from '../vote.ts';
+import type { CatchUp } from './catch-up.ts';
 import type { Message } from './message.ts';
 import type { Parts } from './parts.ts';
 
@@ -20,11 +21,16 @@ type KnownVotes = Extract<Message, { kind: 'votes-known' }>;
 
 export class LostVotes {
   readonly #parts: Parts;
+  readonly #catchUp: CatchUp;
   readonly #nonce: number;
-  #state: 'recovering' | 'rejoined' | 'normal';
-  /** The highest view and lock that each peer reported. */
+  /** After the two rounds, the member has `rejoined`. Its log counts as complete (`normal`) once the heights in doubt are final. */
+  #state: 'first-round' | 'second-round' | 'rejoined' | 'normal';
+  /** The view in each peer's first reply. Later replies would raise W for nothing, because recovering peers skip views too. */
   readonly #views = new Map<MemberId, number>();
+  /** The highest lock that each peer reported. */
   readonly #locks = new Map<MemberId, Certificate>();
+  /** The peers whose replies count in the current round. */
+  readonly #replied = new Set<MemberId>();
   /**
    * The peers that hold a signature of this member that the vote log lacks.
    * The value is the peer's final height at the time when the peer last sent such a signature.
@@ -33,19 +39,34 @@ export class LostVotes {
   readonly #respondedAt = new Map<MemberId, number>();
   #finalHeight = 0;
   #askedAt = Number.NEGATIVE_INFINITY;
-  #begunAt: number | null = null;
+  #begunAt = 0;
+  /** W, the highest view in which this member may have voted. */
+  #viewInDoubt = 0;
   #rejoinedHeight = 0;
+  /** Whether the operator has accepted the risk of a fork. The member's own group then counts, and peers need not leave view W. */
+  #isForced = false;
 
-  constructor(parts: Parts, needsRecovery: boolean) {
+  constructor(parts: Parts, catchUp: CatchUp, needsRecovery: boolean) {
     this.#parts = parts;
-    this.#state = needsRecovery ? 'recovering' : 'normal';
+    this.#catchUp = catchUp;
+    this.#state = needsRecovery ? 'first-round' : 'normal';
     this.#nonce = needsRecovery ? parts.random(nonceBound) : 0;
     if (needsRecovery) parts.out.transition('started recovery: its vote log may be incomplete');
   }
 
-  /** Whether signing is disabled. */
+  /** Whether all signing is disabled. */
   get isMute(): boolean {
-    return this.#state === 'recovering';
+    return this.#state === 'first-round';
+  }
+
+  /** Whether one of the two rounds is running. The member signs no VIEW-CHANGE meanwhile. */
+  get isAsking(): boolean {
+    return this.#state === 'first-round' || this.#state === 'second-round';
+  }
+
+  /** Whether new final blocks would end the recovery. */
+  get needsBlocks(): boolean {
+    return this.#state === 'second-round' || this.#state === 'rejoined';
   }
 
   /**
@@ -56,15 +77,48 @@ export class LostVotes {
     return this.#holders.size > 0;
   }
 
+  /** The peers that hold up the current round: they have not replied as needed, claim an unlikely view, or owe the block of a lock. */
+  get awaitedPeers(): MemberId[] {
+    if (!this.isAsking) return [];
+    const { committee, self } = this.#parts;
+    const answered = this.#answeredGroups();
+    const trustedViewMax = this.#trustedView() + viewsSkippedMax;
+    const isViewFalse = this.isMute && this.#highestView(true) > trustedViewMax;
+    const lacking = this.#locksWithoutBody();
+    return Array.from({ length: committee.size }, (_, member) => member).filter((member) => {
+      const group = committee.groupOf(member);
+      if (member === self || !this.#counts(group)) return false;
+      if (answered.length < committee.quorum) return !answered.includes(group) && !this.#replied.has(member);
+      if (isViewFalse) return (this.#views.get(member) ?? Number.POSITIVE_INFINITY) > trustedViewMax;
+      return lacking.some((lock) => lock === this.#locks.get(member));
+    });
+  }
+
+  /** Goes on without the peers that are missing. Only replies from now on count, because an earlier one may name blocks that are gone. */
+  stopWaiting(now: number): void {
+    if (!this.isAsking || this.#isForced) return;
+    this.#isForced = true;
+    this.#begunAt = now;
+    this.#finalHeight = 0;
+    this.#replied.clear();
+    this.#askedAt = Number.NEGATIVE_INFINITY;
+    this.#parts.out.transition('stopped waiting for missing peers, as its operator has decided');
+  }
+
   tick(now: number): void {
-    if (this.#state !== 'recovering') return;
-    this.#begunAt ??= now;
+    if (!this.isAsking) return;
+    const { committee, replica, out } = this.#parts;
     if (now - this.#askedAt >= resendMs / tickMs) {
       this.#askedAt = now;
-      const { committee, out } = this.#parts;
       for (let member = 0; member < committee.size; member++) out.send(member, { kind: 'votes-wanted', nonce: this.#nonce });
     }
-    this.#rejoin(now - this.#begunAt >= viewTimeoutMaxMs / tickMs);
+    if (replica.final.height < this.#finalHeight || replica.isEpochOver || this.isWaiting) return;
+    if (this.#answeredGroups().length < committee.quorum) return;
+    const hasTimedOut = now - this.#begunAt >= viewTimeoutMaxMs / tickMs;
+    // A lock without its block would stop the chain, but a dropped lock can fork it. So only the operator may give one up.
+    if (this.#locksWithoutBody().length > 0 && !(this.#isForced && hasTimedOut)) return;
+    if (this.isMute) this.#endFirstRound(hasTimedOut);
+    else this.#endSecondRound();
   }
 
   /**
@@ -87,14 +141,34 @@ export class LostVotes {
     });
   }
 
-  /**
-   * Handles a peer's verified `votes-known` reply.
-   * Compares the returned signatures with the vote log, and notes the peer's view, lock and final height.
-   */
+  /** Handles a peer's verified `votes-known` reply. Notes the peer's view, lock and final height. */
   onKnown(from: MemberId, known: KnownVotes): void {
-    if (this.#state !== 'recovering' || known.nonce !== this.#nonce) return;
+    if (!this.isAsking || known.nonce !== this.#nonce) return;
+    const { view, finalCertificate, lockCertificate } = known;
+    if (this.isMute) this.#compareSignatures(from, known);
+    if (!this.#views.has(from)) this.#views.set(from, view);
+    // A peer above W casts no more votes in W or below, so its reply shows whether it can complete a forgotten COMMIT vote.
+    if (this.isMute || view > this.#viewInDoubt || this.#isForced) this.#replied.add(from);
+    this.#finalHeight = Math.max(this.#finalHeight, finalCertificate?.height ?? 0);
+    if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
+    // This member must catch up with the peer's final block before it resumes.
+    if (finalCertificate !== null) this.#parts.replica.onCertificate(finalCertificate);
+    const lacking = this.#locksWithoutBody().find((lock) => lock === this.#locks.get(from));
+    if (lacking !== undefined) this.#catchUp.wantFrom(from, lacking.blockHash);
+  }
+
+  /** This member may have forgotten votes at some heights. Recovery ends once each of those heights has a final block. */
+  onFinal(height: number): void {
+    if (!this.needsBlocks || height < this.#rejoinedHeight + heightsInDoubt) return;
+    this.#state = 'normal';
+    this.#parts.book.allowViewChanges();
+    this.#parts.out.transition(`finished recovery at height ${height}`);
+    this.#parts.out.apply({ kind: 'recovered' });
+  }
+
+  /** Compares the signatures that a peer has sent back with the vote log. */
+  #compareSignatures(from: MemberId, { votes, viewChange, proposals, finalCertificate }: KnownVotes): void {
     const { book, replica, out } = this.#parts;
-    const { votes, viewChange, proposals, finalCertificate, lockCertificate } = known;
     const { height } = replica.final;
     const isForgotten =
       votes.some((vote) => vote.height > height && !book.knowsVote(vote)) ||
@@ -110,57 +184,78 @@ export class LostVotes {
       // the original validator is still running.
       this.#holders.delete(from);
     }
-    this.#views.set(from, Math.max(known.view, this.#views.get(from) ?? 0));
-    this.#finalHeight = Math.max(this.#finalHeight, peerHeight);
-    if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
-    // This member must catch up with the peer's final block before it resumes.
-    if (finalCertificate !== null) replica.onCertificate(finalCertificate);
   }
 
-  /** This member may have forgotten votes at some heights. Recovery ends once each of those heights has a final block. */
-  onFinal(height: number): void {
-    if (this.#state !== 'rejoined' || height < this.#rejoinedHeight + heightsInDoubt) return;
-    this.#state = 'normal';
-    this.#parts.out.transition(`finished recovery at height ${height}`);
-    this.#parts.out.apply({ kind: 'recovered' });
-  }
-
-  #rejoin(hasTimedOut: boolean): void {
-    const { committee, replica, book, raft } = this.#parts;
-    const { final } = replica;
-    if (final.height < this.#finalHeight || replica.isEpochOver || this.isWaiting) return;
-    const groups = Array.from({ length: committee.groups }, (_, group) => group);
-    const countReplies = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
-    if (groups.filter((group) => countReplies(group) >= committee.majority(group)).length < committee.quorum) return;
+  #endFirstRound(hasTimedOut: boolean): void {
+    const { replica, book, raft, out } = this.#parts;
     const view = this.#highestView(true);
-    // Members that have not replied could be in any view. If too many replies are missing, `view` is infinite, so wait for more replies.
-    // A faulty peer can also claim a very high view. If `view` is unexpectedly high, wait for more replies too.
-    // Further replies from honest peers can outvote a single false claim.
-    // In this second case, stop waiting once the recovery has lasted for `viewTimeoutMaxMs`.
-    if (view === Number.POSITIVE_INFINITY) return;
-    if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !hasTimedOut) return;
-    let lock: Certificate | undefined;
-    for (const other of this.#locks.values()) if (other.height === final.height + 1 && isAbove(other, lock)) lock = other;
-    this.#state = 'rejoined';
-    this.#rejoinedHeight = final.height;
-    this.#locks.clear();
-    replica.rejoin(view + 1, lock ?? null);
-    this.#parts.out.transition(`resumed signing from view ${replica.view}`);
+    // A faulty peer can claim a very high view, and this member could then not vote for the rest of the epoch.
+    // Further replies may outvote the claim. After the timeout, the member accepts a small leap, but never a large one.
+    if (view - this.#trustedView() > (hasTimedOut ? viewsSkippedMax : 1)) return;
+    this.#state = 'second-round';
+    this.#viewInDoubt = view;
+    this.#rejoinedHeight = replica.final.height;
+    if (!this.#isForced) this.#replied.clear();
+    replica.rejoin(view + 1);
+    out.transition(`resumed signing from view ${replica.view}`);
     book.unmute();
     raft.unmute();
+    this.#adoptLock();
+  }
+
+  #endSecondRound(): void {
+    const { replica, book, out } = this.#parts;
+    this.#state = 'rejoined';
+    out.transition('may change the view again');
+    this.#adoptLock();
+    book.allowViewChanges();
+    replica.joinViewChange();
+  }
+
+  /** Adopts the highest reported lock at the next height whose block this member holds. */
+  #adoptLock(): void {
+    const { replica } = this.#parts;
+    const lock = this.#nextLocks().find(({ blockHash }) => replica.body(blockHash) !== undefined);
+    if (lock !== undefined) replica.adoptLock(lock);
+  }
+
+  /** Returns the reported locks at the next height, the highest first. */
+  #nextLocks(): Certificate[] {
+    const next = this.#parts.replica.final.height + 1;
+    return [...this.#locks.values()].filter(({ height }) => height === next).sort((left, right) => right.view - left.view);
+  }
+
+  /** Returns the peers' copies of the highest lock, if this member lacks its block. */
+  #locksWithoutBody(): Certificate[] {
+    const locks = this.#nextLocks();
+    return locks.filter(({ view, blockHash }) => view === locks[0]?.view && this.#parts.replica.body(blockHash) === undefined);
+  }
+
+  /** Whether a group's replies count. This member's own group usually shares a disk, so its members lose their logs together. */
+  #counts(group: GroupId): boolean {
+    return group !== this.#parts.group || this.#isForced || this.#parts.committee.groups === 1;
+  }
+
+  #answeredGroups(): GroupId[] {
+    return this.#parts.committee.groupsWhere((member) => this.#replied.has(member)).filter((group) => this.#counts(group));
+  }
+
+  /** Returns the highest view that F lying groups cannot have made up. */
+  #trustedView(): number {
+    return Math.max(this.#parts.replica.view, this.#highestView(false));
   }
 
   /**
    * Returns the highest view that (Q - F) groups may have reached. Q is the quorum, and F is the tolerated number of unsafe groups.
-   * If `countsSilent` is true, members that have not replied are assumed to be in an arbitrarily high view.
+   * If `countsSilent` is true, members without a reply that counts are assumed to be in an arbitrarily high view.
    */
   #highestView(countsSilent: boolean): number {
     const { committee } = this.#parts;
+    const silentView = countsSilent ? Number.POSITIVE_INFINITY : 0;
     const highest = Array.from({ length: committee.groups }, (_, group) => {
+      if (!this.#counts(group)) return silentView;
       const members = committee.members(group);
-      const views = members
-        .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
-        .sort((left, right) => right - left);
+      const views = members.map((member) => this.#views.get(member) ?? silentView).sort((left, right) => right - left);
       // A group has reached a view when a majority (q of its m members) has reached that view.
       // A safe group has fewer than (2q - m) Byzantine members, so each of its majorities includes at least (m - q + 1) honest members.
       // These honest members report the group's view or a higher one.

@@ -130,7 +130,7 @@ export class RbftMachine {
       out: this.#out,
     };
     this.#catchUp = new CatchUp(parts);
-    this.#lostVotes = new LostVotes(parts, needsRecovery);
+    this.#lostVotes = new LostVotes(parts, this.#catchUp, needsRecovery);
     this.#proposer = this.#createProposer(parts);
   }
 
@@ -167,9 +167,9 @@ export class RbftMachine {
     };
   }
 
-  /** Whether the recovery of lost votes must wait, because a peer holds a signature that this member's vote log lacks. */
-  get isWaiting(): boolean {
-    return this.#lostVotes.isWaiting;
+  /** The state of the recovery from an incomplete vote log. */
+  get recovery(): Pick<LostVotes, 'isAsking' | 'isWaiting' | 'needsBlocks' | 'awaitedPeers'> {
+    return this.#lostVotes;
   }
 
   /** This group's supervisor, which is the follower that also receives the other groups' votes. Null if there is no leader. */
@@ -211,6 +211,9 @@ export class RbftMachine {
         break;
       case 'left-out':
         this.#replica.expire();
+        break;
+      case 'stop-waiting':
+        this.#lostVotes.stopWaiting(this.#now);
         break;
     }
     this.#proposer.lead(this.#now);
@@ -291,6 +294,7 @@ export class RbftMachine {
         return;
       case 'poll':
         if (message.finalHeight > this.#replica.final.height) this.#idlePolls = 0;
+        this.#replica.onPoll(from, message.view);
         this.#catchUp.respond(from, message, this.#now);
         return;
       case 'body-wanted':
@@ -566,6 +570,11 @@ export class RbftMachine {
     const { hasPendingWork, ownViewChange, isEntered, final, newView, view } = this.#replica;
     if (!hasPendingWork) return;
     if (!isEntered && ownViewChange !== null) this.#sendToAll({ kind: 'view-change', proven: ownViewChange });
+    if (!isEntered && ownViewChange === null) {
+      // A recovery has skipped to this view. The view timers of the peers may be waiting for a quorum to reach it (rule V3).
+      this.#sendToAll({ kind: 'poll', finalHeight: final.height, view, isEntered });
+      this.#replica.onPoll(this.#self, view);
+    }
     const leader = this.#raft.leader;
     const height = final.height + 1;
     if (leader !== null) for (const vote of this.#book.votesAt(height)) this.#out.send(leader, { kind: 'vote', vote });

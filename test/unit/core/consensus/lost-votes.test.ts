@@ -232,7 +232,7 @@ describe("when a peer sends back one of the member's own signatures", () => {
     ['a VIEW-CHANGE', { viewChange: left.viewChange }],
   ])('the member waits until every peer has restarted that holds %s which its log lacks', (_, known) => {
     const member = new Forgetful().answered([2, 4], known).answered(quorum);
-    expect(member.machine.isWaiting).toBe(true);
+    expect(member.machine.recovery.isWaiting).toBe(true);
     expect(member.machine.status).toMatchObject({ isMute: true, view: 0 });
     member
       .enter(8)
@@ -258,7 +258,7 @@ describe("when a peer sends back one of the member's own signatures", () => {
     const older = viewChange(committee, self, 2, null, null).viewChange;
     const member = new Forgetful(log).answered([4], { votes: [vote], viewChange: older }).answered(quorum, { viewChange: left.viewChange });
     expect(member.machine.status.isMute).toBe(false);
-    expect(member.machine.isWaiting).toBe(false);
+    expect(member.machine.recovery.isWaiting).toBe(false);
   });
 
   test('the member ignores the reply if the signature is invalid', () => {
@@ -266,7 +266,7 @@ describe("when a peer sends back one of the member's own signatures", () => {
     const others = memberVote(committee, 4, { phase: 'prepare', ...slotOf(block, 0) });
     for (const invalidVote of [forged, others]) {
       const member = new Forgetful().answered([4], { votes: [invalidVote] });
-      expect(member.machine.isWaiting).toBe(false);
+      expect(member.machine.recovery.isWaiting).toBe(false);
       expect(member.answered(quorum.filter((from) => from !== 4)).machine.status.isMute).toBe(true);
     }
   });
