@@ -109,6 +109,8 @@ export class Runtime {
   #followed: EpochStart;
   #isEpochOver = false;
   #needsRecovery: boolean;
+  /** Whether the operator has called `stopWaiting`. An unfinished recovery starts again in each epoch, and the decision holds there too. */
+  #hasStoppedWaiting = false;
   /**
    * The reason why this member must act as an observer, or null if it may vote.
    * Once set, the reason also applies to all later epochs of this run.
@@ -198,7 +200,9 @@ export class Runtime {
    * Only the operator may decide this, because a peer that is cut off looks the same as one that is gone for good.
    */
   stopWaiting(): void {
-    this.#machine?.step({ kind: 'stop-waiting' });
+    if (!this.#machine?.recovery.isAsking) return;
+    this.#hasStoppedWaiting = true;
+    this.#machine.step({ kind: 'stop-waiting' });
     this.#pump();
   }
 
@@ -471,6 +475,7 @@ export class Runtime {
     this.#isEpochOver = false;
     this.#trust = this.#trustIn(new Committee(this.#options.genesisHash, epoch, members), start);
     this.#startMachine([]);
+    if (this.#hasStoppedWaiting) this.stopWaiting();
     this.#machine?.step({ kind: 'executable', waits: this.#options.ledger.hasExecutable });
     this.#pump();
   }

@@ -37,8 +37,8 @@ export class VoteBook {
   /** The lowest height at which this member may sign. */
   #height = 0;
   #view = 0;
-  /** The highest view in which this member has signed. Nobody requests view 0. */
-  #signedView = 0;
+  /** The highest view that this member has entered or signed in. It is below `#view` only after `skipTo`. */
+  #usedView = 0;
   /** True while signing is disabled, because the vote log may be incomplete and the member is asking its peers what it has signed. */
   #isMute: boolean;
   /** True while the member may have forgotten a lock, which its VIEW-CHANGE would have to report. */
@@ -77,6 +77,11 @@ export class VoteBook {
 
   /** Raises the current view. The member then signs nothing in a lower view. */
   enter(view: number): void {
+    this.#advanceTo(0, view);
+  }
+
+  /** Raises the current view as `enter` does, but the member may still sign a VIEW-CHANGE for that view. */
+  skipTo(view: number): void {
     this.#view = Math.max(this.#view, view);
   }
 
@@ -147,12 +152,9 @@ export class VoteBook {
     return { outcome: 'new', value };
   }
 
-  /**
-   * Signs a VIEW-CHANGE. Afterwards the member never votes in a view below `newView`.
-   * It may request its current view only if it has signed nothing in that view, which happens after a recovery.
-   */
+  /** Signs a VIEW-CHANGE. Afterwards the member never votes in a view below `newView`. */
   signViewChange(newView: number, finalHeight: number, finalHash: Hex, lock: LockedBlock | null): Signed<ViewChange> {
-    if (this.#mayLackLock || newView < this.#view || newView <= this.#signedView) return refused;
+    if (this.#mayLackLock || newView < this.#view || newView <= this.#usedView) return refused;
     const unsigned = { member: this.#self, newView, finalHeight, finalHash, lock };
     const value = { ...unsigned, signature: this.#sign(viewChangeBytes(this.#committee, this.#committee.groupOf(this.#self), unsigned)) };
     this.#viewChange = value;
@@ -183,7 +185,7 @@ export class VoteBook {
   #advanceTo(height: number, view: number): void {
     this.#height = Math.max(this.#height, height);
     this.#view = Math.max(this.#view, view);
-    this.#signedView = Math.max(this.#signedView, view);
+    this.#usedView = Math.max(this.#usedView, view);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * The adversary controls the Byzantine members, which collude and know each other's keys. Each such member runs the real state machine, but
  * the adversary withholds or changes the member's messages. The adversary also signs conflicting votes and proposals, hides locks in view
- * changes, and disrupts elections.
+ * changes, lies to recovering members, and disrupts elections.
  */
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
@@ -62,6 +62,9 @@ export class Adversary {
   #rivals = new Map<number, ProposedBlock>();
   readonly #idleLeaders: Set<Hex>;
   readonly #lying: boolean;
+  /** How many views the Byzantine members add to their own when they reply to a recovering member. */
+  #falseViews: number | undefined;
+  #isRetired = false;
   #term = 0;
   /** `act` picks one of these attacks at random. An attack that is listed twice is twice as likely. */
   readonly #acts: readonly ((from: MemberId) => void)[] = [
@@ -116,8 +119,13 @@ export class Adversary {
     this.#idleLeaders.add(name);
   }
 
+  /** Ends all attacks. The Byzantine members then follow the protocol. */
+  retire(): void {
+    this.#isRetired = true;
+  }
+
   get isActive(): boolean {
-    return this.#members.length > 0;
+    return this.#members.length > 0 && !this.#isRetired;
   }
 
   /** Stores a message that the adversary has overheard, for use in later attacks. */
@@ -157,6 +165,10 @@ export class Adversary {
 
   /** Intercepts the messages that the unmodified state machine of a Byzantine member sends. */
   onSend(from: Hex, to: Hex, envelope: Envelope): void {
+    if (this.#isRetired) {
+      this.#options.transmit(from, to, envelope);
+      return;
+    }
     if (this.#options.selfishLeaders.has(from) && !this.#idleLeaders.has(from)) {
       if (this.#areNeighbours(from, to)) this.#options.transmit(from, to, envelope);
       else this.#coverage.keptFromOthers++;
@@ -197,6 +209,12 @@ export class Adversary {
     if (message.kind === 'view-change' && message.proven.viewChange.member === from && this.#random.chance(0.7))
       return [{ kind: 'view-change', proven: this.#viewChange(from, message.proven.viewChange.newView) }];
     if (message.kind === 'vote' && this.#random.chance(0.3)) return [];
+    if (message.kind === 'votes-known' && this.#lying) {
+      this.#coverage.falseReplies++;
+      this.#falseViews ??= this.#random.pick([0, 1, 1, 3, 2 ** 40]);
+      const nothing = { finalCertificate: null, lockCertificate: null, votes: [], viewChange: null, proposals: [] };
+      return [{ ...message, ...nothing, view: message.view + this.#falseViews }];
+    }
     if (message.kind === 'new-view' || message.kind === 'pre-prepare') return this.#rivalOf(from, message);
     if (message.kind === 'raft' && message.message.kind === 'append' && this.#lying) {
       const entries = message.message.entries.map((entry) => {

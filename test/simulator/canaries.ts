@@ -1,7 +1,7 @@
 /**
  * Canaries are variants of the consensus that each break one rule. The simulator must catch each canary within a set number of seeds.
  * Each canary patches a copy of the sources, so the product needs no test hooks. If a patch does not apply, canaries.test.ts fails.
- * docs/spec/consensus.md explains the rules V1 and V2, and the invariants S1 to S12.
+ * docs/spec/consensus.md explains the rules V1 and V2, and the invariants S1 to S15.
  */
 
 /** A text replacement. `find` must occur exactly once in the file. */
@@ -21,6 +21,8 @@ export interface Canary {
   readonly seedsMax: number;
   /** If set, the simulator runs only the seeds with this network size. For example, `5x3` means five groups of three. */
   readonly network?: string;
+  /** If set, the simulator runs only the seeds in which whole groups lose their vote logs. */
+  readonly losesGroups?: true;
 }
 
 const viewChange = 'core/consensus/view-change.ts';
@@ -151,10 +153,40 @@ export const canaries: readonly Canary[] = [
   },
   {
     name: 'a member whose log was truncated rejoins in a view that it may have voted in',
-    edits: [{ file: lostVotes, find: '    replica.rejoin(view + 1, lock ?? null);', replace: '    replica.rejoin(0, lock ?? null);' }],
+    edits: [{ file: lostVotes, find: '    replica.rejoin(view + 1);', replace: '    replica.rejoin(0);' }],
     caughtAs: /^S(1|6|7|9)/,
     seedsMax: 300,
     network: '1x5',
+  },
+  {
+    name: 'a recovering member signs VIEW-CHANGEs without a second round of replies',
+    edits: [{ file: lostVotes, find: '    raft.unmute();\n', replace: '    raft.unmute();\n    this.#endSecondRound();\n' }],
+    caughtAs: /^S(1|7|13):/,
+    seedsMax: 200,
+    network: '4x3',
+    losesGroups: true,
+  },
+  {
+    name: 'the members of a group that has lost its logs vouch for each other',
+    edits: [{ file: lostVotes, find: 'return group !== this.#parts.group ||', replace: 'return group >= 0 ||' }],
+    caughtAs: /^S(1|6|7|9|13):/,
+    seedsMax: 200,
+    network: '4x3',
+    losesGroups: true,
+  },
+  {
+    name: 'a recovering member believes any view after a timeout',
+    edits: [{ file: lostVotes, find: '(hasTimedOut ? viewsSkippedMax : 1)', replace: '(hasTimedOut ? Number.MAX_VALUE : 1)' }],
+    caughtAs: /^S15/,
+    seedsMax: 200,
+    network: '4x3',
+    losesGroups: true,
+  },
+  {
+    name: 'a member locks on a block that it does not hold',
+    edits: [{ file: replica, find: 'this.#bodies.has(blockHash) ? null : certificate;', replace: 'null;' }],
+    caughtAs: /^S14/,
+    seedsMax: 50,
   },
   {
     name: 'a restarted member restores its view only from its VIEW-CHANGEs, and forgets other views that it has entered',

@@ -31,6 +31,8 @@ const names = [
   'tornTails',
   'diskErrors',
   'logsCut',
+  'groupsLost',
+  'resumedByOperator',
   // Byzantine attacks.
   'withheld',
   'sentToSome',
@@ -49,6 +51,7 @@ const names = [
   'foreignChains',
   'forgeries',
   'falseBodies',
+  'falseReplies',
   'termInflations',
   'farPlaces',
   'falseComplaints',

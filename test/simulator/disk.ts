@@ -2,6 +2,7 @@
  * A simulated disk with one vote log. Appended records become durable at the next sync. After a crash, only a prefix of the unsynced
  * records remains. A partly written (torn) record is dropped, as in the real log.
  */
+import type { Hex } from '../../core/base/bytes.ts';
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import type { VoteLog } from '../../core/consensus/runtime.ts';
 
@@ -15,6 +16,7 @@ export class VirtualDisk implements VoteLog {
   readonly durable: DurableRecord[] = [];
   /** The signatures that are already durable. A node may send only these signatures. */
   readonly #signatures = new WeakSet<Uint8Array>();
+  readonly #bodies = new Set<Hex>();
   #unsynced: Batch[] = [];
   readonly #scheduleSync: () => void;
 
@@ -66,9 +68,15 @@ export class VirtualDisk implements VoteLog {
     return this.#signatures.has(signature);
   }
 
+  /** Whether a block's body has ever been durable. */
+  hasBody(hash: Hex): boolean {
+    return this.#bodies.has(hash);
+  }
+
   #keep(records: readonly DurableRecord[]): void {
     for (const record of records) {
       this.durable.push(record);
+      if (record.kind === 'body') this.#bodies.add(record.block.hash);
       if (record.kind === 'vote') this.#signatures.add(record.vote.signature);
       if (record.kind === 'view-change') this.#signatures.add(record.proven.viewChange.signature);
       if (record.kind === 'proposal') this.#signatures.add(record.proposal.signature);

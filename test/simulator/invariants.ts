@@ -1,5 +1,5 @@
 /**
- * Checks the safety invariants S1 to S12 at every step. They are listed in docs/spec/consensus.md, "Invariants".
+ * Checks the safety invariants S1 to S15 at every step. They are listed in docs/spec/consensus.md, "Invariants".
  * This file computes quorums with its own formulas, so an error in the product's formulas shows up as a violation.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
@@ -13,6 +13,9 @@ import type { Certificate, MemberVote, Phase } from '../../core/consensus/vote.t
 export class Violation extends Error {
   override name = 'Violation';
 }
+
+/** A recovering member may believe a view that is 16 too high, and resumes in the next one. */
+const viewsAheadMax = 17;
 
 interface Epoch {
   readonly groupOf: readonly number[];
@@ -47,6 +50,10 @@ export class Invariants {
   readonly #prepared = new Map<string, Map<number, Hex>>();
   /** For each height, the block that has enough COMMIT votes to be final. `views` has the lowest view in which the block got them. */
   readonly #committed = new Map<number, { readonly hash: Hex; readonly views: Map<string, number> }>();
+  /** The COMMIT votes of honest members that are, or can become, part of a certificate. Keyed by epoch and member. */
+  readonly #certifiable = new Map<string, MemberVote[]>();
+  /** The highest view that an honest member has reached in each epoch. */
+  readonly #highestViews: number[] = [];
   readonly #chain: { readonly hash: Hex; readonly stateRoot: string }[] = [];
   readonly #applied = new Set<string>();
   readonly #reportedHeights = new Map<number, number>();
@@ -115,7 +122,9 @@ export class Invariants {
     const groups = count.honestIn.filter(
       (honest, index) => honest + (epoch.byzantineIn[index] ?? 0) >= (epoch.majorities[index] ?? 0),
     ).length;
-    if (groups >= epoch.quorum) this.#onFormable(epochNumber, phase, height, view, blockHash);
+    if (groups < epoch.quorum) return;
+    if (phase === 'commit') for (const signer of count.signers) this.#onCertifiable(epochNumber, { ...vote, member: signer });
+    this.#onFormable(epochNumber, phase, height, view, blockHash);
   }
 
   /** Records a VIEW-CHANGE that a node has sent. Returns true if the VIEW-CHANGE is new and its signer is honest. */
@@ -127,17 +136,24 @@ export class Invariants {
     this.#show(epochNumber, member, newView);
     const key = `${epochNumber} ${member}`;
     const viewChanges = this.#viewChanges.get(key) ?? [];
-    if (viewChanges.some((other) => other.newView === newView))
+    // After a recovery, a member may repeat a request that it has forgotten. S13 holds for both.
+    if (viewChanges.some((other) => other.newView === newView) && !this.#mayForget(this.#epoch(epochNumber), member))
       throw new Violation(`S6: member ${member} made two VIEW-CHANGEs for ${newView}`);
     viewChanges.push(viewChange);
     this.#viewChanges.set(key, viewChanges);
     for (const commit of this.#commits.get(key) ?? []) this.#checkMemory(this.#epoch(epochNumber), viewChange, commit);
+    for (const commit of this.#certifiable.get(key) ?? []) checkCovered(viewChange, commit);
     return true;
   }
 
   /** Checks that an honest node saved a signature durably before sending it. */
   onLeaves(node: number, isDurable: boolean, what: string): void {
     if (!isDurable) throw new Violation(`S6: node ${node} sent a ${what} that was not durable`);
+  }
+
+  /** Checks that an honest node holds the block for which it sends a COMMIT vote. */
+  onCommitLeaves(node: number, hasBody: boolean): void {
+    if (!hasBody) throw new Violation(`S14: node ${node} voted COMMIT for a block that it does not hold`);
   }
 
   /** Checks an empty block that an honest node built. `finalView` is the view in which its parent became final, or 0 in a new epoch. */
@@ -187,6 +203,7 @@ export class Invariants {
         `S9: node ${node} went from epoch ${last.epoch}, view ${last.view}, height ${last.height} to ${epoch}, ${view}, ${height}`,
       );
     this.#places.set(node, { epoch, view, height });
+    this.#highestViews[epoch] = Math.max(this.#highestViews[epoch] ?? 0, view);
   }
 
   /** Checks an honest node's epoch, view and height after a restart. */
@@ -209,11 +226,12 @@ export class Invariants {
 
   /**
    * Checks the view in which a node resumes after vote recovery.
-   * That view must be at least the highest view in which the node sent a signature.
+   * That view must be at least the highest view in which the node sent a signature, and not far above the views of honest members.
    */
   onRejoined(node: number, epoch: number, member: number | undefined, view: number): void {
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and rejoined in view ${view}`);
+    if (view > (this.#highestViews[epoch] ?? 0) + viewsAheadMax) throw new Violation(`S15: node ${node} rejoined in the far view ${view}`);
   }
 
   /** Records a leader, and checks that its group has no other leader in this term. */
@@ -255,7 +273,7 @@ export class Invariants {
     return epoch;
   }
 
-  /** Whether a member may have forgotten a COMMIT vote. The invariants S1 and S7 check that such a forgotten vote does no harm. */
+  /** Whether a member may have forgotten a COMMIT vote. The invariant S13 checks that such a forgotten vote does no harm. */
   #mayForget(epoch: Epoch, member: number): boolean {
     return this.#forgetful.has(epoch.names[member] ?? '0x');
   }
@@ -278,6 +296,12 @@ export class Invariants {
   #checkMemory(epoch: Epoch, viewChange: ViewChange, commit: MemberVote): void {
     if (forgets(viewChange, commit) && !this.#mayForget(epoch, viewChange.member))
       throw new Violation(`S10: amnesia could be proved against the honest member ${viewChange.member}`);
+  }
+
+  #onCertifiable(epochNumber: number, commit: MemberVote): void {
+    const key = `${epochNumber} ${commit.member}`;
+    this.#certifiable.set(key, [...(this.#certifiable.get(key) ?? []), commit]);
+    for (const viewChange of this.#viewChanges.get(key) ?? []) checkCovered(viewChange, commit);
   }
 
   #checkCertificate(epochNumber: number, certificate: Certificate, height: number, blockHash: Hex): void {
@@ -319,4 +343,9 @@ export class Invariants {
           `S7: at height ${height}, one block can be final in view ${committedView}, but another block has a PREPARE certificate in view ${preparedView}`,
         );
   }
+}
+
+function checkCovered(viewChange: ViewChange, commit: MemberVote): void {
+  if (forgets(viewChange, commit))
+    throw new Violation(`S13: a VIEW-CHANGE of member ${commit.member} omits its COMMIT vote for a block that can be final`);
 }

@@ -19,6 +19,8 @@ const { values } = parseArgs({
     failures: { type: 'string', default: '10' },
     /** Runs only the seeds with this network size. For example, `5x3` means five groups of three. */
     network: { type: 'string' },
+    /** Runs only the seeds in which whole groups lose their vote logs. */
+    'lost-groups': { type: 'boolean', default: false },
   },
 });
 const print = (line: string) => process.stdout.write(`${line}\n`);
@@ -37,8 +39,9 @@ if (values.seed !== undefined) {
   let failures = 0;
   let run = 0;
   for (let seed = Number(values.from); run < Number(values.seeds) && failures < failuresMax; seed++) {
-    const { groups, members } = setUpOf(seed);
+    const { groups, members, lostGroups } = setUpOf(seed);
     if (values.network !== undefined && values.network !== `${groups}x${members}`) continue;
+    if (values['lost-groups'] && lostGroups.length === 0) continue;
     const { violation, coverage } = runSeed(seed, undefined, changesOf(seed));
     run++;
     addCoverage(total, coverage);

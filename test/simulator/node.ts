@@ -115,7 +115,7 @@ export class SimulatedNode {
       invariants.onRestart(this.id, this.epoch, isSure ? this.member : undefined, view, this.ledger.height);
       if (!isSure) invariants.onForgotten(this.id, this.name);
     }
-    this.#wasMute = this.runtime.isMute;
+    this.#wasMute = this.runtime.machine?.status.isMute === true;
     this.runtime.notifyExecutable();
     this.check();
   }
@@ -152,6 +152,7 @@ export class SimulatedNode {
     this.#inbox = [];
     for (const deliver of inbox) deliver();
     this.runtime.tick();
+    if (this.runtime.needsTransaction) this.runtime.submit(this.ledger.fillerTransaction);
     this.check();
   }
 
@@ -170,7 +171,7 @@ export class SimulatedNode {
       invariants.onRejoined(this.id, this.epoch, this.member, status.view);
       this.#around.note(this.label, `rejoins in view ${status.view}`);
     }
-    this.#wasMute = this.runtime.isMute;
+    this.#wasMute = status?.isMute === true;
     invariants.onSlot(this.id, this.epoch, status?.view ?? 0, final.height);
     if (status === undefined || status.leader !== this.member) return;
     const term = `${this.epoch} ${status.term}`;

@@ -15,7 +15,7 @@ export function regroupingOf(seed: number): Partial<SeedOptions> {
   const shrunk = grown.toSpliced(random.below(grown.length), 1);
   const orders = [grown, shrunk];
   if (groups > groupsMin && byzantine.length + deadGroups.length === 0) orders.push(shrunk.toSpliced(random.below(groups), 1));
-  return { spares: members, changesMembers: false, orders: orders.slice(0, random.chance(0.3) ? 1 : undefined) };
+  return { spares: members, changesMembers: false, lostGroups: [], orders: orders.slice(0, random.chance(0.3) ? 1 : undefined) };
 }
 
 /** Three companies take in a fourth, so validators leave the list and return in another group. */
@@ -25,5 +25,5 @@ function fourthCompany(): Partial<SeedOptions> {
   if (steps === null) throw new Error('no steps lead to four companies');
   const orders = steps.map((list) => list.map((group) => group.map(({ port }) => port - 1)));
   const honest = { byzantine: [], twins: [], idleLeaders: [], selfishLeaders: [], deadGroups: [] };
-  return { ...honest, groups: 4, members: 3, spares: 3, changesMembers: false, orders };
+  return { ...honest, groups: 4, members: 3, spares: 3, changesMembers: false, lostGroups: [], orders };
 }

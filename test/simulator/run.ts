@@ -7,6 +7,7 @@ import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { type Coverage, noCoverage } from './coverage.ts';
 import { Violation } from './invariants.ts';
 import { ed25519Keys, quickKeys } from './keys.ts';
+import { finishRecoveries, loseGroups } from './lost-groups.ts';
 import type { SimulatedNode } from './node.ts';
 import { Seeded } from './seeded.ts';
 import { type NetworkOptions, World } from './world.ts';
@@ -30,6 +31,8 @@ export interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   readonly orders?: readonly (readonly (readonly number[])[])[];
   /** Whether an honest member loses durable records. */
   readonly forgets: boolean;
+  /** Groups whose members all lose their vote logs at once. */
+  readonly lostGroups: readonly number[];
   /** Receives the network before the run begins. */
   readonly onWorld?: (world: World) => void;
 }
@@ -74,7 +77,9 @@ export function setUpOf(seed: number): SeedOptions {
   const areOthersNeeded = members === 4 && random.chance(0.5);
   if (areOthersNeeded) for (const group of shuffled.slice(unsafe)) byzantine.push(...membersOf(group).slice(0, 1));
   const areSelfish = new Seeded(seed * 15_485_863).chance(members === 4 ? 0.5 : 0.1);
-  return {
+  const losses = new Seeded(seed * 49_979_687);
+  const losesGroups = groups >= 4 && members >= 3 && !areOthersNeeded && losses.chance(0.2);
+  const options = {
     seed,
     groups,
     members,
@@ -88,8 +93,11 @@ export function setUpOf(seed: number): SeedOptions {
     // A permanently failed group counts towards F, the number of faulty groups that the network tolerates.
     deadGroups: unsafe < unsafeMax && random.chance(0.5) ? shuffled.slice(unsafe, unsafeMax) : [],
     changesMembers: random.chance(0.3),
-    forgets: members >= 3 && !areOthersNeeded && new Seeded(seed * 104_729).chance(0.3),
+    forgets: members >= 3 && !areOthersNeeded && !losesGroups && new Seeded(seed * 104_729).chance(0.3),
   };
+  // A recovery is safe beside F other groups that lie, are gone, or have lost their logs too.
+  const lostMax = 1 + unsafeMax - unsafe - options.deadGroups.length;
+  return { ...options, lostGroups: losesGroups ? shuffled.slice(-(losses.chance(0.7) ? lostMax : 1)) : [] };
 }
 
 /** Runs the simulation for a seed. Any error other than a violation is a simulator bug and is rethrown. */
@@ -121,7 +129,7 @@ class Run {
 
   /** Injects faults and then heals the network. Throws a {@link Violation} if an invariant fails. */
   go(): void {
-    const { faultTicks, byzantine, members, deadGroups, selfishLeaders, keys, orders } = this.#options;
+    const { faultTicks, byzantine, members, deadGroups, lostGroups, selfishLeaders, keys, orders } = this.#options;
     const world = new World({ ...this.#options, ...(this.#onTrace === undefined ? {} : { onTrace: this.#onTrace }) });
     this.#world = world;
     this.#options.onWorld?.(world);
@@ -143,16 +151,22 @@ class Run {
       const next = list.map((group) => group.map((key) => toHex(keys.publicKey(key))));
       world.in(random.below(faultTicks / 2), () => world.give({ epoch, next }));
     }
-    let hasForgotten = false;
-    while (world.now < faultTicks) {
-      if (world.now % 40 === 0) changeNetworkConditions(world);
-      if (world.now % 160 === 0) chooseWhatToHide(world);
-      if (random.chance(0.03)) world.submit();
-      if (world.now === changeAt) replaceMember(world);
-      if (random.chance(0.012)) disturb(world);
-      if (!hasForgotten && world.now >= forgetsAt) hasForgotten = forget(world);
+    const turn = () => {
       if (byzantine.length > 0 && random.chance(0.35)) world.adversary.act();
       world.turn();
+    };
+    const lost = world.honest.filter(({ key }) => lostGroups.includes(Math.floor(key / members)));
+    const lossAt = lost.length > 0 ? 40 + random.below(faultTicks / 4) : -1;
+    let hasForgotten = false;
+    for (let tick = 0; tick < faultTicks; tick++) {
+      if (tick === lossAt) loseGroups(world, lost, turn);
+      if (tick % 40 === 0) changeNetworkConditions(world);
+      if (tick % 160 === 0) chooseWhatToHide(world);
+      if (random.chance(0.03)) world.submit();
+      if (tick === changeAt) replaceMember(world);
+      if (random.chance(0.012)) disturb(world);
+      if (!hasForgotten && tick >= forgetsAt) hasForgotten = forget(world);
+      turn();
     }
     // A group with only one member counts as failed while that member recovers its votes.
     // The member needs replies from all other groups, so the simulator lets no other group fail in this case.
@@ -160,6 +174,7 @@ class Run {
     // Orders can renumber the groups, so they are then known by their first numbers.
     const gone = world.nodes.filter(({ key, group }) => dead.includes(orders === undefined ? (group ?? -1) : Math.floor(key / members)));
     world.heal(gone);
+    if (lost.length > 0) finishRecoveries(world);
     // A selfish member is a Byzantine member that leads its group normally, but sends nothing to other groups.
     // Restart the honest nodes to force a new election. The selfish members can win that election, because they campaign first.
     if (selfishLeaders.length > 0)
@@ -170,7 +185,7 @@ class Run {
     for (let account = 0; account < 3; account++) world.submit(account);
     this.#settle(world);
     if (byzantine.length === 0) this.#idle(world);
-    else this.#depose(world);
+    else if (lost.length === 0) this.#depose(world);
   }
 
   #settle(world: World): void {
@@ -266,10 +281,12 @@ function changeNetworkConditions(world: World): void {
   }
 }
 
-/** Helps the adversary by hiding PREPARE or COMMIT certificates from most members. */
+/** Helps the adversary by hiding PREPARE certificates, COMMIT certificates or blocks from most members. */
 function chooseWhatToHide(world: World): void {
   const { random } = world;
-  world.hides = random.chance(0.5) ? { phase: random.pick(['prepare', 'commit', 'commit']), chance: random.pick([0.7, 0.9, 1]) } : null;
+  const what = random.pick(['prepare', 'commit', 'commit', 'bodies'] as const);
+  const chance = what === 'bodies' ? 0.5 : random.pick([0.7, 0.9, 1]);
+  world.hides = random.chance(0.6) ? { what, chance } : null;
 }
 
 /** Injects a fault into a node. */

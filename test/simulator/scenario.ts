@@ -85,7 +85,7 @@ class Player {
         );
         break;
       case 'hide':
-        world.hides = { phase: args[0] === 'prepare' ? 'prepare' : 'commit', chance: 1 };
+        world.hides = { what: args[0] === 'prepare' ? 'prepare' : 'commit', chance: 1 };
         break;
       case 'heal':
         world.heal();

@@ -150,6 +150,11 @@ export class ToyLedger {
     return `${this.#epoch} ${this.#next.join(' ')}`;
   }
 
+  /** Returns the next transaction of the last account, which no client uses. */
+  get fillerTransaction(): Uint8Array {
+    return encodeTransaction({ account: this.#next.length - 1, nonce: this.#next.at(-1) ?? 0 });
+  }
+
   /** Whether a transaction has been applied, or cannot be applied any more. */
   isSettled(transaction: ToyTransaction): boolean {
     if ('account' in transaction) return (this.#next[transaction.account] ?? 0) > transaction.nonce;

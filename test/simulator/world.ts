@@ -37,6 +37,9 @@ export interface NetworkOptions {
   readonly onNote?: (node: string, what: string) => void;
 }
 
+type Hidden = Phase | 'bodies';
+
+/** The number of clients' accounts. The ledger has one more, with which recovering nodes ask for blocks. */
 const accounts = 3;
 
 export class World {
@@ -51,8 +54,8 @@ export class World {
   loss = 0;
   duplication = 0;
   delayTicks = 2;
-  /** If set, the network drops the votes and certificates of `phase`, with the probability `chance`. */
-  hides: { readonly phase: Phase; readonly chance: number } | null = null;
+  /** If set, the network drops the votes and certificates of one phase, or the blocks, with the probability `chance`. */
+  hides: { readonly what: Hidden; readonly chance: number } | null = null;
   /** The links that drop all messages. Each entry is a link in one direction. */
   readonly cut = new Set<number>();
   readonly #options: NetworkOptions;
@@ -79,7 +82,7 @@ export class World {
     const around: Surroundings = {
       keys: options.keys,
       members,
-      accounts,
+      accounts: accounts + 1,
       random: this.random,
       invariants: this.invariants,
       coverage: this.coverage,
@@ -238,13 +241,18 @@ export class World {
     for (const left of from) for (const right of to) if (left !== right) this.cut.add(this.#link(left, right));
   }
 
-  /** Ends all network faults and restarts every node except those in `gone`. */
-  heal(gone: readonly SimulatedNode[] = []): void {
+  /** Ends all faults of the links. */
+  calm(): void {
     this.loss = 0;
     this.duplication = 0;
     this.delayTicks = 2;
     this.hides = null;
     this.cut.clear();
+  }
+
+  /** Ends all network faults and restarts every node except those in `gone`. */
+  heal(gone: readonly SimulatedNode[] = []): void {
+    this.calm();
     for (const node of this.nodes) {
       node.pausedUntil = 0;
       node.clockOffset = 0;
@@ -341,13 +349,13 @@ export class World {
     }
   }
 
-  /** Returns the envelope without the messages that the network hides. The hidden messages contain votes of the phase in `hides`. */
+  /** Returns the envelope without the messages that the network hides. */
   #shown(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): Envelope {
     const { hides } = this;
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
     const isNeighbour = from.group !== undefined && from.group === to.group;
     // Votes within a group are never hidden, so they still reach the group's leader.
-    const messages = envelope.messages.filter((message) => (message.kind === 'vote' && isNeighbour) || isSilentOn(message, hides.phase));
+    const messages = envelope.messages.filter((message) => (message.kind === 'vote' && isNeighbour) || isSilentOn(message, hides.what));
     this.coverage.hidden += envelope.messages.length - messages.length;
     return messages.length === envelope.messages.length ? envelope : { ...envelope, messages };
   }
@@ -403,8 +411,9 @@ export class World {
     for (const { member, signature } of signatures) {
       this.#checkDurable(from, epoch, { member, signature }, 'vote');
       this.invariants.onVote(epoch, { phase, height, view, blockHash, member, signature });
-      if (from.isHonest && member === from.member && signatures.length === 1)
-        this.note(from.label, `${phase.toUpperCase()} h${height} v${view} ${blockHash.slice(2, 8)}`);
+      if (!from.isHonest || member !== from.member || signatures.length > 1) continue;
+      this.note(from.label, `${phase.toUpperCase()} h${height} v${view} ${blockHash.slice(2, 8)}`);
+      if (phase === 'commit') this.invariants.onCommitLeaves(from.id, from.disk.hasBody(blockHash));
     }
   }
 
@@ -479,18 +488,21 @@ export class World {
   }
 }
 
-/** Returns true if the message contains no votes of the given phase. */
-function isSilentOn(message: Message, phase: Phase): boolean {
+/** Returns true if the message contains no votes of the given phase, or no block. */
+function isSilentOn(message: Message, hidden: Hidden): boolean {
   switch (message.kind) {
     case 'vote':
     case 'group-vote':
-      return message.vote.phase !== phase;
+      return message.vote.phase !== hidden;
     case 'certificate':
-      return message.certificate.phase !== phase;
+      return message.certificate.phase !== hidden;
     case 'blocks':
-      return phase !== 'commit';
+      return hidden === 'prepare';
+    case 'pre-prepare':
+    case 'body':
+      return hidden !== 'bodies';
     case 'raft':
-      return message.message.kind !== 'append' || message.message.entries.every((entry) => isSilentOn(entry, phase));
+      return message.message.kind !== 'append' || message.message.entries.every((entry) => isSilentOn(entry, hidden));
     default:
       return true;
   }

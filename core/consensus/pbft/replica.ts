@@ -531,7 +531,7 @@ export class Replica {
    */
   #skipTo(view: number): void {
     if (view <= this.view) return;
-    this.#book.enter(view);
+    this.#book.skipTo(view);
     this.#isEntered = false;
     this.#newView = null;
     this.#awaitsFirstBlock = false;

@@ -59,8 +59,10 @@ class Victim {
     return this.hear({ kind: 'pre-prepare', prePrepare: { proposal: signed, block, groupVote: vote } });
   }
 
+  /** Sends a certificate. For a PREPARE certificate, the block follows, and the member takes it if it has asked for it. */
   certify(phase: Phase, block: ProposedBlock, view: number): this {
-    return this.hear({ kind: 'certificate', certificate: prove(phase, block, view) });
+    this.hear({ kind: 'certificate', certificate: prove(phase, block, view) });
+    return phase === 'prepare' ? this.hear({ kind: 'body', block }) : this;
   }
 
   wait(milliseconds: number): this {
@@ -197,6 +199,13 @@ describe('votes and locks (rule V2)', () => {
     // The view never decreases.
     expect(victim.certify('prepare', a, 2).vote('commit', 1, 2)).toBeUndefined();
     expect(victim.machine.status.lock?.view).toBe(4);
+  });
+
+  test('votes COMMIT and locks only once it holds the block', () => {
+    const victim = new Victim().hear({ kind: 'certificate', certificate: prove('prepare', a, 0) });
+    expect(victim.vote('commit', 1, 0)).toBeUndefined();
+    expect(victim.machine.status.lock).toBeNull();
+    expect(victim.prePrepare(a, 0).vote('commit', 1, 0)).toBe(a.hash);
   });
 
   test('does not prepare in a view that it entered through a PREPARE certificate', () => {

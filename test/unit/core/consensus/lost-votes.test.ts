@@ -78,6 +78,11 @@ class Forgetful {
     return this.wait(tickMs);
   }
 
+  polled(by: readonly number[], view: number): this {
+    for (const member of by) this.hear(member, { kind: 'poll', finalHeight: 0, view, isEntered: true });
+    return this;
+  }
+
   prePrepare(offered: ProposedBlock, view: number): this {
     const primary = committee.primaryOf(view);
     const vote = groupVote(committee, primary, { phase: 'prepare', ...slotOf(offered, view) });
@@ -137,8 +142,8 @@ describe('a member with a truncated log', () => {
     expect(member.machine.status.isMute).toBe(true);
   });
 
-  test('waits for replies from a quorum, and ignores a reply that has the wrong nonce', () => {
-    const member = new Forgetful().answered(quorum.slice(1)).answered([0], { nonce: 8 });
+  test('waits for replies from a quorum of other groups, and ignores a reply that has the wrong nonce', () => {
+    const member = new Forgetful().answered([...quorum.slice(1), 9, 10]).answered([0], { nonce: 8 });
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2]).machine.status.isMute).toBe(false);
   });
@@ -153,47 +158,51 @@ describe('a member with a truncated log', () => {
     expect(member.signed).toEqual(['prepare 8']);
   });
 
-  test('starts a view change if work is pending', () => {
-    const member = new Forgetful().answered(quorum, { view: 4 });
-    member.wait(60_000);
-    expect(member.signed).toEqual([]);
+  test('requests its new view only if work is pending, and a quorum has left the views in doubt', () => {
+    const member = new Forgetful().answered(quorum, { view: 4 }).polled(quorum, 4);
     member.machine.step({ kind: 'executable', waits: true });
-    member.wait(60_000);
-    expect(member.signed).toEqual(['VIEW-CHANGE 6']);
+    expect(member.wait(60_000).answered(quorum.slice(1), { view: 5 }).signed).toEqual([]);
+    expect(member.machine.recovery.awaitedPeers).toEqual([0, 2]);
+    member.machine.step({ kind: 'executable', waits: false });
+    expect(member.answered([0], { view: 5 }).wait(60_000).signed).toEqual([]);
+    member.machine.step({ kind: 'executable', waits: true });
+    expect(member.wait(60_000).signed).toEqual(['VIEW-CHANGE 5']);
   });
 
-  test('keeps its new view after a restart', () => {
+  test('keeps its new view after a restart, and requests it only once a quorum has reached the view before', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     for (const left of [member.records, neededRecords(member.records, 0)]) {
       const again = new Forgetful(left, false);
       expect(again.machine.status).toMatchObject({ isMute: false, view: 5, isEntered: false });
       again.machine.step({ kind: 'executable', waits: true });
-      expect(again.wait(60_000).signed).toEqual(['VIEW-CHANGE 6']);
+      expect(again.polled(quorum, 3).wait(60_000).signed).toEqual([]);
+      expect(again.polled(quorum, 4).wait(60_000).signed).toEqual(['VIEW-CHANGE 5']);
     }
   });
 
   test('ignores a high view that only one peer claims, once the other peers have replied', () => {
     const member = new Forgetful().answered([0], { view: 2 ** 40 }).answered([1, 3, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
-    expect(member.answered([2, 5, 8, 9, 10]).machine.status).toMatchObject({ isMute: false, view: 1 });
+    expect(member.answered([2]).machine.status).toMatchObject({ isMute: false, view: 1 });
   });
 
-  test('stops waiting for more replies after a timeout, and uses the replies that it has', () => {
-    const member = new Forgetful().answered([0, 3], { view: 9 }).answered([1, 4, 6, 7]);
+  test.each([
+    [16, { isMute: false, view: 17 }],
+    [17, { isMute: true, view: 0 }],
+  ])('after a timeout, believes one group only up to 16 views ahead (%i)', (view, status) => {
+    const member = new Forgetful().answered([0, 1], { view }).answered([3, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
-    expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject({ isMute: false, view: 10 });
+    expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject(status);
   });
 
-  test('signs again only after adopting the highest lock reported by a peer', () => {
-    const lock = certificate(committee, 'prepare', slotOf(block, 2));
-    const member = new Forgetful()
-      .hear(0, new Forgetful().known({ nonce: 7, view: 2, lockCertificate: lock }))
-      .answered(quorum, { view: 2 });
-    expect(member.machine.status.lock?.blockHash).toBe(block.hash);
-    member.machine.step({ kind: 'executable', waits: true });
-    member.wait(60_000);
+  test('signs again only after fetching and adopting the highest lock reported by a peer', () => {
+    const lockCertificate = certificate(committee, 'prepare', slotOf(block, 2));
+    const member = new Forgetful().answered([0], { view: 2, lockCertificate }).answered(quorum, { view: 2 });
+    expect(member.machine.status).toMatchObject({ isMute: true, lock: null });
+    expect(member.sent).toContainEqual({ to: 0, message: { kind: 'body-wanted', height: 1, blockHash: block.hash } });
+    member.hear(0, { kind: 'body', block }).wait(tickMs).answered(quorum, { view: 3 }).polled(quorum, 2).wait(60_000);
     expect(member.records.findLast(({ kind }) => kind === 'view-change')).toMatchObject({
-      proven: { viewChange: { newView: 4, lock: { view: 2, blockHash: block.hash } } },
+      proven: { viewChange: { newView: 3, lock: { view: 2, blockHash: block.hash } } },
     });
   });
 
