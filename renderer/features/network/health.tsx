@@ -8,6 +8,7 @@ import { useLocalizedText, useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Notice, Skeleton, Stack } from '../../ui/index.ts';
 import { useIsAlone } from '../node/node-status.ts';
 import { DownParts } from './down-parts.tsx';
+import { runOnOneComputer } from './one-computer.ts';
 import { HEALTH_REFRESH_MS, useNetworkHealth } from './use-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', troubled: 'warning', unknown: 'warning', down: 'danger' } as const;
@@ -42,9 +43,11 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
   const level = classifyHealth(trading, findings);
   if (trading !== 'possible' && state === 'starting') return <Notice title={t('health.starting')} />;
   const isOwnPkgRunning = services.data.some((service) => service.id === `pkg-${networkId}` && service.state === 'running');
+  const { groups } = validators.data;
+  const spareText = runOnOneComputer(groups) ? 'spareMembersOneComputer' : 'spareMembers';
   const tolerance = (
     <>
-      {spare.validators !== null && <p>{t('spareMembers', { count: spare.validators })}</p>}
+      {spare.validators !== null && <p>{t(spareText, { count: spare.validators, all: groups.flat().length })}</p>}
       {children}
       <p>{t('spareStorage', { count: spare.storage })}</p>
       {toleratesCompanyFailure === false && <p>{t('health.noSpareCompany')}</p>}
@@ -53,7 +56,7 @@ export function Health({ network, children }: { readonly network: OwnNetworkView
   return (
     <Notice kind={kinds[level]} title={t(`health.${level}`)}>
       <Stack gap={2}>
-        <DownParts groups={validators.data.groups} storage={storage.data.filter(({ retired }) => !retired)} isPkgDown={!isOwnPkgRunning} />
+        <DownParts groups={groups} storage={storage.data.filter(({ retired }) => !retired)} isPkgDown={!isOwnPkgRunning} />
         {findings.map(({ company, what, remedy }) => (
           <p key={`${company} ${localize(what)}`}>
             {company !== null && <strong>{company}: </strong>}

@@ -36,7 +36,7 @@ const rowOf = (screen: Screen, group: number, member: number) =>
 
 test("the operator sees each group's leader, how many failures the network tolerates, and that a group keeps three validators", async () => {
   const screen = await show('/validators');
-  await screen.sees('It keeps working if 3 validators fail.');
+  await screen.sees('It keeps working if 3 validators fail, but all 12 run on one computer. If that computer fails, the network stops.');
   for (const group of [1, 2, 3, 4]) {
     const members = screen.window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
     expect(await members.getByText('Leader', { exact: true }).count()).toBe(1);
@@ -47,6 +47,12 @@ test("the operator sees each group's leader, how many failures the network toler
   await screen.sees('A group has at least 3 validators. This one can be replaced, but not removed.');
   expect(await screen.button('Remove').count()).toBe(0);
   await screen.check('operator-member');
+});
+
+test('the overview does not speak of one computer if a validator runs elsewhere', async () => {
+  const responses = { 'ownNetwork.validators': withFourth(listedAs('b').key, { url: 'https://birch.example:8443' }) };
+  const screen = await show('/overview', { responses });
+  await screen.sees('It keeps working if 3 validators fail.');
 });
 
 test('the operator is told beforehand whether stopping a group halts the network, and sees why a group does not start', async () => {
