@@ -1,116 +1,81 @@
 /**
- * Consensus benchmarks. Usage: consensus.ts protocols|transfers|recovery
+ * Consensus benchmarks in real time. Usage: consensus.ts protocols|transfers|recovery [--only rows]
  * - protocols: compares RBFT with PBFT and Raft without groups ("flat"). Also compares one group with etcd. Executes no transactions.
  * - transfers: compares how fast twelve validators and anvil execute real transfers.
  * - recovery: kills a leader or a whole group, and measures the time until the next block is final.
+ * With `--only rows`, it measures only the rows of docs/benchmarks.md.
  */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { launchAnvil } from './anvil.ts';
 import { etcdVersion, measureEtcd } from './etcd.ts';
 import { figure } from './figures.ts';
-import {
-  type CountedFigures,
-  countCluster,
-  type MeasuredFigures,
-  measureCluster,
-  transactionBytes,
-  transactionsPerBlock,
-} from './no-op-cluster.ts';
+import { type MeasuredFigures, measureCluster, transactionBytes, transactionsPerBlock } from './no-op-cluster.ts';
+import { type Comparison, clusters, describeSpeeds, groupsOf, type Speed } from './speeds.ts';
+import { type Spread, spreadOf } from './spread.ts';
 import { measure } from './transaction-rate.ts';
-import { accounts, chainId, MeasuredNetwork, SignedTransfers, type Spread, spreadOf } from './validator-figures.ts';
+import { accounts, chainId, MeasuredNetwork, SignedTransfers } from './validator-figures.ts';
 
 const rounds = 3;
-const countedBlocks = 5;
 const kills = 50;
 const warmMs = 2_000;
-const measureMs = 6_000;
-/** The clusters to compare, for each total number of nodes. The RBFT clusters come first, then flat PBFT, then flat Raft. */
-const clusters: Readonly<Record<number, readonly (readonly [name: string, groups: number, members: number])[]>> = {
-  12: [
-    ['RBFT 4 x 3', 4, 3],
-    ['flat PBFT', 12, 1],
-    ['flat Raft', 1, 12],
-  ],
-  24: [
-    ['RBFT 8 x 3', 8, 3],
-    ['RBFT 4 x 6', 4, 6],
-    ['flat PBFT', 24, 1],
-    ['flat Raft', 1, 24],
-  ],
-  48: [
-    ['RBFT 16 x 3', 16, 3],
-    ['flat PBFT', 48, 1],
-  ],
-};
+const measureMs = 5_000;
+const usage = 'usage: consensus.ts protocols|transfers|recovery [--only rows]';
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
-const [part] = process.argv.slice(2);
+const { values, positionals } = parseArgs({ options: { only: { type: 'string' } }, allowPositionals: true });
+if (values.only !== undefined && values.only !== 'rows') throw new Error(usage);
+const isOnlyRows = values.only === 'rows';
+const [part] = positionals;
 if (part === 'protocols') await protocols();
 else if (part === 'transfers') await transfers();
 else if (part === 'recovery') await recovery();
-else throw new Error('usage: consensus.ts protocols|transfers|recovery');
+else throw new Error(usage);
 process.exit(0);
 
 async function protocols(): Promise<void> {
-  print('Consensus without execution, 200 transactions of 110 bytes per block. Cost per block, summed over all nodes.');
-  print('Time is simulated, so the counts are the same on every machine.');
-  for (const [nodes, kinds] of Object.entries(clusters)) {
-    print(`${nodes.padStart(2)} nodes        messages  (others)      kB  signed  checked  hops`);
-    const costs = new Map<string, CountedFigures>();
-    for (const [name, groups, members] of kinds) {
-      const cost = countCluster(new Array<number>(groups).fill(members), countedBlocks);
-      costs.set(name, cost);
-      const columns = [
-        name.padEnd(12),
-        cost.messages.toFixed(0).padStart(11),
-        `(${cost.otherMessages.toFixed(0)})`.padStart(9),
-        (cost.bytes / 1_000).toFixed(0).padStart(7),
-        cost.signatures.toFixed(0).padStart(7),
-        cost.verifications.toFixed(0).padStart(8),
-        cost.hops.toFixed(0).padStart(5),
-      ];
-      print(columns.join(' '));
-    }
-    const flat = costs.get('flat PBFT') as CountedFigures;
-    const own = costs.get('RBFT 4 x 3');
-    const counts = ({ messages, verifications, hops }: CountedFigures) =>
-      `${messages.toFixed(0)} messages, ${verifications.toFixed(0)} signature checks, ${hops.toFixed(0)} hops`;
-    if (own !== undefined) figure('One block among 12 validators', counts(own), `PBFT without groups: ${counts(flat)}`);
-    for (const [name, cost] of costs)
-      if (name.startsWith('RBFT'))
-        print(
-          `  ${name}: ${(cost.messages / flat.messages).toFixed(2)} of the messages of flat PBFT, ${(cost.bytes / flat.bytes).toFixed(2)} of its bytes, ` +
-            `${(cost.signatures / flat.signatures).toFixed(2)} of its signatures, ${(cost.verifications / flat.verifications).toFixed(2)} of its checks`,
-        );
-  }
-  print(
-    `Real time, over TLS on loopback. All nodes share one process and one core. Medians of ${rounds} rounds of ${measureMs / 1_000} s (min to max);`,
-  );
-  print('* the validators of a group share signature checks, as they do in one process');
-  for (const [nodes, kinds] of Object.entries(clusters)) {
-    const figures = new Map<string, MeasuredFigures[]>();
-    for (let round = 0; round < rounds; round++)
-      for (const [name, groups, members] of kinds)
-        for (const sharesChecks of name.startsWith('RBFT') ? [false, true] : [false]) {
-          const found = await measureCluster(new Array<number>(groups).fill(members), { warmMs, measureMs, sharesChecks });
-          const kind = sharesChecks ? `${name} *` : name;
-          figures.set(kind, [...(figures.get(kind) ?? []), found]);
-        }
-    const flat = medianOf((figures.get('flat PBFT') ?? []).map(({ blocksPerSecond }) => blocksPerSecond));
-    for (const [name, found] of figures) {
-      const rates = found.map(({ blocksPerSecond }) => blocksPerSecond);
-      const [p50, p99] = [0, 1].map((at) => medianOf(found.map(({ latencyMs }) => latencyMs[at] as number))) as [number, number];
-      print(
-        `${nodes.padStart(2)} nodes, ${name.padEnd(13)} ${medianOf(rates).toFixed(1)} blocks per second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
-          `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; time to finality ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)` +
-          `; ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} view changes`,
-      );
-    }
-  }
+  print('Consensus without execution, 200 transactions of 110 bytes per block, over TLS on loopback.');
+  print(`All nodes share one process and one core. Medians of ${rounds} rounds of ${measureMs / 1_000} s (min to max).`);
+  if (!isOnlyRows) print('* the validators of a group share signature checks, as they do in one process');
+  const comparisons = [await compareAt(12), await compareAt(48)];
+  figure('One shared core, in real time', ...describeSpeeds(comparisons));
+  if (isOnlyRows) return;
+  await compareAt(24);
   await besideEtcd();
+}
+
+/** Measures and prints the clusters of one size. They take turns, so a change in the machine's speed affects them all. */
+async function compareAt(validators: number): Promise<Comparison> {
+  const rbftName = `RBFT ${validators / 3} x 3`;
+  const chosen = clusters
+    .filter(({ groups, members }) => groups * members === validators)
+    .filter(({ name }) => !isOnlyRows || name === rbftName || name === 'flat PBFT');
+  const figures = new Map<string, MeasuredFigures[]>();
+  for (let round = 0; round < rounds; round++)
+    for (const { name, groups, members } of chosen)
+      for (const sharesChecks of name.startsWith('RBFT') && !isOnlyRows ? [false, true] : [false]) {
+        const found = await measureCluster(groupsOf(groups, members), { warmMs, measureMs, sharesChecks });
+        const kind = sharesChecks ? `${name} *` : name;
+        figures.set(kind, [...(figures.get(kind) ?? []), found]);
+      }
+
+  const medianFor = (name: string, field: keyof Speed) => medianOf((figures.get(name) ?? []).map((found) => found[field]));
+  const speedOf = (name: string): Speed => ({ blocksPerSecond: medianFor(name, 'blocksPerSecond'), finalMs: medianFor(name, 'finalMs') });
+  const pbft = speedOf('flat PBFT');
+  for (const [name, found] of figures) {
+    const rates = found.map(({ blocksPerSecond }) => blocksPerSecond);
+    const { blocksPerSecond, finalMs } = speedOf(name);
+    const firstP99 = medianOf(found.map(({ firstFinalMs }) => firstFinalMs.p99));
+    print(
+      `${validators} nodes, ${name.padEnd(13)} ${blocksPerSecond.toFixed(1)} blocks per second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
+        `${(blocksPerSecond / pbft.blocksPerSecond).toFixed(2)} times flat PBFT; final on all nodes after ${finalMs.toFixed(0)} ms (median), ` +
+        `on the first within ${firstP99.toFixed(0)} ms (p99); ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} view changes`,
+    );
+  }
+  return { validators, rbft: speedOf(rbftName), pbft };
 }
 
 /** Compares one group of three validators with etcd. etcd runs plain Raft. The group runs Raft plus two rounds of signed votes. */
@@ -123,8 +88,8 @@ async function besideEtcd(): Promise<void> {
   for (let round = 0; round < rounds; round++) {
     const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-'));
     try {
-      const { blocksPerSecond, latencyMs } = await measureCluster([3], { warmMs, measureMs, folder });
-      own.push({ name: 'one group', rate: blocksPerSecond, p50: latencyMs[0], p99: latencyMs[1] });
+      const { blocksPerSecond, firstFinalMs } = await measureCluster([3], { warmMs, measureMs, folder });
+      own.push({ name: 'one group', rate: blocksPerSecond, p50: firstFinalMs.p50, p99: firstFinalMs.p99 });
       if (version === null) continue;
       const { perSecond, latenciesMs } = await measureEtcd(folder, { valueBytes, warmMs, measureMs });
       const { p50, p99 } = spreadOf(latenciesMs);
@@ -152,34 +117,37 @@ interface Writes {
 }
 
 async function transfers(): Promise<void> {
+  const { rate, anvilRate, light } = await measureTransfers('group', 250, 1.5);
+  const anvil = anvilRate === null ? '' : `anvil, one node without consensus: ${anvilRate.toFixed(0)}`;
+  figure('Transfers a second among 12 validators', rate.toFixed(0), anvil);
+  figure('Until a transfer is final, at 125 a second', `${light.p50.toFixed(0)} ms; 99% within ${light.p99.toFixed(0)} ms`);
+  if (!isOnlyRows) await measureTransfers('member', 80, 2);
+}
+
+/** Measures and prints the highest rate, and the time until final at half of the rate `goal`. `anvilRate` is null if anvil always hung. */
+async function measureTransfers(perProcess: 'group' | 'member', goal: number, goalSeconds: number) {
+  const network = await MeasuredNetwork.start(perProcess);
+  const rates: number[] = [];
   const anvil: number[] = [];
-  let silentRounds = 0;
-  for (const [perProcess, processes, goal, seconds] of [
-    ['group', 4, 250, 1.5],
-    ['member', 12, 80, 2],
-  ] as const) {
-    const network = await MeasuredNetwork.start(perProcess);
-    const rates: number[] = [];
-    let half: Spread;
-    try {
-      await network.throughput(200);
-      for (let round = 0; round < rounds; round++) {
-        rates.push(await network.throughput(goal * 6));
-        const rate = await measureAnvil();
-        if (rate === null) silentRounds++;
-        else anvil.push(rate);
-      }
-      half = await network.finality(goal / 2, 30);
-    } finally {
-      await network.stop();
+  let light: Spread;
+  try {
+    await network.throughput(200);
+    for (let round = 0; round < rounds; round++) {
+      rates.push(await network.throughput(goal * 6));
+      const rate = await measureAnvil();
+      if (rate !== null) anvil.push(rate);
     }
-    print(
-      `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second, time to finality is ` +
-        `${(half.p50 / 1_000).toFixed(2)} s (median), ${(half.p99 / 1_000).toFixed(2)} s (p99; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (max)`,
-    );
+    light = await network.finality(goal / 2, 30);
+  } finally {
+    await network.stop();
   }
-  const silent = silentRounds === 0 ? '' : `; rounds excluded because anvil stopped answering: ${silentRounds}`;
-  print(`anvil, after each round        ${spread(anvil)} transfers per second${silent}`);
+  print(
+    `12 validators, a process for each ${perProcess}: ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second, time to finality is ` +
+      `${(light.p50 / 1_000).toFixed(2)} s (median), ${(light.p99 / 1_000).toFixed(2)} s (p99; goal ${goalSeconds}), ${(light.max / 1_000).toFixed(2)} s (max)`,
+  );
+  if (anvil.length > 0) print(`anvil, after each round: ${spread(anvil)} transfers per second`);
+  if (anvil.length < rounds) print(`rounds excluded because anvil stopped answering: ${rounds - anvil.length}`);
+  return { rate: medianOf(rates), anvilRate: anvil.length === 0 ? null : medianOf(anvil), light };
 }
 
 async function recovery(): Promise<void> {

@@ -5,6 +5,8 @@ import { appendFileSync } from 'node:fs';
 export const FIGURES_VARIABLE = 'VOUCHSAFE_BENCH_FIGURES';
 /** Above this, other programs have disturbed a measurement. */
 const OTHER_CORES_MAX = 0.25;
+/** In the column "measured", this marks a row that depends on neither the machine nor its load. */
+const ANY_MACHINE = 'any';
 
 export interface Figure {
   /** The first cell of the row. */
@@ -33,16 +35,21 @@ export function withFigure(page: string, { name, result, peer }: Figure, run: Be
   const lines = page.split('\n');
   const at = lines.findIndex((line) => line.startsWith(`| ${name} |`));
   if (at === -1) return { refusal: 'the page has no such row' };
-  const [, , , earlierPeer, command = ''] = (lines[at] as string).split('|').map((cell) => cell.trim());
+  const [, , , earlierPeer, command = '', measured] = (lines[at] as string).split('|').map((cell) => cell.trim());
 
   if (methodOf(command) !== methodOf(run.command)) return { refusal: `the row is measured with ${command}` };
   if (peer === '' && earlierPeer !== '') return { refusal: 'the compared program was not measured' };
-  if (run.otherCores === null) return { refusal: 'only Linux tells whether the machine was quiet' };
-  if (run.otherCores > OTHER_CORES_MAX)
-    return { refusal: `the machine was busy: other programs used ${run.otherCores.toFixed(2)} cores, and may use ${OTHER_CORES_MAX}` };
+  const busy = measured === ANY_MACHINE ? null : whyNotQuiet(run.otherCores);
+  if (busy !== null) return { refusal: busy };
 
-  const row = `| ${name} | ${result} | ${peer} | ${command} | ${run.measured} |`;
+  const row = `| ${name} | ${result} | ${peer} | ${command} | ${measured === ANY_MACHINE ? measured : run.measured} |`;
   return { page: lines.with(at, row.replace('|  |', '| |')).join('\n') };
+}
+
+function whyNotQuiet(otherCores: number | null): string | null {
+  if (otherCores === null) return 'only Linux tells whether the machine was quiet';
+  if (otherCores <= OTHER_CORES_MAX) return null;
+  return `the machine was busy: other programs used ${otherCores.toFixed(2)} cores, and may use ${OTHER_CORES_MAX}`;
 }
 
 /** Returns a command without the options that change no figure. They choose among the figures, or name a folder. */

@@ -1,7 +1,7 @@
 /**
  * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process.
  * They print all details and goals. If the machine was quiet, their figures also replace the rows in docs/benchmarks.md.
- * The figures depend on the machine, so only compare figures that come from the same run.
+ * Most figures depend on the machine, so only compare figures that come from the same run.
  */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -31,6 +31,7 @@ const benches: Readonly<Record<string, Bench>> = {
   're-encryption': { title: 'Re-encryption: noble, mcl, Umbral', arguments: [] },
   'file-encryption': { title: 'Encrypting a 1 GB file, compared with the tool age', arguments: [] },
   ledger: { title: 'The ledger without its consensus, compared with anvil', arguments: [] },
+  'consensus-simulated': { title: 'RBFT, compared with PBFT in simulated time', arguments: [] },
   'consensus-protocols': { title: 'RBFT, compared with flat PBFT and flat Raft', arguments: ['protocols'], file: 'consensus' },
   'consensus-transfers': {
     title: 'Twelve validators with real transfers, compared with anvil',

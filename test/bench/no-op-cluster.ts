@@ -8,7 +8,6 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { concatBytes, fromHex, type Hex, toBigEndian, toHex } from '../../core/base/bytes.ts';
-import { decodeEnvelope, encodeEnvelope } from '../../core/consensus/envelope-encoding.ts';
 import { tickMs } from '../../core/consensus/limits.ts';
 import type { ProposedBlock } from '../../core/consensus/proposal.ts';
 import type { Message } from '../../core/consensus/rbft/message.ts';
@@ -20,6 +19,8 @@ import { publicKeyName } from '../../core/network/validator/ports/transport-cert
 import { FileVoteLog } from '../../core/network/validator/ports/vote-log.ts';
 import { rememberingVerifier, signerOf } from '../../core/platform/system/node-ed25519.ts';
 import { Seeded } from '../simulator/seeded.ts';
+import type { Speed } from './speeds.ts';
+import { type Spread, spreadOf } from './spread.ts';
 
 const host = '127.0.0.1';
 export const transactionsPerBlock = 200;
@@ -29,48 +30,29 @@ const startMsMax = 120_000;
 /** A measurement includes at least this many blocks, even if it then takes longer than `measureMs`. */
 const measuredBlocksMin = 10;
 const silenceMsMax = 120_000;
-/** In `countCluster`, one network hop takes one simulated millisecond. A tick of the consensus timer therefore lasts `tickMs` hops. */
-const hopsPerTick = tickMs;
-const hopsMax = 100_000;
-const warmBlocks = 5;
-
-/** The cost of one block, summed over all nodes. */
-interface BlockCost {
-  /** Messages that carry a proposal, a vote or a certificate. */
-  readonly messages: number;
-  /** Heartbeats, Raft acknowledgements and polls. */
-  readonly otherMessages: number;
-  /** Size of the encoded messages, without TLS overhead. */
-  readonly bytes: number;
-  readonly signatures: number;
-  /** The number of signature checks. Each node checks the same signature only once. */
-  readonly verifications: number;
-}
-
-/** Results of a run in simulated time. They are the same on every machine. */
-export interface CountedFigures extends BlockCost {
-  /** The number of sequential network hops from one block to the next. */
-  readonly hops: number;
-}
-
 /** Results of a run in real time. */
-export interface MeasuredFigures {
-  readonly blocks: number;
-  readonly blocksPerSecond: number;
-  /**
-   * The time from when one node builds a block until any node has committed that block.
-   * The two numbers are the median and the 99th percentile.
-   */
-  readonly latencyMs: readonly [number, number];
+export interface MeasuredFigures extends Speed {
+  /** The time from when one node builds a block until any node has committed it. */
+  readonly firstFinalMs: Spread;
   readonly viewChanges: number;
 }
 
-interface Counts {
+/** The work of all nodes together. */
+export interface Counts {
+  /** Messages that carry a proposal, a vote or a certificate. */
   messages: number;
+  /** Heartbeats, Raft acknowledgements and polls. */
   otherMessages: number;
-  bytes: number;
   signatures: number;
+  /** The number of signature checks. Each node checks the same signature only once. */
   verifications: number;
+}
+
+/** When a block was built, and when the first and the last node committed it. */
+interface FinalBlock {
+  readonly builtMs: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
 }
 
 interface Identity {
@@ -83,18 +65,21 @@ interface Identity {
 const inMemory: VoteLog = { append: (_records, done) => done() };
 
 /** State shared by all nodes of a cluster. */
-class Cluster {
+export class Cluster {
   readonly genesisHash: Hex;
   readonly identities: readonly Identity[];
-  readonly counts: Counts = { messages: 0, otherMessages: 0, bytes: 0, signatures: 0, verifications: 0 };
-  readonly latencies: number[] = [];
+  readonly counts: Counts = { messages: 0, otherMessages: 0, signatures: 0, verifications: 0 };
+  /** The blocks that every node has committed. */
+  readonly finalBlocks: FinalBlock[] = [];
   /** Whether the nodes' ledgers report that they have pending transactions. The nodes build blocks only while this is true. */
   isOn = false;
   readonly #members: readonly (readonly Uint8Array[])[];
-  readonly #builtMs = new Map<Hex, number>();
+  readonly #nowMs: () => number;
+  readonly #pending = new Map<Hex, { readonly builtMs: number; readonly commitsMs: number[] }>();
   readonly #random = new Seeded(1);
 
-  constructor(groups: readonly number[]) {
+  constructor(groups: readonly number[], nowMs: () => number) {
+    this.#nowMs = nowMs;
     this.genesisHash = toHex(createHash('sha256').update(`bench ${groups.join()}`).digest());
     const identities = groups.map((members) => Array.from({ length: members }, () => newIdentity()));
     this.identities = identities.flat();
@@ -115,13 +100,8 @@ class Cluster {
     const ledger = new NoOpLedger(
       this.genesisHash,
       () => this.isOn,
-      (hash) => this.#builtMs.set(hash, performance.now()),
-      (hash) => {
-        const begun = this.#builtMs.get(hash);
-        if (begun === undefined) return;
-        this.#builtMs.delete(hash);
-        this.latencies.push(performance.now() - begun);
-      },
+      (hash) => this.#pending.set(hash, { builtMs: this.#nowMs(), commitsMs: [] }),
+      (hash) => this.#onCommitted(hash),
     );
     return new Runtime({
       genesisHash: this.genesisHash,
@@ -153,53 +133,15 @@ class Cluster {
       },
     });
   }
-}
 
-/**
- * Runs a cluster in simulated time, and returns the average cost of a block. Each message arrives after one hop. Computing takes no time.
- */
-export function countCluster(groups: readonly number[], blocks: number): CountedFigures {
-  const cluster = new Cluster(groups);
-  const { counts } = cluster;
-  const runtimes = new Map<Hex, Runtime>();
-  let flying: (() => void)[] = [];
-  for (const identity of cluster.identities) {
-    const runtime = cluster.runtime(identity, (to, envelope) => {
-      for (const encoding of encodeEnvelope(envelope)) {
-        counts.bytes += encoding.length;
-        flying.push(() => runtimes.get(to)?.receive(identity.name, decodeEnvelope(encoding)));
-      }
-    });
-    runtimes.set(identity.name, runtime);
+  #onCommitted(hash: Hex): void {
+    const block = this.#pending.get(hash);
+    if (block === undefined) throw new Error('a node committed a block that nobody built');
+    block.commitsMs.push(this.#nowMs());
+    if (block.commitsMs.length < this.identities.length) return;
+    this.#pending.delete(hash);
+    this.finalBlocks.push({ builtMs: block.builtMs, firstMs: Math.min(...block.commitsMs), lastMs: Math.max(...block.commitsMs) });
   }
-  const all = [...runtimes.values()];
-  let hops = 0;
-  const hop = (): void => {
-    const arriving = flying;
-    flying = [];
-    for (const deliver of arriving) deliver();
-    hops++;
-    if (hops % hopsPerTick === 0) for (const runtime of all) runtime.tick();
-  };
-  const height = () => Math.min(...all.map(({ final }) => final.height));
-  const until = (isReached: () => boolean): void => {
-    for (const limit = hops + hopsMax; !isReached(); hop()) if (hops > limit) throw new Error('the cluster makes no progress');
-  };
-  until(() => all.every(({ machine }) => machine?.status.leader !== null));
-  cluster.isOn = true;
-  for (const runtime of all) runtime.notifyExecutable();
-  until(() => height() >= warmBlocks);
-  const before = { ...counts, height: height(), hops };
-  until(() => height() >= before.height + blocks);
-  const each = (now: number, then: number) => (now - then) / (height() - before.height);
-  return {
-    messages: each(counts.messages, before.messages),
-    otherMessages: each(counts.otherMessages, before.otherMessages),
-    bytes: each(counts.bytes, before.bytes),
-    signatures: each(counts.signatures, before.signatures),
-    verifications: each(counts.verifications, before.verifications),
-    hops: each(hops, before.hops),
-  };
 }
 
 interface MeasureOptions {
@@ -216,7 +158,7 @@ export async function measureCluster(
   groups: readonly number[],
   { warmMs, measureMs, folder, sharesChecks = false }: MeasureOptions,
 ): Promise<MeasuredFigures> {
-  const cluster = new Cluster(groups);
+  const cluster = new Cluster(groups, () => performance.now());
   const nodes: {
     readonly runtime: Runtime;
     readonly transport: PeerTransport;
@@ -259,18 +201,16 @@ export async function measureCluster(
     const view = () => first.machine?.status.view ?? 0;
     await delay(warmMs);
     const before = { height: first.final.height, view: view(), ms: performance.now() };
-    cluster.latencies.length = 0;
+    cluster.finalBlocks.length = 0;
     const blocks = () => first.final.height - before.height;
     while (performance.now() - before.ms < measureMs || blocks() < measuredBlocksMin) {
       if (performance.now() - before.ms > measureMs + silenceMsMax) throw new Error(`only ${blocks()} blocks became final`);
       await delay(tickMs);
     }
-    const latencies = cluster.latencies.sort((left, right) => left - right);
-    const at = (share: number) => latencies[Math.floor(share * latencies.length)] ?? Number.NaN;
     return {
-      blocks: blocks(),
       blocksPerSecond: (1_000 * blocks()) / (performance.now() - before.ms),
-      latencyMs: [at(0.5), at(0.99)],
+      finalMs: medianFinalMs(cluster.finalBlocks),
+      firstFinalMs: spreadOf(cluster.finalBlocks.map(({ builtMs, firstMs }) => firstMs - builtMs)),
       viewChanges: view() - before.view,
     };
   } finally {
@@ -278,6 +218,10 @@ export async function measureCluster(
     await Promise.all(nodes.map(({ transport }) => transport.close()));
     await Promise.all(nodes.map(({ log }) => log?.close()));
   }
+}
+
+export function medianFinalMs(blocks: readonly FinalBlock[]): number {
+  return spreadOf(blocks.map(({ builtMs, lastMs }) => lastMs - builtMs)).p50;
 }
 
 async function openLog(folder: string, heightOf: () => number): Promise<FileVoteLog> {
@@ -301,8 +245,7 @@ function newIdentity(): Identity {
 }
 
 /** Returns a signature verifier for one node. The verifier counts each distinct signature once. */
-function countingVerifier(counts: Counts): Verify {
-  const verify = rememberingVerifier();
+export function countingVerifier(counts: Counts, verify = rememberingVerifier()): Verify {
   const met = new Set<string>();
   return (publicKey, message, signature) => {
     const cacheKey = Buffer.from(signature).toString('latin1');

@@ -11,6 +11,7 @@ import type { Hex } from '../../core/base/bytes.ts';
 import { makeValidators } from '../kit/consensus/validators.ts';
 import { testWallet } from '../kit/ledger/ledger-network.ts';
 import { ask, type SoakValidator, statusOf, type ValidatorProcess, ValidatorProcesses } from '../soak/validator-processes.ts';
+import { type Spread, spreadOf } from './spread.ts';
 
 const groups = [3, 3, 3, 3];
 export const chainId = 7331;
@@ -23,14 +24,6 @@ const pollMs = 10;
 const patienceMs = 600_000;
 /** The measurement fails if no block becomes final for this long. */
 const silenceMsMax = 120_000;
-
-/** Median, 99th percentile and maximum. */
-export interface Spread {
-  readonly p50: number;
-  readonly p99: number;
-  readonly max: number;
-  readonly count: number;
-}
 
 interface SignedTransfer {
   readonly account: number;
@@ -221,10 +214,4 @@ async function post(url: string, transfers: readonly { readonly raw: string }[])
   });
   for (const { error } of (await response.json()) as { error?: { message: string } }[])
     if (error !== undefined) throw new Error(error.message);
-}
-
-export function spreadOf(values: readonly number[]): Spread {
-  const sorted = [...values].sort((left, right) => left - right);
-  const at = (share: number) => sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? Number.NaN;
-  return { p50: at(0.5), p99: at(0.99), max: at(1), count: sorted.length };
 }

@@ -13,7 +13,7 @@ const byName = (files: Record<string, string>) =>
 const sources = byName(
   import.meta.glob<string>(['../../../docs/**/*.md', '../../../{README,SECURITY}.md'], { query: '?raw', import: 'default', eager: true }),
 );
-const pictures = byName(import.meta.glob<string>('../../../docs/pictures/*.png', { query: '?url', import: 'default', eager: true }));
+const pictures = byName(import.meta.glob<string>('../../../docs/pictures/*.{png,svg}', { query: '?url', import: 'default', eager: true }));
 
 /** The pages in one folder of docs, in the order in which docs/README.md links to them. The error reference counts as part of the manual. */
 export function pagesIn(folder: 'manual' | 'operate'): string[] {

@@ -45,6 +45,15 @@ test('the manual opens on the first screen, with its pictures and links', async 
   expect(await page.innerText()).toContain('vouchsafe dataset import <files...> --home <folder>');
 });
 
+test('the help shows the chart on the page about the paper', async () => {
+  const screen = await show('/');
+  await screen.emit('app.help', { page: 'docs/paper.md' });
+  const chart = article(screen).getByRole('img', { name: /^Bars of the time until a block is final/ });
+  await chart.evaluate((image: HTMLImageElement) => image.decode());
+  await chart.scrollIntoViewIfNeeded();
+  await screen.check('help-chart');
+});
+
 test.each([
   ['en', { forgotten: ['A forgotten passphrase', 'A forgotten passphrase'], wpad: ['Web proxies', 'Web proxies'] }],
   ['de', { 'Passwort vergessen': ['A forgotten passphrase', 'A forgotten passphrase'], glossar: ['Glossar', 'Glossary'] }],

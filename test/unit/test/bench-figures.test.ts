@@ -16,6 +16,11 @@ test('on a quiet machine, a figure replaces only its own row', () => {
   expect(write('Start again', 'other: 5 s')).toEqual({ page: page(alone, '| Start again | 4 s | other: 5 s | `app` | today |') });
 });
 
+test('a row that holds on any machine is also written on a busy one', () => {
+  const row = (result: string) => page(`| Hops | ${result} | | \`app\` | any |`);
+  expect(withFigure(row('3'), { name: 'Hops', result: '7', peer: '' }, { ...quiet, otherCores: 2 })).toEqual({ page: row('7') });
+});
+
 test.each([
   ['on a busy machine', write('Start', '', { otherCores: 0.3 }), 'the machine was busy: other programs used 0.30 cores'],
   ['if the load is unknown', write('Start', '', { otherCores: null }), 'whether the machine was quiet'],
