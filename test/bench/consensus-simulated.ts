@@ -26,12 +26,12 @@ const oneCore = compare('One shared core', 'no delay', { costs, coreOf: () => 0,
 const oneSite = compare('One site', '1 ms between validators', { costs, coreOf: ownCore, delayMs: () => 1 });
 const near = compare('A company for each group', '20 ms between companies', spreadOver(companyPerGroup, 20));
 const far = compare('A company for each group', '80 ms between companies', spreadOver(companyPerGroup, 80));
-const mixed = compare('Three companies in each group', '20 ms between companies', spreadOver(threeCompanies, 20));
+const mixed = compare('Groups span 3 companies', '20 ms between companies', spreadOver(threeCompanies, 20));
 figure('One shared core, no delay', ...describeSpeeds(oneCore.comparisons));
 figure('One site, 1 ms', ...describeSpeeds(oneSite.comparisons));
 figure('A company for each group, 20 ms', ...describeSpeeds(near.comparisons));
 figure('A company for each group, 80 ms', ...describeSpeeds(far.comparisons));
-figure('Three companies in each group, 20 ms', ...describeSpeeds(mixed.comparisons));
+figure('Groups span 3 companies, 20 ms', ...describeSpeeds(mixed.comparisons));
 writeFileSync(new URL('../../docs/pictures/rbft.svg', import.meta.url), drawChart([oneCore, oneSite, near, far, mixed]));
 print('docs/pictures/rbft.svg is rewritten.');
 

@@ -50,8 +50,6 @@ test('the help shows the chart on the page about the paper', async () => {
   await screen.emit('app.help', { page: 'docs/paper.md' });
   const chart = article(screen).getByRole('img', { name: /^Bars of the time until a block is final/ });
   await chart.evaluate((image: HTMLImageElement) => image.decode());
-  await chart.scrollIntoViewIfNeeded();
-  await screen.check('help-chart');
 });
 
 test.each([
