@@ -55,7 +55,6 @@ interface ReplicaOptions {
 type Permission = { readonly kind: 'any' } | { readonly kind: 'locked' | 'own'; readonly hash: Hex } | { readonly kind: 'none' };
 
 export class Replica {
-  readonly #committee: Committee;
   readonly #epochStart: EpochStart;
   readonly #book: VoteBook;
   readonly #out: ReplicaOutput;
@@ -90,7 +89,6 @@ export class Replica {
   #elapsed = 0;
 
   constructor({ committee, epochStart, book, output }: ReplicaOptions) {
-    this.#committee = committee;
     this.#epochStart = epochStart;
     this.#book = book;
     this.#out = output;
