@@ -61,19 +61,50 @@ describe('view changes', () => {
 });
 
 describe('vote recovery', () => {
-  test('a group never signs again where it may have signed, and only a late COMMIT vote can fork the chain', async () => {
-    expect(await search('recovery', ['NO_LATE_COMMIT'])).toBe('safe');
+  test('a group that keeps losing its logs never signs again, never omits a COMMIT vote, and never forks the chain', async () => {
+    expect(await search('recovery', [])).toBe('safe');
   });
 
-  test('a lost COMMIT vote, a late one and an unsafe group together fork the chain', async () => {
-    expect(await search('recovery', [])).toBe('fork');
+  test('a group can report a recovered lock, and then help to make a block final', async () => {
+    expect(await search('recovery', ['WITNESS'])).toBe('witness');
   });
 
-  test('finds the fork if the group adopts no lock', async () => {
-    expect(await search('recovery', ['NO_LATE_COMMIT', 'FAULT_RECOVERS_NO_LOCK'])).toBe('fork');
+  test('finds a VIEW-CHANGE that omits a COMMIT vote if the recovery has one round', async () => {
+    expect(await search('recovery', ['FAULT_ONE_ROUND'])).toBe('omits a vote');
+  });
+
+  test.each([
+    ['the recovery has one round', 'FAULT_ONE_ROUND'],
+    ['the members of a group vouch for each other', 'FAULT_OWN_GROUP_COUNTS'],
+    ['the second round counts replies from view W', 'FAULT_SECOND_REPLY_IN_W'],
+    ['the group adopts no lock', 'FAULT_RECOVERS_NO_LOCK'],
+  ])('finds the fork if %s', async (_, fault) => {
+    expect(await search('recovery', ['ONLY_FORKS', fault])).toBe('fork');
   });
 
   test.each(Object.entries(recoveryFaults))('finds a second signature if %s', async (_, fault) => {
-    expect(await search('recovery', ['NO_LATE_COMMIT', fault])).toBe('signs again');
+    expect(await search('recovery', [fault])).toBe('signs again');
+  });
+
+  test('finds a broken promise if a group times out of the view that it skipped to, and loses its logs again', async () => {
+    expect(await search('recovery', ['FAULT_LEAVES_SKIPPED_VIEW'])).toBe('signs again');
+  });
+});
+
+describe('progress after lost logs', () => {
+  test('the chain goes on after any set of groups has lost its logs and blocks', async () => {
+    expect(await search('progress', [])).toBe('safe');
+  });
+
+  test('the chain goes on although a group claims high views, if the operators stop waiting for it', async () => {
+    expect(await search('progress', ['LIAR'])).toBe('safe');
+  });
+
+  test.each([
+    ['a recovering group trusts any view', ['LIAR', 'FAULT_TRUSTS_HIGH_VIEW']],
+    ['a group locks on a block that it lacks', ['FAULT_LOCKS_WITHOUT_BLOCK']],
+    ['the view timer ignores polls', ['FAULT_TIMER_IGNORES_POLLS']],
+  ])('finds the stall if %s', async (_, defines) => {
+    expect(await search('progress', defines)).toBe('stall');
   });
 });

@@ -9,14 +9,23 @@ import type { TraceEvent } from './vote-log-events.ts';
 const run = promisify(execFile);
 const locateModel = (name: string) => path.join(import.meta.dirname, 'model', `${name}.pml`);
 
+/** Spin prints the assertion that has failed. The first of these variables that occurs in it gives the verdict. */
+const violations = [
+  ['hasReported', 'witness'],
+  ['finalBlocks', 'fork'],
+  ['freeView', 'signs again'],
+  ['commitVoters', 'omits a vote'],
+  ['requested', 'stall'],
+] as const;
+
 export interface Search {
   /** `safe` means that the search has visited every state. */
-  readonly verdict: 'safe' | 'fork' | 'signs again';
+  readonly verdict: 'safe' | (typeof violations)[number][1];
   readonly states: number;
 }
 
 /** Searches all states of a model, or stops at the first violation. `defines` are like `UNSAFE=2`. Throws if the search is incomplete. */
-export async function searchModel(name: 'view-change' | 'recovery', defines: readonly string[]): Promise<Search> {
+export async function searchModel(name: 'view-change' | 'recovery' | 'progress', defines: readonly string[]): Promise<Search> {
   const cwd = mkdtempSync(path.join(tmpdir(), 'vouchsafe-spin-'));
   try {
     await run('spin', [...defines.map((define) => `-D${define}`), '-a', locateModel(name)], { cwd });
@@ -24,8 +33,9 @@ export async function searchModel(name: 'view-change' | 'recovery', defines: rea
     // A group that has nothing left to do is no error, so -E ignores end states.
     const { stdout } = await run('./pan', ['-E', '-n', '-m10000', '-w24'], { cwd });
     const states = Number(/(\S+) states, stored/.exec(stdout)?.[1]);
-    if (/assertion violated.*finalBlocks/.test(stdout)) return { verdict: 'fork', states };
-    if (/assertion violated.*freeView/.test(stdout)) return { verdict: 'signs again', states };
+    const assertion = /assertion violated.*/.exec(stdout)?.[0];
+    const violation = violations.find(([variable]) => assertion?.includes(variable));
+    if (violation !== undefined) return { verdict: violation[1], states };
     if (!stdout.includes('errors: 0') || /not completed|too small|MEMLIM bound/.test(stdout)) throw new Error(`no verdict:\n${stdout}`);
     return { verdict: 'safe', states };
   } finally {

@@ -1,5 +1,6 @@
 /** Turns a simulated validator's vote log into the events of model/trace.pml. It decides nothing: the model's rules judge each event. */
 import type { Hex } from '../../core/base/bytes.ts';
+import type { ProposedBlock } from '../../core/consensus/proposal.ts';
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import type { NewView } from '../../core/consensus/view-change.ts';
 
@@ -19,6 +20,8 @@ class LogReader {
   /** The height that is being decided. */
   #height = 1;
   #blocks: Hex[] = [];
+  /** A body can arrive before its height is being decided. */
+  #earlyBodies: ProposedBlock[] = [];
   /** A NEW-VIEW also applies to later heights, for as long as the validator stays in its view. */
   #newView: NewView | null = null;
 
@@ -32,8 +35,12 @@ class LogReader {
         this.#sizes = record.members.map((group) => group.length);
         this.#height = record.start.height + 1;
         this.#blocks = [];
+        this.#earlyBodies = [];
         this.#newView = null;
         this.events.push(['b', 0, 0, 0]);
+        break;
+      case 'body':
+        this.#hold(record.block);
         break;
       case 'vote': {
         const { phase, height, view, blockHash } = record.vote;
@@ -64,6 +71,7 @@ class LogReader {
         this.#add(height, ['f', view, 0, 0]);
         this.#height++;
         this.#blocks = [];
+        for (const block of this.#earlyBodies.splice(0)) this.#hold(block);
         if (this.#newView !== null && this.#newView.view < view) this.#newView = null;
         if (this.#newView !== null) this.#enter(this.#newView);
         break;
@@ -81,6 +89,11 @@ class LogReader {
   #add(height: number, event: TraceEvent): void {
     if (height !== this.#height) throw new Error(`the event ${event.join(' ')} is for height ${height}, not ${this.#height}`);
     this.events.push(event);
+  }
+
+  #hold(block: ProposedBlock): void {
+    if (block.height > this.#height) this.#earlyBodies.push(block);
+    else this.#add(block.height, ['h', 0, this.#number(block.hash), 0]);
   }
 
   #enter({ view, viewChanges }: NewView): void {

@@ -40,12 +40,13 @@ Report reports[SAFE * VIEWS];
 byte newViews[VIEWS];         /* the `allowedBit` of each NEW-VIEW that can be built */
 
 hidden byte nextView, senders, sender, claim, reachable;
-hidden Report built;
+hidden Report built, latest;
 
 inline clearVoter(target) {
   target.view = 0;
   target.allowed = NO_BLOCK;
   target.hasPrepared = false;
+  target.hasSkipped = false;
   setReport(target.known, false, NO_BLOCK, 0)
 }
 
@@ -142,8 +143,19 @@ inline sendCommit(index, inView, block) {
   assert(finalBlocks != 3)
 }
 
+#define isLower(report, other) (other.lockBlock != NO_BLOCK && isAboveLock(report, other.lockView))
+
+/*
+ * After a recovery, a group can sign a second VIEW-CHANGE for one view. Only the one with the lower lock is kept,
+ * because an unsafe group can add the higher lock to any NEW-VIEW.
+ */
 inline sendViewChange(index, next) {
-  leave(group[index], next, reportOf(index, next));
+  leave(group[index], next, latest);
+  if
+  :: !has(viewChanges[next], index) || isLower(latest, reportOf(index, next)) ->
+    setReport(reportOf(index, next), latest.isFinal, latest.lockBlock, latest.lockView)
+  :: else
+  fi;
   viewChanges[next] = viewChanges[next] | (1 << index)
 }
 

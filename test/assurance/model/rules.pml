@@ -1,6 +1,6 @@
 /*
  * The rules by which one honest voter votes and locks at one height. See docs/spec/consensus.md, "The model".
- * In view-change.pml and recovery.pml, a voter is a whole safe group. In trace.pml, it is one validator of the simulator.
+ * In the models that Spin searches, a voter is a whole safe group. In trace.pml, it is one validator of the simulator.
  * Each name that begins with FAULT_ plants a bug, to show that the search can fail.
  */
 
@@ -26,6 +26,7 @@ typedef Voter {
   byte view;
   byte allowed;      /* the block that may get a PREPARE vote in this view, or NO_BLOCK, or ANY_BLOCK */
   bool hasPrepared;  /* in this view */
+  bool hasSkipped;   /* a recovery has moved the voter to this view, which it has neither entered nor requested */
   Report known
 }
 
@@ -35,9 +36,11 @@ inline setReport(target, final, block, inView) {
   target.lockView = inView
 }
 
+/* The voter enters or requests a view. A lower view changes nothing. */
 inline raiseView(voter, next) {
   if
-  :: next > voter.view -> voter.view = next; voter.allowed = NO_BLOCK; voter.hasPrepared = false
+  :: next > voter.view -> voter.view = next; voter.allowed = NO_BLOCK; voter.hasPrepared = false; voter.hasSkipped = false
+  :: next == voter.view -> voter.hasSkipped = false
   :: else
   fi
 }
@@ -72,15 +75,28 @@ inline commit(voter, inView, block) {
 #endif
 }
 
+/* A voter locks only on a block that it holds, whether it votes COMMIT or adopts the lock in a recovery. */
+
+#ifdef FAULT_LOCKS_WITHOUT_BLOCK
+#define mayLock(holdsBlock) true
+#else
+#define mayLock(holdsBlock) (holdsBlock)
+#endif
+
 /* A COMMIT certificate makes the block final, and clears the lock. */
 
 inline finalize(voter) {
   setReport(voter.known, true, NO_BLOCK, 0)
 }
 
-/* VIEW-CHANGE: only for a higher view. It reports the final block or the lock. */
+/* VIEW-CHANGE: only for a higher view, or for the view that a recovery has skipped to. It reports the final block or the lock. */
 
-#define mayLeave(voter, next) (next > voter.view)
+#ifdef FAULT_LEAVES_SKIPPED_VIEW
+#define nextViewOf(voter) (voter.view + 1)
+#else
+#define nextViewOf(voter) (voter.view + 1 - voter.hasSkipped)
+#endif
+#define mayLeave(voter, next) (next >= nextViewOf(voter))
 
 inline leave(voter, next, report) {
   raiseView(voter, next);
@@ -112,7 +128,7 @@ inline enter(voter, next, block) {
 #endif
 }
 
-/* After vote recovery, a voter takes the highest lock of the replies, and signs only above the highest view in which it may have voted. */
+/* In a vote recovery, a voter takes the highest lock of the replies, and signs only above the highest view in which it may have voted. */
 
 inline adoptLock(voter, block, inView) {
 #ifdef FAULT_RECOVERS_NO_LOCK
@@ -126,6 +142,9 @@ inline rejoin(voter, highestView) {
 #ifdef FAULT_REJOINS_IN_OLD_VIEW
   skip
 #else
-  raiseView(voter, highestView + 1)
+  if
+  :: highestView >= voter.view -> raiseView(voter, highestView + 1); voter.hasSkipped = true
+  :: else
+  fi
 #endif
 }

@@ -9,8 +9,13 @@ chan STDIN;
 Voter voter;
 Report summary, sent;
 int events, previous, kind, inView, block, extra;
+int heights;
+int heldAt[ANY_BLOCK];  /* for each block, the value of `heights` when the validator stored it */
+
+#define holds(block) (heldAt[block] == heights)
 
 inline startHeight(allowedBlock) {
+  heights++;
   voter.allowed = allowedBlock;
   voter.hasPrepared = false;
   setReport(voter.known, false, NO_BLOCK, 0)
@@ -30,11 +35,13 @@ init {
     if
     :: kind == '.' -> printf("accepted %d events\n", events); break
     /* A validator begins an epoch. */
-    :: kind == 'b' -> voter.view = 0; startHeight(ANY_BLOCK)
+    :: kind == 'b' -> voter.view = 0; voter.hasSkipped = false; startHeight(ANY_BLOCK)
     /* A certificate or a NEW-VIEW has the majorities of `block` groups, out of `extra` groups. */
     :: kind == 'q' -> require(block >= quorum(extra))
+    /* The validator holds the body of a block. */
+    :: kind == 'h' -> heldAt[block] = heights
     :: kind == 'p' -> require(inView == voter.view && mayPrepare(voter, block)); prepare(voter)
-    :: kind == 'c' -> require(mayCommit(voter, inView)); commit(voter, inView, block)
+    :: kind == 'c' -> require(mayCommit(voter, inView) && mayLock(holds(block))); commit(voter, inView, block)
     /* A COMMIT vote directly follows the record of its lock. */
     :: kind == 's' -> require(previous == 'c' && block == voter.known.lockBlock && inView == voter.known.lockView)
     /* A VIEW-CHANGE reports a lock on `block` from view `extra`. */
@@ -49,7 +56,8 @@ init {
     :: kind == 'v' -> raiseView(voter, inView)
     /* The next height begins in the view in which this one became final. */
     :: kind == 'f' -> raiseView(voter, inView); startHeight((voter.view == inView -> ANY_BLOCK : NO_BLOCK))
-    :: kind == 'a' -> adoptLock(voter, block, inView)
+    /* A recovery adopts a lock after either round, and skips the views up to `inView` after the first. */
+    :: kind == 'a' -> require(isAboveLock(voter.known, inView) && mayLock(holds(block))); adoptLock(voter, block, inView)
     :: kind == 'j' -> rejoin(voter, inView)
     fi;
     previous = kind;
