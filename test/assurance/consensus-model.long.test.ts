@@ -25,6 +25,16 @@ const recoveryFaults = {
   'a member whose log was truncated rejoins in a view': 'FAULT_REJOINS_IN_OLD_VIEW',
 };
 
+const forkFaults = {
+  'a recovering member signs VIEW-CHANGEs without a second round': 'FAULT_ONE_ROUND',
+  'the members of a group that has lost its logs vouch for each other': 'FAULT_OWN_GROUP_COUNTS',
+};
+
+const stallFaults = {
+  'a recovering member believes any view': ['LIAR', 'FAULT_TRUSTS_HIGH_VIEW'],
+  'a member locks on a block that it does not hold': ['FAULT_LOCKS_WITHOUT_BLOCK'],
+};
+
 /** The model has no single members, no Raft and no epochs, and a restart always keeps the view of the last signature. */
 const notExpressed = [
   'a restarted member restores its view only',
@@ -41,7 +51,7 @@ async function search(...[name, defines]: Parameters<typeof searchModel>): Promi
 }
 
 test('accounts for each planted bug that breaks safety', () => {
-  const known = [...Object.keys(viewChangeFaults), ...Object.keys(recoveryFaults), ...notExpressed];
+  const known = [...Object.keys({ ...viewChangeFaults, ...recoveryFaults, ...forkFaults, ...stallFaults }), ...notExpressed];
   const unsafe = canaries.filter(({ caughtAs }) => caughtAs.source.includes('S') && caughtAs.source !== '^S12');
   expect(unsafe.map(({ name }) => known.find((start) => name.startsWith(start))).sort()).toEqual(known.sort());
 });
@@ -74,8 +84,7 @@ describe('vote recovery', () => {
   });
 
   test.each([
-    ['the recovery has one round', 'FAULT_ONE_ROUND'],
-    ['the members of a group vouch for each other', 'FAULT_OWN_GROUP_COUNTS'],
+    ...Object.entries(forkFaults),
     ['the second round counts replies from view W', 'FAULT_SECOND_REPLY_IN_W'],
     ['the group adopts no lock', 'FAULT_RECOVERS_NO_LOCK'],
   ])('finds the fork if %s', async (_, fault) => {
@@ -101,8 +110,7 @@ describe('progress after lost logs', () => {
   });
 
   test.each([
-    ['a recovering group trusts any view', ['LIAR', 'FAULT_TRUSTS_HIGH_VIEW']],
-    ['a group locks on a block that it lacks', ['FAULT_LOCKS_WITHOUT_BLOCK']],
+    ...Object.entries(stallFaults),
     ['the view timer ignores polls', ['FAULT_TIMER_IGNORES_POLLS']],
   ])('finds the stall if %s', async (_, defines) => {
     expect(await search('progress', defines)).toBe('stall');

@@ -77,9 +77,13 @@ export class LostVotes {
     return this.#holders.size > 0;
   }
 
-  /** The peers that hold up the current round: they have not replied as needed, claim an unlikely view, or owe the block of a lock. */
+  /**
+   * The peers that hold up the current round.
+   * They hold a forgotten signature, have not replied as needed, claim an unlikely view, or owe the block of a lock.
+   */
   get awaitedPeers(): MemberId[] {
     if (!this.isAsking) return [];
+    if (this.isWaiting) return [...this.#holders.keys()];
     const { committee, self } = this.#parts;
     const answered = this.#answeredGroups();
     const trustedViewMax = this.#trustedView() + viewsSkippedMax;
@@ -149,6 +153,11 @@ export class LostVotes {
     if (!this.#views.has(from)) this.#views.set(from, view);
     // A peer above W casts no more votes in W or below, so its reply shows whether it can complete a forgotten COMMIT vote.
     if (this.isMute || view > this.#viewInDoubt || this.#isForced) this.#replied.add(from);
+    if (this.isWaiting) {
+      // The original may still be voting in ever higher views, so only replies after the wait can show W.
+      this.#views.clear();
+      this.#replied.clear();
+    }
     this.#finalHeight = Math.max(this.#finalHeight, finalCertificate?.height ?? 0);
     if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
     // This member must catch up with the peer's final block before it resumes.

@@ -248,7 +248,9 @@ describe("when a peer sends back one of the member's own signatures", () => {
       .prePrepare(blockOf(3, 1, 8), 8)
       .wait(60_000);
     expect(member.signed).toEqual([]);
-    expect(member.answered([2]).machine.status.isMute).toBe(false);
+    expect(member.machine.recovery.awaitedPeers).toEqual([2]);
+    // The original has gone on to view 9 meanwhile.
+    expect(member.answered([2, ...quorum], { view: 9 }).machine.status).toMatchObject({ isMute: false, view: 10 });
   });
 
   test('the member keeps waiting if a final block has cleared the vote, because its original may still run', () => {
