@@ -25,7 +25,7 @@ export class LostVotes {
   readonly #nonce: number;
   /** After the two rounds, the member has `rejoined`. Its log counts as complete (`normal`) once the heights in doubt are final. */
   #state: 'first-round' | 'second-round' | 'rejoined' | 'normal';
-  /** The view in each peer's first reply. Later replies would raise W for nothing, because recovering peers skip views too. */
+  /** The lowest view that each peer reported. Every reply comes after the loss, so a higher one would raise W for nothing. */
   readonly #views = new Map<MemberId, number>();
   /** The highest lock that each peer reported. */
   readonly #locks = new Map<MemberId, Certificate>();
@@ -37,7 +37,8 @@ export class LostVotes {
    */
   readonly #holders = new Map<MemberId, number>();
   readonly #respondedAt = new Map<MemberId, number>();
-  #finalHeight = 0;
+  /** The greatest final height that each peer reported. */
+  readonly #heights = new Map<MemberId, number>();
   #askedAt = Number.NEGATIVE_INFINITY;
   #begunAt = 0;
   /** W, the highest view in which this member may have voted. */
@@ -79,7 +80,7 @@ export class LostVotes {
 
   /**
    * The peers that hold up the current round.
-   * They hold a forgotten signature, have not replied as needed, claim an unlikely view, or owe the block of a lock.
+   * They hold a forgotten signature, have not replied as needed, claim an unlikely view, or have blocks that this member needs.
    */
   get awaitedPeers(): MemberId[] {
     if (!this.isAsking) return [];
@@ -89,12 +90,13 @@ export class LostVotes {
     const trustedViewMax = this.#trustedView() + viewsSkippedMax;
     const isViewFalse = this.isMute && this.#highestView(true) > trustedViewMax;
     const lacking = this.#locksWithoutBody();
+    const ahead = this.#peersAhead();
     return Array.from({ length: committee.size }, (_, member) => member).filter((member) => {
       const group = committee.groupOf(member);
       if (member === self || !this.#counts(group)) return false;
       if (answered.length < committee.quorum) return !answered.includes(group) && !this.#replied.has(member);
       if (isViewFalse) return (this.#views.get(member) ?? Number.POSITIVE_INFINITY) > trustedViewMax;
-      return lacking.some((lock) => lock === this.#locks.get(member));
+      return ahead.includes(member) || lacking.some((lock) => lock === this.#locks.get(member));
     });
   }
 
@@ -103,7 +105,7 @@ export class LostVotes {
     if (!this.isAsking || this.#isForced) return;
     this.#isForced = true;
     this.#begunAt = now;
-    this.#finalHeight = 0;
+    this.#heights.clear();
     this.#replied.clear();
     this.#askedAt = Number.NEGATIVE_INFINITY;
     this.#parts.out.transition('stopped waiting for missing peers, as its operator has decided');
@@ -116,7 +118,7 @@ export class LostVotes {
       this.#askedAt = now;
       for (let member = 0; member < committee.size; member++) out.send(member, { kind: 'votes-wanted', nonce: this.#nonce });
     }
-    if (replica.final.height < this.#finalHeight || replica.isEpochOver || this.isWaiting) return;
+    if (this.#peersAhead().length > 0 || replica.isEpochOver || this.isWaiting) return;
     if (this.#answeredGroups().length < committee.quorum) return;
     const hasTimedOut = now - this.#begunAt >= viewTimeoutMaxMs / tickMs;
     // A lock without its block would stop the chain, but a dropped lock can fork it. So only the operator may give one up.
@@ -150,7 +152,7 @@ export class LostVotes {
     if (!this.isAsking || known.nonce !== this.#nonce) return;
     const { view, finalCertificate, lockCertificate } = known;
     if (this.isMute) this.#compareSignatures(from, known);
-    if (!this.#views.has(from)) this.#views.set(from, view);
+    this.#views.set(from, Math.min(view, this.#views.get(from) ?? view));
     // A peer above W casts no more votes in W or below, so its reply shows whether it can complete a forgotten COMMIT vote.
     if (this.isMute || view > this.#viewInDoubt || this.#isForced) this.#replied.add(from);
     if (this.isWaiting) {
@@ -158,7 +160,7 @@ export class LostVotes {
       this.#views.clear();
       this.#replied.clear();
     }
-    this.#finalHeight = Math.max(this.#finalHeight, finalCertificate?.height ?? 0);
+    this.#heights.set(from, Math.max(finalCertificate?.height ?? 0, this.#heights.get(from) ?? 0));
     if (lockCertificate !== null && isAbove(lockCertificate, this.#locks.get(from))) this.#locks.set(from, lockCertificate);
     // This member must catch up with the peer's final block before it resumes.
     if (finalCertificate !== null) this.#parts.replica.onCertificate(finalCertificate);
@@ -199,7 +201,7 @@ export class LostVotes {
     const { replica, book, raft, out } = this.#parts;
     const view = this.#highestView(true);
     // A faulty peer can claim a very high view, and this member could then not vote for the rest of the epoch.
-    // Further replies may outvote the claim. After the timeout, the member accepts a small leap, but never a large one.
+    // Further replies may correct or outvote the claim. After the timeout, the member accepts a small leap, but never a large one.
     if (view - this.#trustedView() > (hasTimedOut ? viewsSkippedMax : 1)) return;
     this.#state = 'second-round';
     this.#viewInDoubt = view;
@@ -219,6 +221,10 @@ export class LostVotes {
     this.#adoptLock();
     book.allowViewChanges();
     replica.joinViewChange();
+  }
+
+  #peersAhead(): MemberId[] {
+    return [...this.#heights].filter(([, height]) => height > this.#parts.replica.final.height).map(([member]) => member);
   }
 
   /** Adopts the highest reported lock at the next height whose block this member holds. */

@@ -476,11 +476,12 @@ export class RbftMachine {
     this.#progressAt = this.#now;
     this.#resentAt = this.#now;
     this.#failedViews = 0;
+    // The commit may begin a new epoch, which must not repeat a recovery that this block has ended.
+    this.#lostVotes.onFinal(block.height);
     this.#out.apply({ kind: 'commit', block, certificate });
     this.#tally.settle(block.height);
     this.#catchUp.settle();
     this.#watch.settle(block.height);
-    this.#lostVotes.onFinal(block.height);
     this.#beginSlot();
     // Count the votes that arrived early for the next height.
     for (let group = 0; group < this.#committee.groups; group++)

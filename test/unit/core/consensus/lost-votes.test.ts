@@ -186,10 +186,15 @@ describe('a member with a truncated log', () => {
     expect(member.answered([2]).machine.status).toMatchObject({ isMute: false, view: 1 });
   });
 
+  test('goes on when a group takes back a false view', () => {
+    const member = new Forgetful().answered([0, 1], { view: 2 ** 40 }).answered([3, 4, 6, 7]);
+    expect(member.answered([0, 1, 2]).machine.status).toMatchObject({ isMute: false, view: 1 });
+  });
+
   test.each([
-    [16, { isMute: false, view: 17 }],
-    [17, { isMute: true, view: 0 }],
-  ])('after a timeout, believes one group only up to 16 views ahead (%i)', (view, status) => {
+    [4, { isMute: false, view: 5 }],
+    [5, { isMute: true, view: 0 }],
+  ])('after a timeout, believes one group only up to four views ahead (%i)', (view, status) => {
     const member = new Forgetful().answered([0, 1], { view }).answered([3, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject(status);
@@ -209,7 +214,7 @@ describe('a member with a truncated log', () => {
   test('signs again only after catching up to the highest final block reported by a peer', () => {
     const final = certificate(committee, 'commit', slotOf(block, 0));
     const member = new Forgetful().answered(quorum, { finalCertificate: final });
-    expect(member.machine.status.isMute).toBe(true);
+    expect(member.machine.recovery.awaitedPeers).toEqual(quorum);
     member.hear(0, { kind: 'blocks', blocks: [{ block, certificate: final }] }).wait(tickMs);
     expect(member.machine.status).toMatchObject({ isMute: false, final: { height: 1 } });
   });
