@@ -34,7 +34,7 @@ export type SenderKind = 'service' | 'member' | 'former' | 'system' | 'nonceFill
 const enrolSelector = keccak_256(utf8('enrol((address,bytes32,bytes32,uint32,uint64,uint256),bytes)')).subarray(0, 4);
 /** The storage slot of `_entities` in contracts/EntityRegistry.sol. */
 const entitiesSlot = 2n;
-const transferGas = 21_000n;
+export const transferGas = 21_000n;
 
 export class Senders {
   readonly #options: SenderOptions;

@@ -1,6 +1,6 @@
 /** Tests finality, restarts and certificates with twelve validators in one process. Each validator has its own sockets and files. */
 
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Wallet } from 'ethers';
@@ -156,6 +156,16 @@ describe('twelve validators', () => {
     for (const home of network.homes.flat()) await start(home);
     expect(await blocksAt(height)).toEqual(before);
     expect(await transfer(7)).toBeGreaterThan(height);
+  });
+
+  test('let a group with truncated vote logs recover on an idle chain', async () => {
+    const group = network.homes[3] as readonly string[];
+    const markers = group.map((home) => join(home, 'vote-log-cut'));
+    for (const home of group) await stop(home);
+    for (const marker of markers) writeFileSync(marker, '');
+    for (const home of group) await start(home);
+    await expect.poll(() => markers.filter(existsSync), { timeout: 120_000 }).toEqual([]);
+    for (const home of group) expect(running.get(home)?.status?.()).toMatchObject({ isMute: false, cannotVote: null });
   });
 });
 

@@ -37,6 +37,7 @@ import { MisbehaviourReporter } from './misbehaviour-reporter.ts';
 import type { StrangerStatus } from './peer-listener.ts';
 import { type PeerGate, PeerTransport } from './peer-transport.ts';
 import type { ProposedBlocks } from './proposed-blocks.ts';
+import { createRecoverySender } from './recovery-transactions.ts';
 import { type LedgerCopyStorage, SnapshotClient } from './snapshot-client.ts';
 import { SnapshotServer } from './snapshot-server.ts';
 import { onEveryTick } from './ticks.ts';
@@ -52,7 +53,7 @@ export interface ValidatorKeys {
   readonly transport: KeyObject;
   /** The id of the vote log that records the votes of the consensus key. */
   readonly logId: Uint8Array;
-  /** The secp256k1 key that signs reports of misbehaviour. */
+  /** The secp256k1 key that signs reports of misbehaviour, and the empty transactions of a recovery. */
   readonly account: Uint8Array;
 }
 
@@ -194,6 +195,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   const subscriptions = [ledger.onBlock(follow), ...spreadTransactions(ledger, runtime, (via) => via === ordering)];
   transport.announce();
   const stopTicking = onEveryTick(guarded(createTickHandler(runtime, consensusLedger, createPeerPoller(runtime, peers, onEvent))));
+  const stopSending = onEveryTick(guarded(createRecoverySender({ ledger, runtime, time, key: keys.account, onFailure: fail })));
   const stopWatching = watchBlockers(time, disk, runtime, consensusLedger, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
   const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, disk, runtime, time, transport, isBehind });
@@ -214,6 +216,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
       reporter.stop();
       voting.stop();
       stopTicking();
+      stopSending();
       await stopWatching();
       await snapshots.close();
       await transport.close();

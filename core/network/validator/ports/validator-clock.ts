@@ -42,6 +42,11 @@ export class ValidatorClock {
     return this.#watch.isDateUnset();
   }
 
+  /** Whether the date is unset, or the clock has made an unconfirmed jump of any length. */
+  isInDoubt(): boolean {
+    return this.isDateUnset() || this.#watch.jumpedMs() > 0;
+  }
+
   /**
    * Whether this validator would still refuse the last final block's timestamp with its present clock setting.
    * A corrected clock is therefore noticed without a new block.
