@@ -459,6 +459,13 @@ export const contract = {
   'validator.remove': main.task(validatorRef, done, { cancellable: false }),
   /** Shows a save dialog and writes the file that the operator needs in order to add the validator. */
   'validator.saveFile': main.action(validatorRef, savedFile),
+  /** For each network, the ids of this computer's running recoveries of lost votes, and the companies that they wait for. */
+  'validator.recoveries': main.query(
+    nothing,
+    z.array(z.strictObject({ networkName: line(80), ids: z.array(z.uuid()), companies: localizedText.nullable() })),
+    [],
+  ),
+  'validator.stopWaiting': main.action(z.strictObject({ ids: z.array(z.uuid()).max(4096) }), done),
 } as const;
 
 export type ChannelName = keyof typeof contract;

@@ -2,7 +2,7 @@
  * The reasons why a running validator cannot vote on blocks, as it reports them in its status.
  * Each reason has a description and a remedy for the validator's operator (docs/spec/consensus.md, "Whether a validator can vote").
  */
-import { type Sentence, say } from '../base/sentence.ts';
+import { listed, type Sentence, say, verbatim } from '../base/sentence.ts';
 
 /** The codes of the reasons. `other` stands for any code from a newer release that this release does not know. */
 export const voteBlockers = [
@@ -34,8 +34,8 @@ const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly re
     remedy: say`Make sure that its original is off for good. Then every other company restarts its node. If it still waits, stop all nodes at the same time, and start the restored ones last.`,
   },
   recovering: {
-    what: say`A validator must ask the others for its earlier votes, and too few have answered.`,
-    remedy: say`Start or restore the other companies' nodes. The validator then continues by itself.`,
+    what: say`A validator is recovering its earlier votes from the others.`,
+    remedy: say`It continues by itself once the other companies' nodes run. If one is gone for good, the validator's operator can stop the wait under Validators, or with \`vouchsafe node stop-waiting\`.`,
   },
   'votes-lost': {
     what: say`A validator runs an older version of Vouchsafe, and does not vote because it has lost the record of its earlier votes.`,
@@ -61,4 +61,26 @@ const texts: Readonly<Record<VoteBlocker, { readonly what: Sentence; readonly re
 
 export function voteBlockerText(blocker: VoteBlocker): (typeof texts)[VoteBlocker] {
   return texts[blocker];
+}
+
+/** Describes a recovery that waits for `companies`. Of those, the `outdated` ones answer, but run version 0.6.0 or older. */
+export function recoveryText(companies: Sentence | null, outdated: Sentence | null): (typeof texts)[VoteBlocker] {
+  const { what, remedy } = texts.recovering;
+  return {
+    what: companies === null ? what : say`A validator is recovering its earlier votes, and waits for ${companies}.`,
+    remedy:
+      outdated === null
+        ? remedy
+        : say`If the chain has stopped, ${outdated} must update Vouchsafe first, because version 0.6.0 and older cannot restart it with a recovering validator.`,
+  };
+}
+
+/** Names the companies that run these validators, or returns null for none. A validator outside the `nodes` is named by its group. */
+export function companiesOf(
+  validators: readonly { readonly key: string; readonly group: number }[],
+  nodes: readonly { readonly name: string; readonly validators: readonly string[] }[],
+): Sentence | null {
+  const names = new Set(validators.map(({ key, group }) => nodes.find((node) => node.validators.includes(key))?.name ?? group + 1));
+  const parts = [...names].map((name) => (typeof name === 'string' ? verbatim(name) : say`group ${name}`));
+  return parts.length === 0 ? null : listed(parts, ', ');
 }

@@ -31,6 +31,7 @@ export const validatorCodes = {
   VALIDATORS_OUTDATED: 'Some validators need an update before this change is possible.',
   VALIDATOR_FILE_INVALID: "The file does not contain a validator's keys and address.",
   VALIDATOR_KEYS_MISSING: 'The home contains no keys of a validator.',
+  VALIDATOR_NOT_WAITING: 'The decision to stop waiting has reached no validator, because none runs that recovery any more.',
   VALIDATOR_OF_NODE: 'The validator must run inside its node, because alone it would show a members-only chain to anybody.',
   VALIDATOR_PLAN_INVALID: 'The settings for the new validator are invalid.',
   VALIDATOR_RUNS_TWICE: 'This validator was restored from a backup, but its original is still running.',

@@ -31,7 +31,12 @@ export async function confirm({ home }: ClockOptions): Promise<void> {
 }
 
 async function readClock(home: string) {
+  await requireHomeOrNetwork(home);
+  return { time: new Date(systemClock.nowMs()).toISOString(), jumpedDays: await jumpedDaysIn(home) };
+}
+
+/** Checks the `--home` of a command that needs no passphrase. */
+export async function requireHomeOrNetwork(home: string): Promise<void> {
   if (!(await HomeStore.exists(home)) && !(await HomeStore.exists(join(home, 'operator'))))
     throw argumentInvalid(`--home must be a home, or the folder of a node or a network, but ${home} is neither`);
-  return { time: new Date(systemClock.nowMs()).toISOString(), jumpedDays: await jumpedDaysIn(home) };
 }

@@ -490,6 +490,7 @@ const declarations = {
   'authorities split': object({ ...changedAuthorities, backups: list({ path: named('file', file), savedAtMs: int }) }),
   'authorities approve': object(proposal).or(list(proposal)).describe('Prints the list if you give no id. `words` describes the proposal.'),
 
+  'node stop-waiting': object({ validators: int }, '`validators` counts the validators that have received the decision.'),
   'node found': object(
     { id: textOrNull, code: textOrNull, words: textOrNull, founded: flag, file: textOrNull },
     '`file` is null until the network is founded. `id`, `code` and `words` are null if it was founded before.',

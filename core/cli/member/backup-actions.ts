@@ -84,6 +84,7 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
       'The validators keep their keys, because the chain cannot replace them without this node.',
       'Make sure that the original is off for good. Then every other company must restart its node, or the validators may wait for that.',
       'Start this node only while every node that was not lost is running, because it learns the newer blocks from them.',
+      `If the validators wait for another company, this command names it: ${commandLine('node status', options.home)}`,
     );
   if (summary.kind === 'network' || summary.kind === 'pkg')
     printMessage(

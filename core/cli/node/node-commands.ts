@@ -3,7 +3,7 @@
  * data, and an *authority*, which admits members and issues their keys. These parts are called *roles*, and run as separate processes.
  */
 import { Command, Option } from 'commander';
-import { homeCommand } from '../homes/home-command.ts';
+import { folderCommand, homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { addInviteCommands } from './invite-commands.ts';
 import { addPlanCommands } from './plan-commands.ts';
@@ -46,6 +46,14 @@ export function nodeCommand(): Command {
     "show the state of each company's node, and whether the network keeps working if you switch yours off",
     own,
   ).action(async (options) => (await import('./status-action.ts')).status(options));
+  folderCommand(
+    node,
+    'stop-waiting',
+    'let restored validators go on without a company that is gone for good; blocks that only that company knows are lost',
+    'the folder of your node, network or validator',
+  )
+    .option('--yes', 'accept the loss without being asked')
+    .action(async (options) => (await import('./stop-waiting-action.ts')).run(options));
   node
     .command('role', { hidden: true })
     .description('run one role of a node; `node up` and the systemd units use this command')

@@ -2,31 +2,18 @@
  * If the computer's clock jumps far ahead, old data could be deleted too early, so the skipped days do not count until the user confirms
  * the date. This module reports and confirms such jumps for all homes in a folder. The app and `vouchsafe clock` both use it.
  */
-import { existsSync } from 'node:fs';
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { AppError } from '../../base/app-error.ts';
 import { daysOf } from '../../base/clock-jump.ts';
 import { say } from '../../base/sentence.ts';
-import { unlessMissing } from '../system/atomic-file.ts';
 import { ClockWatch, clockFile } from '../system/clock-watch.ts';
 import { systemClock } from '../system/system-clock.ts';
+import { homesWith } from './inner-homes.ts';
 
 export const CLOCK_POLL_MS = 60_000;
 
-/** Matches the subfolders of a profile, network or node that can contain a home with its own clock record. */
-const innerHome = /^(?:delegate|validators|(?:validator|proxy)-[\d-]+)$/;
-
-async function watchedHomes(folder: string): Promise<string[]> {
-  const homes = existsSync(join(folder, clockFile)) ? [folder] : [];
-  for (const entry of (await readdir(folder, { withFileTypes: true }).catch(unlessMissing)) ?? [])
-    if (!entry.isFile() && innerHome.test(entry.name)) homes.push(...(await watchedHomes(join(folder, entry.name))));
-  return homes;
-}
-
 /** Returns the longest unconfirmed jump in days, or 0. `onlySeen` ignores homes whose program has not run since the jump. */
 export async function jumpedDaysIn(folder: string, { clock = systemClock, onlySeen = false } = {}): Promise<number> {
-  const watches = (await watchedHomes(folder)).map((home) => new ClockWatch(home, clock));
+  const watches = (await homesWith(folder, clockFile)).map((home) => new ClockWatch(home, clock));
   const jumpedMs = Math.max(0, ...watches.filter(({ hasSavedJump }) => hasSavedJump || !onlySeen).map((watch) => watch.jumpedMs()));
   return jumpedMs === 0 ? 0 : daysOf(jumpedMs);
 }
@@ -36,7 +23,7 @@ export async function jumpedDaysIn(folder: string, { clock = systemClock, onlySe
  * @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function confirmClock(folder: string, clock = systemClock): Promise<void> {
-  for (const home of await watchedHomes(folder)) await new ClockWatch(home, clock).confirm();
+  for (const home of await homesWith(folder, clockFile)) await new ClockWatch(home, clock).confirm();
 }
 
 /**

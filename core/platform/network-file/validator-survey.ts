@@ -12,7 +12,7 @@ import type { Clock } from '../../base/ports.ts';
 import { groupMembersMax, groupMembersMin } from '../../consensus/limits.ts';
 import { type Resilience, resilienceOf } from '../../consensus/resilience.ts';
 import { clockDriftSecondsMax, clockLagSecondsMax, lagMax } from '../../ledger/limits.ts';
-import { type VoteBlocker, voteBlockerText } from '../../ledger/vote-blockers.ts';
+import { companiesOf, recoveryText, type VoteBlocker, voteBlockerText } from '../../ledger/vote-blockers.ts';
 import { type ReportedFault, reportedFault, ValidatorClient, type ValidatorStatus } from '../chain/validators/validator-client.ts';
 import type { Connections, VotingProgress } from '../chain/validators/voting-status.ts';
 import { askAll } from '../http/connection/several-hosts.ts';
@@ -206,7 +206,7 @@ export async function networkMakesBlocks(network: Network): Promise<boolean | nu
 interface SurveyOptions {
   /** When the status queries were sent. Each validator read its clock between then and `nowMs`. */
   readonly askedMs?: number;
-  readonly nodes?: readonly { readonly validators: readonly Hex[] }[] | undefined;
+  readonly nodes?: readonly { readonly name: string; readonly validators: readonly Hex[] }[] | undefined;
 }
 
 /**
@@ -236,6 +236,15 @@ export function surveyOf(
     const reporter = reporterOf(key, statuses, nodes);
     return reporter?.key === key ? reporter : reporter?.colocated?.find((each) => each.key === key)?.progress;
   };
+  const describeRecovery = (awaitedPeers: readonly Hex[]) => {
+    const all = (newest?.groups ?? []).flatMap((keys, group) => keys.map((key) => ({ key, group })));
+    const awaited = all.filter(({ key }) => awaitedPeers.includes(key));
+    const outdated = awaited.filter(({ key }) => {
+      const reporter = reporterOf(key, statuses, nodes);
+      return reporter !== undefined && reporter.awaitedPeers === undefined;
+    });
+    return recoveryText(companiesOf(awaited, nodes), companiesOf(outdated, nodes));
+  };
   const groups = (newest?.groups ?? members).map((group) => {
     const leaderReport = group
       .flatMap((key) => progressOf(key) ?? [])
@@ -251,7 +260,7 @@ export function surveyOf(
         seen: stateSeenBy(witnesses, key),
         nowMs,
       });
-      return withVotingAbility(observed, reporterOf(key, statuses, nodes), clocks);
+      return withVotingAbility(observed, reporterOf(key, statuses, nodes), clocks, describeRecovery);
     });
   });
   const strengths = groups.map((group) => ({
@@ -298,10 +307,12 @@ function withVotingAbility(
   observed: Observed,
   reporter: ValidatorStatus | undefined,
   clocks: { commonMs: number; errorMs: number },
+  describeRecovery: (awaitedPeers: readonly Hex[]) => ReturnType<typeof recoveryText>,
 ): ValidatorHealth {
   if (reporter === undefined || observed.state === 'unreachable')
     return { ...observed, blocker: null, isConfirmed: false, clockSkewSeconds: null };
-  const reported = (reporter.key === observed.key ? reporter : reporter.colocated?.find(({ key }) => key === observed.key))?.cannotVote;
+  const report = reporter.key === observed.key ? reporter : reporter.colocated?.find(({ key }) => key === observed.key);
+  const reported = report?.cannotVote;
   const skew = Math.round((reporter.nowMs - clocks.commonMs) / 1000);
   const isFarOff = Math.abs(skew) > clockLagSecondsMax;
   const isOff = Math.abs(skew) > clockDriftSecondsMax + clocks.errorMs / 1000;
@@ -311,7 +322,7 @@ function withVotingAbility(
   return {
     ...observed,
     state: isStopped ? (code === 'behind' ? 'behind' : 'mute') : observed.state,
-    blocker: code && { code, ...voteBlockerText(code) },
+    blocker: code && { code, ...(code === 'recovering' ? describeRecovery(report?.awaitedPeers ?? []) : voteBlockerText(code)) },
     isConfirmed: reported === null && reporter.probesWrites === true,
     clockSkewSeconds: isFarOff || isOff ? skew : null,
   };

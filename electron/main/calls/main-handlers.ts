@@ -60,6 +60,7 @@ import type { MainHandlers } from './call-routing.ts';
 import { clockHandlers } from './clock-handlers.ts';
 import { evidenceHandlers } from './evidence-handlers.ts';
 import type { ChosenFiles } from './file-tokens.ts';
+import { recoveryHandlers } from './recovery-handlers.ts';
 
 interface HandlerParts extends Omit<GatewayPorts, 'services'>, MainPorts {
   readonly window: MainWindow;
@@ -114,6 +115,7 @@ export function mainHandlers(parts: HandlerParts): MainHandlers {
   return {
     ...appHandlers(parts),
     ...clockHandlers(parts),
+    ...recoveryHandlers(parts),
     ...draftHandlers(parts),
     ...linkHandlers(parts),
     ...lockHandlers(parts),

@@ -10,6 +10,7 @@ import { useTexts } from '../../app/texts.ts';
 import { LinkButton, Page, PageHeader } from '../../ui/index.ts';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
 import { JoinedValidators } from './joined-validators.tsx';
+import { Recoveries } from './recoveries.tsx';
 import { Validators } from './validators.tsx';
 
 export default function ValidatorsScreen() {
@@ -25,6 +26,7 @@ export default function ValidatorsScreen() {
     return (
       <Page>
         <PageHeader title={t('validators')} lead={t('validatorsLead')} actions={back} />
+        <Recoveries />
         <JoinedValidators />
       </Page>
     );
@@ -40,6 +42,7 @@ export default function ValidatorsScreen() {
   return (
     <Page>
       <PageHeader title={t('validators')} lead={t('validatorsLead')} actions={actions} />
+      <Recoveries />
       <WhileRunning network={network}>{(running) => <Validators key={running.id} network={running} />}</WhileRunning>
     </Page>
   );

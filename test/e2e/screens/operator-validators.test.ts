@@ -1,4 +1,5 @@
 /** Tests the operator's screens for validators: groups that stop, changes of members, misbehaviour, blocks and logs. */
+import { randomUUID } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { say } from '../../../core/base/sentence.ts';
 import type { MemberView } from '../../../core/network/operations/operator-views.ts';
@@ -82,6 +83,21 @@ test('the operator is told beforehand whether stopping a group halts the network
   await screen.press('Start group 3');
   await screen.window.getByText('LEDGER_PORT_TAKEN').waitFor({ state: 'detached' });
   await expectCalls(screen, 'ownNetwork.startGroup', { group: 2 }, { group: 2 });
+});
+
+test('the operator sees whom recovering validators wait for, and stops the wait of that recovery after a warning', async () => {
+  const recovery = { networkName: 'Sample network', ids: [randomUUID()], companies: 'Dogwood' };
+  const screen = await show('/validators', { responses: { 'validator.recoveries': [recovery], 'validator.stopWaiting': {} } });
+  await screen.sees(/^The validators wait for Dogwood\./);
+  await screen.check('operator-recovering');
+  await screen.press('Stop waiting…');
+  await screen.sees('Blocks that only a missing company knows are lost, with the trades and payments in them.');
+  await screen.check('operator-stop-waiting');
+  await screen.respond({ 'validator.recoveries': [{ ...recovery, ids: [randomUUID()], companies: 'Elm' }] });
+  await screen.sees(/^The validators wait for Elm\./);
+  expect(screen.calls('validator.stopWaiting')).toEqual([]);
+  await confirm(screen, 'Stop waiting');
+  await expectCalls(screen, 'validator.stopWaiting', { ids: recovery.ids });
 });
 
 test('the operator runs one more validator, saves its file, and sees whether it has caught up', async () => {

@@ -6,10 +6,12 @@ import { join } from 'node:path';
 import { Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
 import { receiptsKey } from '../../../core/ledger/ledger-store.ts';
 import { filesIn } from '../../../core/network/validator/ports/log-files.ts';
 import { FileVoteLog } from '../../../core/network/validator/ports/vote-log.ts';
 import { openValidatorKeys } from '../../../core/network/validator/state.ts';
+import { recoveriesIn, stopWaiting } from '../../../core/network/validator/stop-waiting.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import { sendAndWait } from '../../../core/platform/chain/transactions/ethers-transaction-sender.ts';
 import { BlockClient } from '../../../core/platform/chain/validators/block-client.ts';
@@ -166,6 +168,32 @@ describe('twelve validators', () => {
     for (const home of group) await start(home);
     await expect.poll(() => markers.filter(existsSync), { timeout: 120_000 }).toEqual([]);
     for (const home of group) expect(running.get(home)?.status?.()).toMatchObject({ isMute: false, cannotVote: null });
+  });
+
+  test("apply an operator's decision to stop waiting only to the recovery that the operator has seen", async () => {
+    const [gone, group] = network.homes.slice(2) as [string[], string[]];
+    const restartAndWait = async () => {
+      for (const home of group) await stop(home);
+      expect(await recoveriesIn([folder])).toEqual({ ids: [], companies: null });
+      for (const home of group) writeFileSync(join(home, 'vote-log-cut'), '');
+      for (const home of group) await start(home);
+      const seen = async () => {
+        const { ids, companies } = await recoveriesIn([folder]);
+        return [ids.length, english(companies ?? '')];
+      };
+      await expect.poll(seen, { timeout: 120_000 }).toEqual([3, 'group 3']);
+      return (await recoveriesIn([folder])).ids;
+    };
+    for (const home of gone) await stop(home);
+    const earlier = await restartAndWait();
+    // A command that was killed can leave its decision behind.
+    for (const home of group) for (const id of earlier) writeFileSync(join(home, `stop-waiting-${id}`), '');
+    const later = await restartAndWait();
+    await expect(stopWaiting([folder], earlier)).rejects.toMatchObject({ code: 'VALIDATOR_NOT_WAITING' });
+    expect(transitions).not.toContainEqual(expect.stringContaining('stopped waiting'));
+    expect(await stopWaiting([folder], later)).toBe(3);
+    await expect.poll(() => group.filter((home) => existsSync(join(home, 'vote-log-cut'))), { timeout: 120_000 }).toEqual([]);
+    for (const home of gone) await start(home);
   });
 });
 

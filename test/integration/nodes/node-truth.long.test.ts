@@ -1,4 +1,4 @@
-/** Four real nodes get a wrong clock, a full storage node, a restore and a jump. Their status must say what they can do. */
+/** Four real nodes get a wrong clock, a full storage node, restores and a jump. Their status must say what they can do. */
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -150,6 +150,34 @@ test('two restored companies wait until the others have restarted', async () => 
     await node.start();
   }
   await untilFinal();
+  await untilWell();
+  expect(all().flatMap(({ events }) => events.filter(({ event }) => event === 'misbehaviour'))).toEqual([]);
+});
+
+test('a restored company names the company that is gone, and makes blocks without it once its operator decides so', async () => {
+  const backup = [join(folder, 'newer.backup'), '--backup-passphrase-file', join(folder, 'backup-passphrase')];
+  await run(cedar, 'backup', 'save', ...backup, '--no-ciphertexts');
+  const stopWaiting = (...flags: string[]) => vouchsafe(['node', 'stop-waiting', '--home', cedar.home, ...flags]);
+  expect(await stopWaiting('--yes')).toMatchObject({ code: 0, output: expect.stringContaining('Nothing was changed.') });
+  await Promise.all(all().map((node) => node.stop()));
+  await Promise.all([alder, birch].map((node) => node.start()));
+  const home = join(folder, 'Cedar-again');
+  await run({ home }, 'backup', 'restore', ...backup, '--same-validators');
+  cedar = await start('Cedar', home);
+  const waiting = { company: 'Cedar', what: expect.stringMatching(/is recovering .* waits for Dogwood\.$/) };
+  const findings = expect.arrayContaining([expect.objectContaining(waiting)]);
+  await status().toMatchObject({ trading: 'stopped', switchOff: { answer: 'no' }, findings });
+
+  const untilFinal = await transact();
+  const { height } = await alder.validator.status();
+  const refusal = async () => (await stopWaiting()).errors;
+  await expect.poll(refusal, patience).toMatch(/wait for Dogwood\..*are lost.*different chain.*ANSWER_NEEDED/s);
+  expect(await cedar.validator.status()).toMatchObject({ cannotVote: 'recovering', height });
+  expect(JSON.parse((await stopWaiting('--yes', '--json')).output)).toEqual({ validators: 3 });
+  await untilFinal();
+  await status().toMatchObject({ trading: 'possible' });
+
+  await dogwood.start();
   await untilWell();
   expect(all().flatMap(({ events }) => events.filter(({ event }) => event === 'misbehaviour'))).toEqual([]);
 });

@@ -30,6 +30,7 @@ import {
 } from '../../../platform/chain/validators/voting-status.ts';
 import { DiskProbe } from '../../../platform/system/disk-probe.ts';
 import { signerOf } from '../../../platform/system/node-ed25519.ts';
+import { watchRecovery } from '../stop-waiting.ts';
 import { heightBeforeLog, OrderedConsensusLedger, recordsOfLedger } from './consensus-ledger.ts';
 import { LedgerPeers, pauseFetching, type Seeds, type SyncState } from './ledger-peers.ts';
 import { filesIn } from './log-files.ts';
@@ -196,7 +197,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
   transport.announce();
   const stopTicking = onEveryTick(guarded(createTickHandler(runtime, consensusLedger, createPeerPoller(runtime, peers, onEvent))));
   const stopSending = onEveryTick(guarded(createRecoverySender({ ledger, runtime, time, key: keys.account, onFailure: fail })));
-  const stopWatching = watchBlockers(time, disk, runtime, consensusLedger, onEvent, fail);
+  const stopWatching = watchBlockers(folder, time, disk, runtime, consensusLedger, onEvent, fail);
   const isBehind = () => refillTo !== null || peers.syncState !== 'caught-up';
   const voting = reportVoting({ key, genesisHash: ledger.genesisHash, folder, disk, runtime, time, transport, isBehind });
   const ordering: Ordering = {
@@ -276,6 +277,7 @@ async function startTransport(
  * due. It notifies the consensus and the log when a wait for the operator begins or ends. Returns a function that stops the watching.
  */
 function watchBlockers(
+  folder: string,
   time: ValidatorClock,
   disk: DiskProbe,
   runtime: Runtime,
@@ -289,10 +291,12 @@ function watchBlockers(
   };
   let lastReason: Runtime['muteReason'] = null;
   let isPausedForClock = false;
+  const recovery = watchRecovery(folder, runtime);
   const check = async (): Promise<void> => {
     const reason = runtime.muteReason;
     if (reason !== lastReason && reason !== null && reason !== 'recovering') announce(reason);
     lastReason = reason;
+    await recovery.check();
     await time.save();
     const wasPausedForClock = isPausedForClock;
     isPausedForClock = time.hasJumped();
@@ -314,6 +318,7 @@ function watchBlockers(
   return async () => {
     stop();
     await Promise.all([probing, checking]);
+    await recovery.withdraw();
   };
 }
 

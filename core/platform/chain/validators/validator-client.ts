@@ -42,6 +42,11 @@ const cannotVote = z
 const progress = z.object({ height: count, view: count, term: count, leader: key.nullable(), supervisor: key.nullable() }).optional();
 /** How many of the other validators a validator is connected to. Older releases do not report it. */
 const connections = z.object({ connected: count, others: count }).optional();
+/** The validators that a recovery of lost votes waits for. Only version 0.6.0 and older omit the field. */
+const awaitedPeers = z
+  .array(key)
+  .max(groupsMax * groupMembersMax)
+  .optional();
 const statusSchema = z.object({
   key,
   epoch: count,
@@ -56,10 +61,11 @@ const statusSchema = z.object({
    */
   cannotVote: cannotVote.optional(),
   colocated: z
-    .array(z.object({ key, cannotVote, progress, connections }))
+    .array(z.object({ key, cannotVote, awaitedPeers, progress, connections }))
     .max(groupsMax * groupMembersMax)
     .optional(),
   waitingMs: count.optional(),
+  awaitedPeers,
   /**
    * Whether the validator has recently tested a write to its disk, to determine `cannotVote`.
    * Version 0.3.0 makes no such test, and omits this field.

@@ -24,6 +24,8 @@ export interface VotingStatus {
   readonly key: Hex;
   /** Null if the validator can vote now. */
   readonly cannotVote: VoteBlocker | null;
+  /** The validators that its recovery of lost votes waits for. */
+  readonly awaitedPeers: readonly Hex[];
 }
 
 /** `others` is the number of the other validators in the current list, and `connected` says how many of them are connected. */
@@ -37,7 +39,7 @@ interface Voter {
   readonly genesisHash: Hex;
   readonly folder: string;
   readonly disk: Pick<DiskProbe, 'hasWritten'>;
-  readonly runtime: Pick<Runtime, 'muteReason' | 'committee' | 'machine' | 'final'>;
+  readonly runtime: Pick<Runtime, 'muteReason' | 'awaitedPeers' | 'committee' | 'machine' | 'final'>;
   readonly time: { hasJumped(): boolean; differsFromQuorum(): boolean };
   readonly transport: { readonly connected: readonly Hex[] };
   isBehind(): boolean;
@@ -51,12 +53,14 @@ export function reportVoting(voter: Voter) {
   return {
     status: () => ({
       cannotVote: blockerOf(voter),
+      awaitedPeers: voter.runtime.awaitedPeers,
       probesWrites: true,
       colocated: [...voters]
         .filter(({ genesisHash }) => genesisHash === voter.genesisHash)
         .map((each) => ({
           key: each.key,
           cannotVote: blockerOf(each),
+          awaitedPeers: each.runtime.awaitedPeers,
           progress: votingProgress(each.runtime),
           connections: connectionsOf(each),
         })),

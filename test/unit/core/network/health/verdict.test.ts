@@ -37,6 +37,8 @@ function nodeOf(name: string) {
 interface Fault {
   readonly aheadSeconds?: number;
   readonly cannotVote?: VoteBlocker;
+  /** The companies that a recovery waits for. */
+  readonly awaited?: string;
   readonly waitingMs?: number;
   readonly storage?: ServiceBlocker;
   readonly authority?: ServiceBlocker;
@@ -51,13 +53,14 @@ const clockOf = ({ aheadSeconds = 0 }: Fault = {}) => Date.UTC(2030, 0) + 1000 *
 
 /** Returns what a node's endpoint answers. Every validator that is up follows the chain. */
 function statusOf(own: readonly Hex[], groups: Hex[][], isUp: (key: Hex) => boolean, fault: Fault = {}): ValidatorStatus {
-  const { cannotVote = null, waitingMs = 0, isOlder, isUnprobed } = fault;
+  const { cannotVote = null, awaited = '', waitingMs = 0, isOlder, isUnprobed } = fault;
   const link = { address: '', sent: 0, received: 0, dropped: 0, refused: 0, queuedBytes: 0, connections: 1, fault: null, isCaughtUp: true };
   const peers = groups.flat().map((name) => ({ ...link, name, state: isUp(name) ? ('connected' as const) : ('waiting' as const) }));
   const place = { epoch: 0, height: 9, view: 0, isViewEntered: true, isMute: false, term: 1, leader: null, supervisor: null };
   const older = { ...place, key: own[0] as Hex, groups, peers, strangers: { refused: 0, fault: null }, nowMs: clockOf(fault) };
-  const colocated = own.map((key) => ({ key, cannotVote }));
-  return isOlder ? older : { ...older, cannotVote, waitingMs, colocated, ...(!isUnprobed && { probesWrites: true }) };
+  const awaitedPeers = groups.flat().filter((key) => awaited.includes(key.charAt(2)));
+  const colocated = own.map((key) => ({ key, cannotVote, awaitedPeers }));
+  return isOlder ? older : { ...older, cannotVote, awaitedPeers, waitingMs, colocated, ...(!isUnprobed && { probesWrites: true }) };
 }
 
 /** Each letter is a company. The company `a` founded the network, and may have left it. */
@@ -230,6 +233,7 @@ test.each<[Fault, string, string]>([
   [{ aheadSeconds: -3600 }, 'clock', 'no-blocks'],
   [{ aheadSeconds: 400 }, 'clock', 'no-majority'],
   [{ cannotVote: 'restore-waiting' }, 'cannot-vote', 'no-blocks'],
+  [{ cannotVote: 'recovering' }, 'cannot-vote', 'no-blocks'],
   [{ cannotVote: 'unwritable' }, 'cannot-vote', 'no-blocks'],
   [{ authority: 'unwritable' }, 'service-blocked', 'no-majority'],
   [{ storage: 'unwritable' }, 'service-blocked', 'no-storage'],
@@ -254,6 +258,19 @@ test('two companies that wait after a restore have stopped the chain, although e
   const { health, adviceFor } = scene('abcd', '', { c: { cannotVote: 'restore-waiting' }, d: { cannotVote: 'restore-waiting' } });
   expect(health()).toMatchObject({ trading: 'stopped', spare: { validators: -1 } });
   expect(adviceFor('a')).toMatch(/^no: .*make new blocks/);
+});
+
+test('names the companies that a recovering validator waits for, and asks only those with an older release to update', () => {
+  const findingFor = (offline: string, faults: Record<string, Fault>) => {
+    const { findings } = scene('abcd', offline, { ...faults, c: { cannotVote: 'recovering', awaited: 'bd' } }).health();
+    const texts = findings
+      .filter(({ code }) => code === 'cannot-vote')
+      .map((each) => [each.company, english(each.what), english(each.remedy)]);
+    return texts.flat().join(' ');
+  };
+  expect(findingFor('d', {})).toMatch(/^c A validator is recovering .* waits for b, d\. .* `vouchsafe node stop-waiting`\.$/);
+  expect(findingFor('d', { a: { isOlder: true } })).not.toContain('update');
+  expect(findingFor('d', { b: { isOlder: true } })).toContain('If the chain has stopped, b must update Vouchsafe first');
 });
 
 test('blames a missing address, and not an older release, if a validator outside the nodes cannot be asked', () => {

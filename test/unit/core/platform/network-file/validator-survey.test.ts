@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
+import { english } from '../../../../../core/base/sentence.ts';
 import { lagMax } from '../../../../../core/ledger/limits.ts';
 import type { ReportedFault, ValidatorStatus } from '../../../../../core/platform/chain/validators/validator-client.ts';
 import {
@@ -66,11 +67,17 @@ describe('a survey', () => {
     const connections = { connected: 10, others: 11 };
     const colocated = groups.flat().map((key) => ({ key, cannotVote: null, progress: statusOf(key, { height: 99 }), connections }));
     const asked = [{ key: null, url: 'http://node', answer: { status: statusOf(keyOf(0, 0), { colocated }) } }];
-    const found = surveyOf(groups, asked, nowMs, { nodes: [{ validators: groups[3] as Hex[] }] }).groups;
+    const found = surveyOf(groups, asked, nowMs, { nodes: [{ name: 'Dogwood', validators: groups[3] as Hex[] }] }).groups;
     expect(found[2]).toMatchObject(
       ['follower', 'leader', 'supervisor'].map((role) => ({ role, height: 99, lag: 1, term: 3, connections })),
     );
     expect(found[3]?.[1]).toMatchObject({ role: null, height: null, connections: null });
+  });
+
+  test('names the groups that a recovering validator waits for, if they belong to no node, and ignores unknown keys', () => {
+    const awaitedPeers = [keyOf(1, 0), keyOf(1, 1), keyOf(3, 2), keyOf(9, 9)];
+    const { of } = survey({ [keyOf(0, 0)]: { isMute: true, cannotVote: 'recovering', awaitedPeers } });
+    expect(english(of(0, 0)?.blocker?.what ?? '')).toMatch(/waits for group 2, group 4\.$/);
   });
 
   test('shows that blocks are still produced when one group is down, and why each member of that group is unreachable', () => {
