@@ -1,5 +1,5 @@
 /** Changes networks of nodes with the commands that operators type. The tests of one group build on each other. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, vi } from 'vitest';
@@ -141,6 +141,7 @@ describe('three companies', () => {
   let birch: TestNode;
   let cedar: TestNode;
   const backup = join(folder, 'birch.backup');
+  const snapshot = join(folder, 'birch-snapshot');
   const secret = join(folder, 'backup-passphrase');
   beforeAll(async () => {
     writeFileSync(secret, 'the passphrase of a backup', { mode: 0o600 });
@@ -149,6 +150,9 @@ describe('three companies', () => {
     cedar = await start('Cedar');
     await found(alder, birch, cedar);
     await run(birch, 'backup', 'save', backup, '--backup-passphrase-file', secret);
+    await birch.stop();
+    cpSync(birch.home, snapshot, { recursive: true });
+    await birch.start();
   });
   afterAll(stopAll);
 
@@ -164,19 +168,29 @@ describe('three companies', () => {
     await expect.poll(stateOfBackup, { timeout: 60_000 }).toBe('outdated');
   });
 
-  it('give a node from an old backup new validator keys and a new share', async () => {
+  it('restore an old backup in place of a disk that was rolled back, with new validator keys and a new share', async () => {
     await birch.stop();
-    const home = join(folder, 'restored');
-    await run({ home }, 'backup', 'restore', backup, '--backup-passphrase-file', secret);
+    const { home, card } = birch;
+    rmSync(home, { recursive: true });
+    renameSync(snapshot, home);
+    const restore = ['backup', 'restore', backup, '--backup-passphrase-file', secret];
+    // The restore never keeps the outdated vote logs.
+    expect((await attempt({ home }, ...restore)).output).toContain('HOME_FOLDER_OCCUPIED');
+    rmSync(home, { recursive: true });
+    await run({ home }, ...restore);
     birch = await start('Birch', { home });
     const command = ['node', 'add', birch.address, '--no-wait'];
     // The restored node must first catch up with the others.
+    const fileAt = async (node: TestNode) => (await networkIn(join(node.home, 'pkg'))).text;
+    await expect.poll(() => fileAt(birch), patience).toBe(await fileAt(alder));
     await expect.poll(async () => (await attempt(birch, ...command)).output, patience).not.toContain('PLAN_DELAYED');
     const { id, words } = await run(birch, ...command);
     expect(words).toContain('Birch gets new validator keys. These authorities get new shares');
     await approve(id, alder, cedar);
     await untilDone(id, alder, birch, cedar);
     expect(await layoutAt(birch)).toEqual({ shares: 'ABC', storage: 'AABBC', groups: 'ABC ABC ABC ABC' });
+    for (const { key } of card.validators) expect(JSON.stringify(birch.card)).not.toContain(key);
+    expect(started.flatMap(({ events }) => events.filter(({ event }) => event === 'misbehaviour'))).toEqual([]);
   });
 
   it('restart a stopped chain from two backups with the same validators', async () => {
