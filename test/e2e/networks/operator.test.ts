@@ -115,6 +115,21 @@ test('a payment that a crash interrupts while two groups are stopped is finished
   await expect.poll(pseudonym, patience).toMatchObject({ balance: String(BigInt(before?.balance ?? 0) + 3n * COIN) });
 });
 
+test('a group with truncated vote logs waits for a stopped group, until the operator ends the wait', async () => {
+  const { window } = running;
+  const markers = [1, 2, 3].map((member) => inNetwork(`validator-4-${member}`, 'vote-log-cut'));
+  for (const group of [2, 3]) await ask(window, 'ownNetwork.stopGroup', { networkId, group });
+  for (const marker of markers) writeFileSync(marker, '');
+  await ask(window, 'ownNetwork.startGroup', { networkId, group: 3 });
+  const recoveries = () => ask(window, 'validator.recoveries', {});
+  const companies = { values: [{ template: 'group {0}', values: [3] }] };
+  await expect.poll(recoveries, patience).toMatchObject([{ ids: markers.map(() => expect.any(String)), companies }]);
+  await ask(window, 'validator.stopWaiting', { ids: (await recoveries()).flatMap(({ ids }) => ids) });
+  await expect.poll(() => markers.filter(existsSync), patience).toEqual([]);
+  await expect.poll(recoveries, patience).toEqual([]);
+  await ask(window, 'ownNetwork.startGroup', { networkId, group: 2 });
+});
+
 test('one more validator follows the chain, is added from its file, and stays a member while it is stopped', async () => {
   const { app, window } = running;
   const read = async (path: string) =>
