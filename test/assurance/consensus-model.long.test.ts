@@ -109,10 +109,10 @@ describe('progress after lost logs', () => {
     expect(await search('progress', ['LIAR'])).toBe('safe');
   });
 
-  test.each([
-    ...Object.entries(stallFaults),
-    ['the view timer ignores polls', ['FAULT_TIMER_IGNORES_POLLS']],
-  ])('finds the stall if %s', async (_, defines) => {
-    expect(await search('progress', defines)).toBe('stall');
-  });
+  test.each([...Object.entries(stallFaults), ['the view timer ignores polls', ['FAULT_TIMER_IGNORES_POLLS']]])(
+    'finds the stall if %s',
+    async (_, defines) => {
+      expect(await search('progress', defines)).toBe('stall');
+    },
+  );
 });
