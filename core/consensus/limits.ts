@@ -95,9 +95,9 @@ export const voteSlotsMax = 16;
 export const knownVotesMax = 32;
 /**
  * A member that has lost its votes never skips more views than this on the word of F groups, because they may lie.
- * If the chain then needs that member, each skipped view must time out first.
+ * A lower limit can stall honest groups that recover in turn. But if the chain needs that member, each skipped view must time out first.
  */
-export const viewsSkippedMax = 4;
+export const viewsSkippedMax = 16;
 /** Maximum number of conflicting votes that are kept for one member in one slot. Two such votes are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;
 /**

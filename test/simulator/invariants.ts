@@ -14,8 +14,8 @@ export class Violation extends Error {
   override name = 'Violation';
 }
 
-/** A recovering member may believe a view that is four too high, and resumes in the next one. */
-const viewsAheadMax = 5;
+/** A recovering member may believe a view that is 16 too high, and resumes in the next one. */
+const viewsAheadMax = 17;
 
 interface Epoch {
   readonly groupOf: readonly number[];

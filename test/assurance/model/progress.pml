@@ -13,7 +13,7 @@
 #else
 #define HONEST 4
 #endif
-#define VIEWS_SKIPPED_MAX 4
+#define VIEWS_SKIPPED_MAX 16
 #define LAST_VIEW 24
 #define FALSE_VIEW 100
 

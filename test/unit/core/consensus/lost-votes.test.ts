@@ -192,9 +192,9 @@ describe('a member with a truncated log', () => {
   });
 
   test.each([
-    [4, { isMute: false, view: 5 }],
-    [5, { isMute: true, view: 0 }],
-  ])('after a timeout, believes one group only up to four views ahead (%i)', (view, status) => {
+    [16, { isMute: false, view: 17 }],
+    [17, { isMute: true, view: 0 }],
+  ])('after a timeout, believes one group only up to 16 views ahead (%i)', (view, status) => {
     const member = new Forgetful().answered([0, 1], { view }).answered([3, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject(status);
