@@ -314,6 +314,7 @@ export class Runtime {
       this.#sendSubmitted();
       this.#sendTransactions(this.#transactions.due(this.#now), this.#allMembers());
     }
+    if (this.#needsRecovery && this.#now % (pollMs / tickMs) === 1) this.#readOwnBlocks();
     if (this.#machine === null) {
       if (this.#now - this.#polledAt >= pollMs / tickMs) this.#poll(this.#options.random(this.committee.size));
       return;
@@ -323,6 +324,13 @@ export class Runtime {
     else if (this.#now - this.#waitingSince === transactionSpreadMs / tickMs) this.#spreadWaiting();
     this.#machine.tick();
     this.#pump();
+  }
+
+  /** Catches up with this node's own ledger. A truncated vote log can lack final blocks that no peer knows to be final. */
+  #readOwnBlocks(): void {
+    const { ledger, key } = this.#options;
+    if (ledger.height <= this.final.height) return;
+    ledger.read(this.final.height + 1, (blocks, epoch) => this.receive(key, { epoch, messages: [{ kind: 'blocks', blocks }] }));
   }
 
   /**
