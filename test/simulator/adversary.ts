@@ -23,6 +23,7 @@ import type { Keys } from './keys.ts';
 import type { Seeded } from './seeded.ts';
 import { genesisHash, movedTo, withOtherTime, withWrongRoot } from './toy-ledger.ts';
 
+const farViews = 2 ** 40;
 const keptMax = 60;
 
 interface AdversaryOptions {
@@ -124,6 +125,10 @@ export class Adversary {
     this.#isRetired = true;
   }
 
+  get claimsFarView(): boolean {
+    return this.#falseViews === farViews;
+  }
+
   get isActive(): boolean {
     return this.#members.length > 0 && !this.#isRetired;
   }
@@ -211,7 +216,7 @@ export class Adversary {
     if (message.kind === 'vote' && this.#random.chance(0.3)) return [];
     if (message.kind === 'votes-known' && this.#lying) {
       this.#coverage.falseReplies++;
-      this.#falseViews ??= this.#random.pick([0, 1, 1, 3, 2 ** 40]);
+      this.#falseViews ??= this.#random.pick([0, 1, 1, 3, farViews]);
       const nothing = { finalCertificate: null, lockCertificate: null, votes: [], viewChange: null, proposals: [] };
       return [{ ...message, ...nothing, view: message.view + this.#falseViews }];
     }

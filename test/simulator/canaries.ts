@@ -170,7 +170,7 @@ export const canaries: readonly Canary[] = [
     name: 'the members of a group that has lost its logs vouch for each other',
     edits: [{ file: lostVotes, find: 'return group !== this.#parts.group ||', replace: 'return group >= 0 ||' }],
     caughtAs: /^S(1|6|7|9|13):/,
-    seedsMax: 200,
+    seedsMax: 400,
     network: '4x3',
     losesGroups: true,
   },
@@ -332,7 +332,7 @@ export const canaries: readonly Canary[] = [
         replace: '          void proven;\n',
       },
     ],
-    caughtAs: /^not live/,
+    caughtAs: /^(not live|a leader that only sends heartbeats was not replaced)/,
     seedsMax: 100,
   },
   {

@@ -2,6 +2,7 @@
  * Lets whole groups lose their vote logs at the worst moment, as when a company's disk fails and its backup is restored.
  * Random faults alone hardly ever leave a COMMIT vote that nobody else knows of, so this file cuts the links for that purpose.
  */
+import { tickMs, viewTimeoutMaxMs } from '../../core/consensus/limits.ts';
 import type { SimulatedNode } from './node.ts';
 import type { World } from './world.ts';
 
@@ -45,6 +46,8 @@ export function loseGroups(world: World, lost: readonly SimulatedNode[], turn: (
   if (random.chance(0.7)) world.hides = { what: 'commit', chance: 1 };
   for (const node of [...restarted, ...lost]) world.restart(node);
   for (let tick = 0; tick < hinderedTicks; tick++) turn();
+  // A recovering member believes more after a timeout, so a far view must outlast that.
+  if (world.adversary.claimsFarView) for (let tick = 0; tick < viewTimeoutMaxMs / tickMs; tick++) turn();
 }
 
 /**
@@ -55,7 +58,9 @@ export function loseGroups(world: World, lost: readonly SimulatedNode[], turn: (
 export function finishRecoveries(world: World): void {
   const waiting = () => world.honest.filter(({ isUp, runtime }) => isUp && runtime.isMute);
   world.adversary.retire();
-  for (let tick = 0; tick < patienceTicks && waiting().length > 0; tick++) world.turn();
+  // A recovery that has not ended begins again in a new epoch, and may have to wait there.
+  const isRunning = () => world.honest.some(({ isUp, needsRecovery, runtime }) => isUp && needsRecovery && runtime.machine !== null);
+  for (let tick = 0; tick < patienceTicks && (isRunning() || waiting().length > 0); tick++) world.turn();
   if (waiting().length === 0) return;
   const running = world.nodes.filter(({ isUp }) => isUp);
   for (const node of running) world.crash(node);
