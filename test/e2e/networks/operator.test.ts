@@ -171,6 +171,8 @@ test('while the app is locked, the webhook reports a storage node that answers b
   const storage = () => ask(window, 'ownNetwork.proxies', { networkId });
   await expect.poll(storage, patience).toMatchObject([{ totalBytesMax: 1e6 }, { totalBytesMax: 512 * 2 ** 30 }, {}, {}]);
   const file = inNetwork('proxy-2', 'network.json');
+  // The added validator has changed the network file. A storage node that is still fetching it would write it again.
+  await expect.poll(() => JSON.parse(readFileSync(file, 'utf8')).network.serial, patience).toBe(2);
   renameSync(file, `${file}.away`);
   await ask(window, 'lock.lock', {});
   await expect.poll(hook.changes, patience).toContainEqual(expect.objectContaining({ cause: 'storage-full', state: 'warning' }));
