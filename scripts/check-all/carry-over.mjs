@@ -11,6 +11,8 @@ import { isTestPath } from './suites.mjs';
 const docs = /^docs\/|^[^/]+\.md$|^(?:core|electron)\/(?:.*\/)?README\.md$/;
 /** These files only decide what runs. A changed command in suites.json is a new check, which has no result yet. */
 const tables = /^scripts\/check-all\/(?:suites\.json|times\.json|carry-over\.mjs)$/;
+/** Only this test reads the transcripts in the folder of its name. */
+const scenarios = { test: 'test/simulator/scenarios.test.ts', folder: 'test/simulator/scenarios/' };
 const windowHelpers = /^test\/e2e\/.*\.ts$/;
 /** The runner starts these for the window tests. */
 const windowPrograms = ['test/e2e/kit/sample-app.ts', 'test/e2e/kit/after-each.ts'];
@@ -59,6 +61,7 @@ function listChanges(from, to) {
 /** Returns whether a change of `file` can change the verdict of `check`. */
 export function reads(check, file) {
   if (check === file || readersOfAll.test(check)) return true;
+  if (file.startsWith(scenarios.folder)) return reads(check, scenarios.test);
   const isTest = file.endsWith('.test.ts') && !listImported().has(file);
   if (!isTestPath(check)) {
     const runsTests = /npm (?:test|run (?:test|e2e))\b/.test(check);
