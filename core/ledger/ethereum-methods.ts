@@ -6,7 +6,8 @@
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';
-import type { Clock, Random } from '../base/ports.ts';
+import type { Clock, Random, Timers } from '../base/ports.ts';
+import { BlockWaits } from './block-waits.ts';
 import { callContract, estimateGas, proveCall } from './ethereum-calls.ts';
 import { blockJson, quantity, receiptJson, transactionJson } from './ethereum-json.ts';
 import { heightOfTag, LogQueries } from './ethereum-logs.ts';
@@ -38,6 +39,7 @@ interface EthereumMethodsOptions {
   /** Passes the transactions that clients submit on to the consensus, which orders them into blocks. */
   readonly ordering?: Ordering;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly random: Random;
   readonly keccak256: Keccak256;
   /** Name and version, for web3_clientVersion. */
@@ -47,6 +49,7 @@ interface EthereumMethodsOptions {
 /** Returns the table of methods, by name. */
 export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<string, RpcMethod> {
   const { ledger, clock, random, keccak256 } = options;
+  const waits = new BlockWaits(ledger, options.timers);
   return new Map<string, RpcMethod>(
     Object.entries({
       web3_clientVersion: () => options.clientVersion,
@@ -72,11 +75,14 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
       }),
       eth_sendRawTransaction: methodWithClient([bytes], async ({ guest }, raw) => {
         const verdict = await ledger.submit(raw, options.ordering, guest);
-        if (verdict.ok) return verdict.hash;
+        if (verdict.ok) {
+          waits.noteSent(verdict.hash);
+          return verdict.hash;
+        }
         const { quota, reason, membershipFault } = verdict;
         throw new RpcError(quota ? rpcErrorCodes.limit : rpcErrorCodes.server, reason, membershipFault && { membershipFault });
       }),
-      ...blockMethods(ledger, keccak256),
+      ...blockMethods(ledger, waits, keccak256),
       ...stateMethods(ledger),
       ...logMethods(new LogQueries(ledger, clock, random)),
     }),
@@ -84,7 +90,7 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
 }
 
 /** Returns the methods that read blocks, transactions and receipts. */
-function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcMethod> {
+function blockMethods(ledger: Ledger, waits: BlockWaits, keccak256: Keccak256): Record<string, RpcMethod> {
   const blockAt = (height: number | undefined): FinalBlock | undefined => (height === undefined ? undefined : ledger.blocks.at(height));
   const finalTransaction = (transactionHash: Hex): { final: FinalBlock; index: number } | null => {
     const position = ledger.blocks.placeOf(transactionHash);
@@ -113,9 +119,14 @@ function blockMethods(ledger: Ledger, keccak256: Keccak256): Record<string, RpcM
       const waiting = ledger.waiting(transactionHash);
       return waiting === undefined ? null : transactionJson(waiting, null);
     }),
-    eth_getTransactionReceipt: method([hash], (transactionHash) => {
-      const position = finalTransaction(transactionHash);
-      return position === null ? null : receiptJson(position.final, position.index, positionedLogs(position.final), keccak256);
+    eth_getTransactionReceipt: methodWithClient([hash], ({ guest }, transactionHash) => {
+      const read = () => {
+        const position = finalTransaction(transactionHash);
+        return position === null ? null : receiptJson(position.final, position.index, positionedLogs(position.final), keccak256);
+      };
+      const block = waits.of(transactionHash);
+      if (block === undefined) return read();
+      return guest === null ? block.then(read) : guest.waitAside(block).then(() => guest.work(read));
     }),
   };
 }

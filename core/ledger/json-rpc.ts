@@ -48,6 +48,8 @@ export interface RpcGuest {
   finish<Result>(piece: () => Result): Result;
   /** Subtracts the running time of asynchronous work from the budget. */
   spend(ms: number): void;
+  /** Waits for `event`, and lets the other requests that share this budget run meanwhile. */
+  waitAside(event: Promise<void>): Promise<void>;
 }
 
 /** A connection that can push events. */

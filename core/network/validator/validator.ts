@@ -18,7 +18,7 @@ import type { ListenAddress } from '../../platform/http/server/http-service.ts';
 import { type JsonRpcServer, type RpcGate, startJsonRpcServer } from '../../platform/ledger/json-rpc-server.ts';
 import { systemWorld } from '../../platform/scheduler/service-scheduler.ts';
 import { rememberingVerifier } from '../../platform/system/node-ed25519.ts';
-import { systemClock } from '../../platform/system/system-clock.ts';
+import { systemClock, systemTimers } from '../../platform/system/system-clock.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 import type { LedgerSettings, OpenLedger } from './open-ledger.ts';
 import { type OrderedChain, orderingMethods } from './ordering-methods.ts';
@@ -159,6 +159,7 @@ function serve(config: ValidatorConfig, chain: OrderedChain, keccak256: Keccak25
     ledger: chain.ledger,
     ordering: chain.ordering,
     clock,
+    timers: systemTimers,
     random: systemRandom,
     keccak256,
     clientVersion: `Vouchsafe/${release}`,

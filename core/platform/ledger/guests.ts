@@ -23,8 +23,29 @@ const waitingMsMax = 3_000;
 /** The request queue and the budget of processor time of one IP network. */
 class Guest implements RpcGuest {
   waiting = 0;
-  readonly mutex = createQueue();
+  readonly #turns = createQueue();
   readonly #time = new TokenBucket(rate);
+  #turn = Promise.withResolvers<void>();
+
+  /** Resolves when all earlier turns have ended. The caller must end its own turn. */
+  beginTurn(): Promise<void> {
+    return new Promise((begin) => {
+      void this.#turns(() => {
+        this.#turn = Promise.withResolvers();
+        begin();
+        return this.#turn.promise;
+      });
+    });
+  }
+
+  endTurn(): void {
+    this.#turn.resolve();
+  }
+
+  async waitAside(event: Promise<void>): Promise<void> {
+    this.endTurn();
+    await event.finally(() => this.beginTurn());
+  }
 
   /** A long computation can make the time budget negative. This method waits until the budget is back at zero. */
   async rested(): Promise<void> {
@@ -67,12 +88,17 @@ export class Guests {
       late.resolve(false);
     }, waitingMsMax);
     const runWhenReady = async (): Promise<boolean> => {
+      await guest.beginTurn();
       if (!isLate) await guest.rested();
       clearTimeout(timer);
       if (!isLate) await handler(guest);
       return !isLate;
     };
-    return Promise.race([late.promise, guest.mutex(runWhenReady).finally(() => guest.waiting--)]);
+    const served = runWhenReady().finally(() => {
+      guest.endTurn();
+      guest.waiting--;
+    });
+    return Promise.race([late.promise, served]);
   }
 
   #guestAt(network: string): Guest {

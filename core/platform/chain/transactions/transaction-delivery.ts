@@ -20,7 +20,7 @@ import { transactionWithNonce } from './nonce-search.ts';
 import { broadcast, isRefusedTransaction, type Reach, type Reception } from './transaction-broadcast.ts';
 
 /**
- * How often we poll for a receipt. The first polls are quick, because our own chain needs less than a second.
+ * How often we ask for a receipt. Our own validators answer the first request when the block is final (ledger/block-waits.ts).
  * Later polls slow down, because hosted nodes count every call.
  */
 export const receiptPace = { everyMs: 50, mostMs: 3_200 };

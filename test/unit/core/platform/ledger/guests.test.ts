@@ -17,3 +17,23 @@ test('refuses a request that waits too long and never runs it, while other addre
   expect([await running, await guests.serve('office', handler)]).toEqual([true, true]);
   expect(handler).toHaveBeenCalledOnce();
 });
+
+test('lets other requests run while one waits aside, and resumes that one in its turn', async () => {
+  const guests = new Guests();
+  const [block, second] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const steps: string[] = [];
+  const waiter = guests.serve('office', async (guest) => {
+    await guest.waitAside(block.promise);
+    steps.push('the first resumes');
+  });
+  const other = guests.serve('office', async () => {
+    block.resolve();
+    await second.promise;
+    steps.push('the second ends');
+  });
+  await block.promise;
+  await guests.serve('elsewhere', async () => undefined);
+  second.resolve();
+  await Promise.all([waiter, other]);
+  expect(steps).toEqual(['the second ends', 'the first resumes']);
+});
