@@ -24,7 +24,8 @@ export function withTransferLines(call: Call): Call {
       ...caller,
       onProgress(progress) {
         if (progress.transfer === undefined) return caller?.onProgress?.(progress);
-        if (progress.fraction !== 1 && performance.now() - printedAtMs < TRANSFER_LINE_MS) return;
+        const isUnderWay = progress.fraction !== null && progress.fraction < 1;
+        if (isUnderWay && performance.now() - printedAtMs < TRANSFER_LINE_MS) return;
         printedAtMs = performance.now();
         warn(`  ${english(progress.transfer)}`);
       },

@@ -2,7 +2,8 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Sentence } from '../../../base/sentence.ts';
 
-type TransferListener = (notice: Sentence, fraction: number) => void;
+/** `fraction` is null while the end cannot be estimated. */
+type TransferListener = (notice: Sentence, fraction: number | null) => void;
 
 const transferListener = new AsyncLocalStorage<TransferListener>();
 const unattended = new AsyncLocalStorage<true>();
@@ -27,6 +28,6 @@ export function watchTransfers<Result>(notify: TransferListener, work: () => Res
   return transferListener.run(notify, work);
 }
 
-export function notifyTransfer(notice: Sentence, fraction: number): void {
+export function notifyTransfer(notice: Sentence, fraction: number | null): void {
   transferListener.getStore()?.(notice, fraction);
 }

@@ -78,7 +78,7 @@ function megabytes(bytes: number): number {
   return Math.round(bytes / 1e5) / 10;
 }
 
-function timeLeft(seconds: number): Sentence {
+export function timeLeft(seconds: number): Sentence {
   if (seconds < 90) return say`about ${10 * Math.ceil(seconds / 10)} seconds left`;
   return say`about ${Math.round(seconds / 60)} minutes left`;
 }

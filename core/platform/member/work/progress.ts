@@ -54,7 +54,7 @@ export async function withTransferProgress<Result>(
     step = progress.step;
     onProgress(progress);
   };
-  const onTransfer = (transfer: Sentence, fraction: number) => isRunning && onProgress({ step, fraction, transfer });
+  const onTransfer = (transfer: Sentence, fraction: number | null) => isRunning && onProgress({ step, fraction, transfer });
   try {
     return await watchTransfers(onTransfer, () => work(onStep));
   } finally {

@@ -8,7 +8,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { lockFolder } from '../../http/connection/resumable-download.ts';
-import { notifySlowService } from '../../http/connection/slow-services.ts';
+import { notifySlowService, notifyTransfer } from '../../http/connection/slow-services.ts';
 import { resultsOf } from '../../rules/messages/service-ports.ts';
 import { replacing, writing } from '../../system/atomic-file.ts';
 import {
@@ -112,7 +112,9 @@ async function downloadAndRebuild(fetch: Fetch, source: ArtifactSource, compact:
     return tryRebuild();
   });
   try {
-    return await Promise.race([rebuild, download.then(() => rebuild)]);
+    await Promise.race([rebuild, download]);
+    notifyTransfer(say`The key for proofs has arrived. Unpacking it can take a minute.`, null);
+    return await rebuild;
   } finally {
     stop.abort();
     await Promise.allSettled([download, rebuild]);

@@ -5,6 +5,9 @@
 import { setImmediate as pause } from 'node:timers/promises';
 import { AppError } from '../../../../base/app-error.ts';
 import type { Hex } from '../../../../base/bytes.ts';
+import { say } from '../../../../base/sentence.ts';
+import { notifyTransfer } from '../../../http/connection/slow-services.ts';
+import { timeLeft } from '../../../http/connection/transfer.ts';
 import type { CatalogueProxy } from '../../../rules/market/ports.ts';
 import { NAME_RULE } from '../../../rules/market/rules.ts';
 import { hasConsent, type NameEntry, namesUnsupported } from '../../../rules/membership/confirmed-name.ts';
@@ -20,6 +23,8 @@ import { catalogueSources, PROXY_READ_TIMEOUT_MS } from '../../home/storage-node
  */
 const PAGES_MAX = (2 * NAMES_MAX) / PAGE_NAMES;
 const FIRST_PAGE: Hex = `0x${'00'.repeat(20)}`;
+/** A shorter reading is not worth a notice. */
+const LONG_MS = 3_000;
 
 /** How far a node's list has been read. */
 export interface Cursor {
@@ -51,12 +56,18 @@ export async function readNodes(
   const { clock } = openHome;
   const before = new Map(cursors);
   const timeout = responseTimeout(timeoutMs);
+  let farthestShare = 0;
   const readNode = async (node: CatalogueProxy, position: number) => {
     let cursor = cursors.get(position) ?? { from: FIRST_PAGE, atMs: clock.nowMs() };
+    const begun = { share: shareBefore(cursor.from), atMs: clock.nowMs() };
     for (let page = 0; cursor.from !== null && page < PAGES_MAX; page++) {
       const from = await readPage(node, cursor.from, timeout, onEntry);
       cursor = { from, atMs: from === null ? clock.nowMs() : cursor.atMs };
       cursors.set(position, cursor);
+      const share = shareBefore(from);
+      if (share <= Math.max(farthestShare, begun.share)) continue;
+      farthestShare = share;
+      reportProgress(share, { share: share - begun.share, pages: page + 1, ms: clock.nowMs() - begun.atMs });
     }
     // This node sends more pages than an honest one can have.
     if (cursor.from !== null) cursors.delete(position);
@@ -69,6 +80,19 @@ export async function readNodes(
     if (cursors.get(position)?.from === null && position < proxies.length) answered++;
   const isAdvancing = [...cursors].some(([position, { from }]) => from !== null && from !== before.get(position)?.from);
   return { isComplete: hasQuorum(), isAdvancing };
+}
+
+/** Estimates which share of all names comes before an address. Addresses are hashes, so they are spread evenly. */
+function shareBefore(address: Hex | null): number {
+  return address === null ? 1 : Number(address) / 2 ** 160;
+}
+
+/** Estimates the number of names and the time left from what this round has `read` of one node. */
+function reportProgress(share: number, read: { share: number; pages: number; ms: number }): void {
+  if (read.ms < LONG_MS) return;
+  const total = Math.min(PAGE_NAMES * Math.round(read.pages / read.share), NAMES_MAX);
+  const amount = say`Downloaded ${Math.floor(100 * share)} % of about ${total} confirmed names`;
+  notifyTransfer(share === 1 ? amount : say`${amount}, ${timeLeft(((1 - share) / read.share) * (read.ms / 1000))}`, share);
 }
 
 /** Returns the first address of the next page. */

@@ -4,6 +4,8 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../../../core/base/bytes.ts';
+import { english, type Sentence } from '../../../../../../../core/base/sentence.ts';
+import { watchTransfers } from '../../../../../../../core/platform/http/connection/slow-services.ts';
 import type { OpenHome } from '../../../../../../../core/platform/member/home/open-home.ts';
 import type { TradingHome } from '../../../../../../../core/platform/member/home/ports.ts';
 import { saveDelegate } from '../../../../../../../core/platform/member/membership/delegate-records.ts';
@@ -180,6 +182,25 @@ test('a list continues at the page where the last reading ended, and does not re
   expect(await confirmedNames(home)).toMatchObject([{ name }]);
   expect(slow.pages).toEqual([0, 1, 2, 3]);
   expect(namePage).toHaveBeenCalledOnce();
+});
+
+test('a long reading reports its size, its progress and the time left', async () => {
+  const { world, reader } = await scene();
+  const nextDigit: Record<string, string> = { 0: '4', 4: '8', 8: 'c' };
+  const namePage: Node['namePage'] = async (from) => {
+    world.clock.offsetMs += 8_000;
+    const digit = nextDigit[from.charAt(2)];
+    return { version: 2, entries: [], next: digit === undefined ? null : `0x${digit.padEnd(40, '0')}` };
+  };
+  const notices: string[] = [];
+  const note = (notice: Sentence) => void notices.push(english(notice));
+  await watchTransfers(note, () => confirmedNames(reader([{ namePage }])));
+  expect(notices).toEqual([
+    'Downloaded 25 % of about 200 confirmed names, about 30 seconds left',
+    'Downloaded 50 % of about 200 confirmed names, about 20 seconds left',
+    'Downloaded 75 % of about 200 confirmed names, about 10 seconds left',
+    'Downloaded 100 % of about 200 confirmed names',
+  ]);
 });
 
 test('a name check and a restore read on while pages arrive', async () => {
