@@ -25,11 +25,13 @@ export function TaskSteps<Name extends ChannelName>({ task, title, expected }: T
   }, [step]);
   const all = stepsInOrder(expected, seen);
   const at = step === undefined ? -1 : all.indexOf(step);
+  const detail = running.progress?.detail === undefined ? undefined : localize(running.progress.detail);
+  const isFounding = step === 'network-founders';
   return (
     <Card>
       <Stack gap={5}>
-        <ProgressBar label={title} value={running.progress?.fraction ?? null} />
-        {step === 'network-founders' && <Notice>{localize(running.progress?.detail ?? '')}</Notice>}
+        <ProgressBar label={title} value={running.progress?.fraction ?? null} detail={isFounding ? undefined : detail} />
+        {isFounding && <Notice>{detail}</Notice>}
         <ProgressList
           label={title}
           steps={all.map((name, index) => ({

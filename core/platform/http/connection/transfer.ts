@@ -2,9 +2,8 @@
  * Paces an upload or a download, which travels in pieces of one request each.
  * Invariant: a piece takes a few seconds on any link, so it never meets a time limit, and an interruption loses little.
  */
-import { type Sentence, say } from '../../../base/sentence.ts';
 import { isTimeout } from './service-connection.ts';
-import { notifyTransfer } from './slow-services.ts';
+import { reportTransfer } from './transfer-notices.ts';
 
 /** A piece is buffered in memory. */
 export const pieceBytes = { min: 16 * 2 ** 10, first: 64 * 2 ** 10, max: 4 * 2 ** 20 };
@@ -68,17 +67,7 @@ export class Transfer {
     // The first piece includes the time to connect, so it says little about the speed.
     if (this.#movedBytes > pieceBytes.first && this.elapsedMs + leftMs > LONG_MS) this.#isLong = true;
     if (!this.#isLong) return;
-    const [done, total] = [megabytes(doneBytes), megabytes(this.#totalBytes)];
-    const amount = this.#direction === 'upload' ? say`Uploaded ${done} of ${total} MB` : say`Downloaded ${done} of ${total} MB`;
-    notifyTransfer(leftMs === 0 ? amount : say`${amount}, ${timeLeft(leftMs / 1000)}`, doneBytes / this.#totalBytes);
+    const state = { direction: this.#direction, doneBytes, totalBytes: this.#totalBytes, leftMs };
+    reportTransfer(this, this.#begunMs, state);
   }
-}
-
-function megabytes(bytes: number): number {
-  return Math.round(bytes / 1e5) / 10;
-}
-
-export function timeLeft(seconds: number): Sentence {
-  if (seconds < 90) return say`about ${10 * Math.ceil(seconds / 10)} seconds left`;
-  return say`about ${Math.round(seconds / 60)} minutes left`;
 }

@@ -4,7 +4,7 @@
  * `watchFor` converts the callbacks of a trade's workflow into such reports.
  */
 import type { Sentence } from '../../../base/sentence.ts';
-import { watchTransfers } from '../../http/connection/slow-services.ts';
+import { NOTICE_HOLDS_MS, watchTransfers } from '../../http/connection/transfer-notices.ts';
 import type { ProgressView } from '../../operations/shapes.ts';
 import type { Watch } from '../../rules/workflows/watch.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
@@ -42,7 +42,10 @@ export function describeProgress({ step, fraction, transfer, detail = transfer }
   return { step, fraction, ...(detail === undefined ? {} : { detail }) };
 }
 
-/** Runs `work`, which reports its steps. Its long transfers are reported too, as part of the latest step. */
+/**
+ * Runs `work`, which reports its steps. Its long transfers are reported too, as part of the latest step.
+ * During such a transfer, the step's bare fractions are left out, because a window would show them in place of the size and the time left.
+ */
 export async function withTransferProgress<Result>(
   onProgress: Caller['onProgress'],
   work: (onProgress: Caller['onProgress']) => Promise<Result>,
@@ -50,11 +53,18 @@ export async function withTransferProgress<Result>(
   let step = 'transfer';
   // Background work that `work` has started keeps the listener.
   let isRunning = true;
+  let noticeEndsMs = 0;
   const onStep = (progress: Progress) => {
-    step = progress.step;
+    const { step: next, fraction, ...facts } = progress;
+    const isBare = next === step && fraction !== null && Object.keys(facts).length === 0;
+    if (isBare && performance.now() < noticeEndsMs) return;
+    step = next;
     onProgress(progress);
   };
-  const onTransfer = (transfer: Sentence, fraction: number | null) => isRunning && onProgress({ step, fraction, transfer });
+  const onTransfer = (transfer: Sentence, fraction: number | null) => {
+    noticeEndsMs = fraction === 1 ? 0 : performance.now() + NOTICE_HOLDS_MS;
+    if (isRunning) onProgress({ step, fraction, transfer });
+  };
   try {
     return await watchTransfers(onTransfer, () => work(onStep));
   } finally {

@@ -8,7 +8,8 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { lockFolder } from '../../http/connection/resumable-download.ts';
-import { notifySlowService, notifyTransfer } from '../../http/connection/slow-services.ts';
+import { notifySlowService } from '../../http/connection/slow-services.ts';
+import { notifyTransfer } from '../../http/connection/transfer-notices.ts';
 import { resultsOf } from '../../rules/messages/service-ports.ts';
 import { replacing, writing } from '../../system/atomic-file.ts';
 import {

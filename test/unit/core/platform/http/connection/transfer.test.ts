@@ -2,8 +2,9 @@
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { AppError } from '../../../../../../core/base/app-error.ts';
 import { english } from '../../../../../../core/base/sentence.ts';
-import { watchTransfers } from '../../../../../../core/platform/http/connection/slow-services.ts';
 import { pieceBytes, Transfer } from '../../../../../../core/platform/http/connection/transfer.ts';
+import { watchTransfers } from '../../../../../../core/platform/http/connection/transfer-notices.ts';
+import { type Progress, withTransferProgress } from '../../../../../../core/platform/member/work/progress.ts';
 import { downloadFromFastest } from '../../../../../../core/platform/rules/messages/fastest-download.ts';
 
 const sentences = { what: 'It failed.', consequence: 'Nothing was lost.', remedy: 'Try again.' };
@@ -41,6 +42,28 @@ test('a long transfer reports its size and the time left, and a quick one is sil
   const { notices } = await upload(50);
   expect([notices[0], notices.at(-1)]).toEqual(['Uploaded 0.3 of 10 MB, about 3 minutes left', 'Uploaded 10 of 10 MB']);
   expect(await upload(50_000)).toMatchObject({ notices: [], sizes: expect.arrayContaining([pieceBytes.max]) });
+});
+
+test('a window sees two uploads side by side as one, and no bare fraction hides the notice', async () => {
+  const shown: string[] = [];
+  const show = ({ fraction, transfer }: Progress) => void shown.push(transfer === undefined ? String(fraction) : english(transfer));
+  await withTransferProgress(show, async (onStep) => {
+    onStep({ step: 'upload', fraction: 0 });
+    const transfers = [new Transfer('upload', 2e6), new Transfer('upload', 2e6)];
+    for (const offset of [0, 1e6])
+      for (const transfer of transfers) {
+        await transfer.piece(offset, 1e6, async () => vi.advanceTimersByTime(6_000));
+        onStep({ step: 'upload', fraction: (offset + 1e6) / 2e6 });
+      }
+  });
+  expect(shown.map((text) => text.split(',')[0])).toEqual([
+    '0',
+    'Uploaded 1 of 2 MB',
+    'Uploaded 2 of 4 MB',
+    'Uploaded 3 of 4 MB',
+    'Uploaded 4 of 4 MB',
+    '1',
+  ]);
 });
 
 test('after a timeout, a transfer goes on with small pieces until it makes no progress', async () => {

@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../../../core/base/bytes.ts';
 import { english, type Sentence } from '../../../../../../../core/base/sentence.ts';
-import { watchTransfers } from '../../../../../../../core/platform/http/connection/slow-services.ts';
+import { watchTransfers } from '../../../../../../../core/platform/http/connection/transfer-notices.ts';
 import type { OpenHome } from '../../../../../../../core/platform/member/home/open-home.ts';
 import type { TradingHome } from '../../../../../../../core/platform/member/home/ports.ts';
 import { saveDelegate } from '../../../../../../../core/platform/member/membership/delegate-records.ts';
