@@ -64,6 +64,7 @@ async function treatmentOf(lines: readonly string[]): Promise<typeof whole | str
   writeFileSync(path, `Time;Temp;Remark\n${lines.join('\n')}\n`, 'latin1');
   try {
     const { rows, time, columns, questions } = await inspectTable(path);
+    expect(questions.filter(({ choices }) => choices.length < 2)).toEqual([]);
     return {
       rows,
       time: `${time?.first} to ${time?.last}, ${time?.order}`,

@@ -44,6 +44,7 @@ test('every imported table passes the checks of the commitment', async () => {
         throw error;
       });
       if (reading === null) return;
+      expect(reading.questions.filter(({ choices }) => choices.length < 2)).toEqual([]);
       const { root } = await commitTable(await tableOf(reading), { seed: new Uint8Array(32), original: null, datasetId: 1n }, hash);
       expect(root).toBeGreaterThan(0n);
       committed++;

@@ -59,16 +59,8 @@ export function plausibleSentinelQuestion(value: string): Question {
   return ask(['plausible-sentinel', value], about, [missing, say`a reading`], missingOrReading(value), 1);
 }
 
-export function layoutDecisions({
-  hasNames,
-  headerLine,
-  unitsLine,
-  titles,
-  skipped,
-  dataLine,
-  properties = [],
-  nameLines = [],
-}: Layout): Sentence[] {
+export function layoutDecisions(layout: Layout): Sentence[] {
+  const { hasNames, headerLine, unitsLine, titles, skipped, dataLine, properties = [], nameLines = [] } = layout;
   if (hasNames && headerLine === null) return [];
   const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Number of rows skipped before that line: ${skipped}.`];
   if (nameLines.length > 1) others.unshift(say`The names of the columns are put together from the lines ${nameLines.join(', ')}.`);

@@ -312,7 +312,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, importOptions: Imp
     skippedLines: pass.notes.between + pass.notes.footers.length,
     times,
   };
-  questions.push(...checkResult(recipe, pass, importOptions));
+  questions.push(...checkResult(recipe, pass, importOptions, decisions));
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);

@@ -109,16 +109,13 @@ export function inFile(name: string, { code, sentences, data, cause }: AppError)
   return new AppError(code, { ...sentences, what: say`${name}: ${sentences.what}` }, { data: { ...data, file: name }, cause });
 }
 
+function columnsDiffer(file: string, column: string, what: Sentence): AppError {
+  const remedy = say`Import files together only if they have the same columns.`;
+  return new AppError('DATASET_COLUMNS_DIFFER', { what, consequence: nothingImported, remedy }, { data: { file, column } });
+}
+
 export function otherColumn(file: string, column: string, referenceFile: string): AppError {
-  return new AppError(
-    'DATASET_COLUMNS_DIFFER',
-    {
-      what: say`${file} has no column "${column}", but ${referenceFile} has one.`,
-      consequence: nothingImported,
-      remedy: 'Import files together only if they have the same columns.',
-    },
-    { data: { file, column } },
-  );
+  return columnsDiffer(file, column, say`${file} has no column "${column}", but ${referenceFile} has one.`);
 }
 
 interface GivenUnit {
@@ -127,15 +124,8 @@ interface GivenUnit {
 }
 
 export function otherUnit(column: string, file: GivenUnit, referenceFile: GivenUnit): AppError {
-  return new AppError(
-    'DATASET_COLUMNS_DIFFER',
-    {
-      what: say`The column "${column}" has the unit "${file.unit ?? ''}" in ${file.name}, but "${referenceFile.unit ?? ''}" in ${referenceFile.name}.`,
-      consequence: nothingImported,
-      remedy: 'Import files together only if they have the same columns.',
-    },
-    { data: { file: file.name, column } },
-  );
+  const what = say`The column "${column}" has the unit "${file.unit ?? ''}" in ${file.name}, but "${referenceFile.unit ?? ''}" in ${referenceFile.name}.`;
+  return columnsDiffer(file.name, column, what);
 }
 
 export function noNumberColumn(name: string): AppError {

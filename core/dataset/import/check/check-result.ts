@@ -1,9 +1,9 @@
 /**
  * The one check after all guesses: compares what the import has made of a file with the file itself (docs/spec/import.md, "The check").
- * It only asks. The assumed answer is always the result as it is, so the check changes no value, name, unit or time.
+ * It only asks or notes. The assumed answer is always the result as it is, so the check changes no value, name, unit or time.
  * It uses the sample and the statistics of the last pass, and never reads the file again.
  */
-import { say } from '../../../base/sentence.ts';
+import { type LocalizedText, say } from '../../../base/sentence.ts';
 import { classOf } from '../columns/cell-class.ts';
 import { markIn } from '../columns/quality.ts';
 import { BOOKKEEPING } from '../columns/roles.ts';
@@ -21,9 +21,9 @@ import { missedUnitQuestions } from './missed-units.ts';
 const REPEATS_MIN = 3;
 const PAIRED_MAX = 6;
 
-export function checkResult(recipe: Recipe, pass: Pass, options: ImportOptions): Question[] {
+export function checkResult(recipe: Recipe, pass: Pass, options: ImportOptions, decisions: LocalizedText[]): Question[] {
   const { source, plan } = recipe;
-  const missedTimes = missedTimeQuestions(plan, source, options);
+  const missedTimes = missedTimeQuestions(recipe, options, decisions);
   return [
     // The layout comes from a sample, so a later row may still fill the whole header.
     ...(plan.layout.questions ?? []).filter(({ topic }) => topic[1] !== 'wider' || pass.notes.shortRows >= pass.rows),

@@ -13,6 +13,8 @@ import { oddTexts } from './kinds.ts';
 
 const QUESTIONS_MAX = 10;
 
+type ReadAs = (kind: 'text' | 'number', some: readonly ColumnRecipe[]) => ImportOptions;
+
 /** @param recipes the columns of the table, or its sensors */
 export function textQuestions(
   plan: Plan,
@@ -37,9 +39,7 @@ export function textQuestions(
       (hasNumbers ? recipe.odd.some(({ text }) => !recipe.words.has(text)) : recipe.numbers.count > 0),
   );
   const choices = [say`as text`, say`as numbers, and every other cell counts as missing`];
-  const readAs = (kind: 'text' | 'number', some: readonly ColumnRecipe[]) => ({
-    kinds: Object.fromEntries(some.map((each) => [idOf(each), kind])),
-  });
+  const readAs: ReadAs = (kind, some) => ({ kinds: Object.fromEntries(some.map((each) => [idOf(each), kind])) });
   const askAbout = (topic: Topic, about: Question['about'], ...some: ColumnRecipe[]) =>
     ask(topic, about, choices, [readAs('text', some), readAs('number', some)]);
   if (mixed.length > QUESTIONS_MAX)
@@ -52,15 +52,11 @@ export function textQuestions(
         each,
       ),
     );
-  return hasNumbers || texts.some(isAsked) ? [] : unsplitQuestions(plan, texts, (some) => readAs('text', some));
+  return hasNumbers || texts.some(isAsked) ? [] : unsplitQuestions(plan, texts, readAs);
 }
 
-/** Handles a table in which no cell is a number, although its cells have digits. Offers the delimiters that would yield numbers. */
-function unsplitQuestions(
-  { layout }: Plan,
-  texts: readonly ColumnRecipe[],
-  asText: (some: readonly ColumnRecipe[]) => ImportOptions,
-): Question[] {
+/** Handles a table without numbers whose cells have digits. Unless a delimiter would yield numbers, they may be codes such as `E01`. */
+function unsplitQuestions({ layout }: Plan, texts: readonly ColumnRecipe[], readAs: ReadAs): Question[] {
   const rows = layout.sample.slice(0, 50);
   const cellsOf = ({ position }: ColumnRecipe) => rows.map((cells) => cells[position] ?? '');
   const numeric = texts.filter(
@@ -72,6 +68,9 @@ function unsplitQuestions(
     (sign) => cells.filter((cell) => cell.split(sign).some((part) => classOf(part.trim()) === 'number')).length * 2 > cells.length,
   );
   const about = say`No column holds numbers, although the cells have digits. Check the delimiter, the header and the notation of the numbers. How should the cells be read?`;
+  const asText = readAs('text', numeric);
+  if (delimiters.length === 0)
+    return [ask(['no-numbers'], about, [say`as text`, say`as error codes, which count as missing`], [asText, readAs('number', numeric)])];
   const choices = [say`as text`, ...delimiters.map((sign) => say`split at "${sign.replace('\t', '\\t')}"`)];
-  return [ask(['no-numbers'], about, choices, [asText(numeric), ...delimiters.map((delimiter) => ({ delimiter }))])];
+  return [ask(['no-numbers'], about, choices, [asText, ...delimiters.map((delimiter) => ({ delimiter }))])];
 }

@@ -56,7 +56,11 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
   // In `Unit, A, Unit, B`, each column of units comes before its values.
   const named = columns.filter(({ name }) => unitName.test(name.trim()));
   const isFollowed = ({ position }: ColumnRecipe) => columns[position + 1]?.kind === 'number';
-  const unitsLead = !isLegacy && named.length > 1 && named[0] === columns.find(isFollowed) && named.every(isFollowed);
+  const mayLead = !isLegacy && named.length > 1 && named.every(isFollowed);
+  const unitsLead = mayLead && named[0] === columns.find(isFollowed);
+  // In `Count, Unit, A, Unit, B`, the first unit does not suit its left neighbour, so the side of all is in doubt.
+  const first = named[0]?.position ?? 0;
+  const isSideOpen = mayLead && unitsIn(first).some((unit) => suitsName(columns[first - 1]?.name ?? '', unit) === false);
   let lastNumber = -1;
   for (const { name, kind, position } of columns) {
     if (kind === 'number') lastNumber = position;
@@ -65,7 +69,8 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
     if (unitName.test(name.trim())) {
       const next = columns[position + 1];
       const isNext = next?.kind === 'number' && /^(value|wert)$/i.test(next.name) && columns[position - 1]?.name !== next.name;
-      const column = changed[checked(position, isNext || unitsLead ? position + 1 : lastNumber)];
+      const left = isSideOpen ? -1 : lastNumber;
+      const column = changed[checked(position, isNext || unitsLead ? position + 1 : left)];
       // If the number column already has a unit, add further units only from an adjacent column in which every text is a known unit.
       const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
       if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))

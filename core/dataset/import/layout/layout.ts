@@ -122,6 +122,13 @@ function regularRows(rows: readonly Row[]): readonly Row[] {
   return rows.filter(({ cells }) => cells.length === mostCommon?.[0]);
 }
 
+/** In a single column of numbers, one row with a further cell is not the table. Returns the rows below it then. */
+function withoutStrayRow(regular: readonly Row[], all: readonly Row[]): readonly Row[] {
+  const rows = all.slice(all.indexOf(regular[0] as Row));
+  const isStray = regular.length === 1 && rows.length > 2 && rows.every(({ cells }) => classOf(cells[0] ?? '') === 'number');
+  return isStray ? rows.slice(1) : regular;
+}
+
 /** Returns the last third of the rows, which is unlikely to contain titles or headers. */
 function bodyOf(rows: readonly Row[]): readonly Row[] {
   // Skip trailing rows without numbers, because remarks below the table can have as many cells as a data row.
@@ -148,7 +155,8 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
   const [chosenNames, chosenUnits] = [importOptions.headerLine, importOptions.unitsLine].map((line) => rowIn(rows, line));
   const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
-  const body = withoutHeader(bodyOf(regularRows(withoutProse(below))));
+  const regular = regularRows(withoutProse(below));
+  const body = withoutHeader(bodyOf(legacyDetection ? regular : withoutStrayRow(regular, below)));
   const dataWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, dataWidth);
   const chosenData = rowIn(below, importOptions.dataLine);

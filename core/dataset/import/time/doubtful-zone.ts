@@ -4,7 +4,7 @@
  */
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { readZone } from '../../typed/zones.ts';
-import type { Question } from '../plan.ts';
+import { ask, type Question } from '../plan.ts';
 import { Zone } from './zones.ts';
 
 /** Returns the zones that the name could stand for. The first is the one that applies. Returns none if the name has one meaning. */
@@ -16,11 +16,12 @@ function meaningsOf(name: string): string[] {
 
 /** Returns a question for the owner if the zone's name has several meanings. Until the owner answers, the import uses the first meaning. */
 export function zoneQuestions({ name }: Zone): Question[] {
-  const zones = meaningsOf(name);
-  const choices = zones.map(verbatim);
-  if (choices[0] === undefined) return [];
+  const meanings = meaningsOf(name);
+  if (meanings.length === 0) return [];
+  const zones = meanings.length > 1 ? meanings : [...meanings, 'UTC'];
+  const answers = zones.map((zone) => ({ zone }));
   const about = say`The time zone "${name}" has more than one meaning. In which zone are the times?`;
-  return [{ topic: ['chosen-zone', name], about, choices, suggested: choices[0], answers: zones.map((zone) => ({ zone })) }];
+  return [ask(['chosen-zone', name], about, zones.map(verbatim), answers)];
 }
 
 /** Says how the times of a dataset were read, if the name of its zone has several meanings. */

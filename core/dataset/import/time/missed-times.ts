@@ -12,6 +12,7 @@ import { ownText } from '../formats/records.ts';
 import { SAMPLE_ROWS } from '../layout/layout.ts';
 import { asWritten, type ImportOptions } from '../options.ts';
 import { ask, type Layout, type Plan, type Question, type Row, type RowSource, type TimePlan } from '../plan.ts';
+import type { Recipe } from '../recipe.ts';
 import { planOf } from '../rows/rows.ts';
 import type { Topic } from '../topics.ts';
 import { timeNamePenalty } from './candidates.ts';
@@ -71,16 +72,16 @@ async function laterRows(source: RowSource, plan: Plan): Promise<readonly Row[]>
 
 /**
  * Returns a question for the owner if a column looks like times but is not used as the rows' time.
- * The default answer keeps the column as data, so no value is lost.
+ * The default answer keeps the column as data. If only a typed start or pattern can give times, this adds to `notes` instead.
  */
-export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, importOptions: ImportOptions): Question[] {
+export function missedTimeQuestions({ plan, source }: Recipe, importOptions: ImportOptions, notes: LocalizedText[]): Question[] {
   const { layout, time, mark } = plan;
   if (importOptions.time !== undefined || (time !== null && !lacksClock(plan, time))) return [];
   const optionFor = (columns: readonly number[]) => ({ time: columns.map((column) => optionName(layout, column)) });
   const own = time?.parts.map(({ column }) => column) ?? [];
   const planWith = (...columns: number[]): TimePlan | null => {
     try {
-      return timePlanOf(layout, mark, delimiter, { ...importOptions, ...optionFor([...own, ...columns]) });
+      return timePlanOf(layout, mark, source.delimiter, { ...importOptions, ...optionFor([...own, ...columns]) });
     } catch (error) {
       if (isAppError(error) && error.code === 'DATASET_ANSWER_UNFIT') return null;
       throw error;
@@ -118,18 +119,20 @@ export function missedTimeQuestions(plan: Plan, { delimiter }: RowSource, import
   const start = layout.titles.map(({ cells }) => cells.join(' ').trim()).find((text) => /(start|begin).*\d:\d\d/i.test(text));
   const example = unread === undefined ? start : (cellsOf(layout, unread).find((cell) => /\d/.test(cell)) ?? '');
   if (example === undefined || (unread === undefined && (time !== null || layout.names.some((each) => timeName.test(each))))) return [];
-  const timeless = say`import the rows without times`;
   if (time === null) {
     const lacksDate = unread === undefined || /^\d\d?(:\d\d){1,2}$/.test(example);
-    const aboutDate = say`The file has the time "${example}", but the rows have no date. To get times, enter the start time and the sampling interval. How should the file be read?`;
+    const aboutDate = say`The file has the time "${example}", but the rows have no date. To get times, enter the start time and the sampling interval.`;
     const about =
       candidates[0] === unread
-        ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, enter their pattern, such as YYYY-MM-DD HH:mm:ss. How should the file be read?`
-        : say`"${name}" seems to count time from an unknown start. To get times, enter the start time. How should the file be read?`;
-    return [ask(['no-time', name, 'timeless'], lacksDate ? aboutDate : about, [timeless], [{}])];
+        ? say`"${example}" in the column "${name}" cannot be read as a date and time. To get times, enter their pattern, such as YYYY-MM-DD HH:mm:ss.`
+        : say`"${name}" seems to count time from an unknown start. To get times, enter the start time.`;
+    notes.push(lacksDate ? aboutDate : about);
+    return [];
   }
   const about = say`"${example}" in the column "${name}" cannot be read as a time of day. To get it, enter the pattern of the times, such as HH:mm:ss. How should the file be read?`;
-  return [ask(['no-time', name], about, [say`put every row at midnight`, timeless], [optionFor(own), { time: [] }])];
+  return [
+    ask(['no-time', name], about, [say`put every row at midnight`, say`import the rows without times`], [optionFor(own), { time: [] }]),
+  ];
 }
 
 /** Whether the numbers of a column may count days or seconds. A name such as `DayNumber` rules that out only for whole numbers. */

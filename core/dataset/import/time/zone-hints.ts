@@ -47,7 +47,8 @@ function hintIn(text: string, isHeader: boolean): ZoneHint {
   const isShifted = offsets.length === 0 && /[A-Z]{3} ?[-+−] ?\d/.test(text);
   if (isShifted) return { text, zones, isPartial: true };
   if (isWhole || offsets.length === 0 || zones[0]?.includes('/')) return { text, zones };
-  return { text, zones: isHeader ? [...new Set([...offsets.map(fixedZone), ...zones])] : zones, isPartial: true };
+  const stated = isHeader || zones.length > 0 ? offsets.map(fixedZone) : [];
+  return { text, zones: [...new Set(isHeader ? [...stated, ...zones] : [...zones, ...stated])], isPartial: true };
 }
 
 /** Returns the zones that a text such as `Time (CET)` or `Europe/Berlin` may mean. */
@@ -116,9 +117,8 @@ export function describeZones(
   if (hint === null || hasOwnZone) return;
   decisions.push(say`The file gives its time zone as "${hint.text}".`);
   if (zone !== undefined || (hint.zones.length === 1 && !hint.isPartial)) return;
-  const choices = hint.zones.map((each) =>
-    each.includes('/') ? say`local time in ${each}` : say`${each.replace(/^(?!U)/, 'UTC')} all year`,
-  );
-  if (choices.length > 0) askZone(hint.text, hint.zones, choices);
-  else if (plan.zone !== null) askZone(hint.text, [], [plan.zone.name]);
+  const zones = hint.zones.length > 1 ? hint.zones : [...new Set([...hint.zones, 'UTC'])];
+  const choices = zones.map((each) => (each.includes('/') ? say`local time in ${each}` : say`${each.replace(/^(?!U)/, 'UTC')} all year`));
+  if (zones.length > 1) askZone(hint.text, zones, choices);
+  else if (plan.zone !== null) askZone(hint.text, [], [plan.zone.name, say`another zone`]);
 }

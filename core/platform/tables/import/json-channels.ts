@@ -8,8 +8,10 @@
 import { isObject, type Json, type JsonObject, parseExactly } from '../../../dataset/import/formats/json-records.ts';
 import { startOf } from '../../../dataset/import/layout/titles.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
+import { intervalOf } from '../../../dataset/import/time/patterns.ts';
 import { isoTime } from '../../../dataset/import/time/times.ts';
 import { requireFilled } from '../../../dataset/import/width.ts';
+import { readUnit } from '../../../dataset/units/spelling.ts';
 import { unitInCell } from '../../../dataset/units/titles.ts';
 
 const DEPTH_MAX = 20;
@@ -19,6 +21,7 @@ const startKey = /^(?:(?:start|begin|anfang)\w{0,10}|t0|(?:time|date).?start|bas
 const stampKey = /^(?:time.?stamp|date.?time|time|ts|zeit(?:stempel)?)$/i;
 const endKey = /^(?:end|stop)\w{0,10}$/i;
 const unitKey = /^(?:units?|uom|einheit)$/i;
+const timeUnitKey = /^(?:time(?:stamp)?|offset|elapsed|key|zeit|[tx]).?(?:units?|einheit)$/i;
 const nameKey = /^(?:(?:channel|sensor|signal|tag)_?(?:name|id)?|name|label|kanal)$/i;
 /** Keys that only hold the values, and name nothing. */
 const containerKey = /^(?:body|data|daten|values?|samples|points|readings|channels|series|werte)$/i;
@@ -44,6 +47,8 @@ interface Channel {
   readonly start?: Json | undefined;
   readonly stamp?: Json | undefined;
   readonly end?: Json | undefined;
+  /** The unit of the keys, if the file states one. */
+  readonly timeUnit?: Json | undefined;
   readonly values: JsonObject;
 }
 
@@ -72,9 +77,11 @@ export function channelTable(text: string, options: ImportOptions): JsonTable | 
     return found.some(({ values }) => 0 in values) ? 'no-start' : null;
   const rows = new Map<number, Json[]>();
   let cells = 0;
-  for (const [column, { start = first, end, values }] of channels.entries())
+  for (const [column, { start = first, end, timeUnit = 's', values }] of channels.entries()) {
+    const step = intervalOf(`1 ${readUnit(String(timeUnit)).recorded}`);
+    if (step === null) return null;
     for (const [key, value] of Object.entries(values)) {
-      const micros = start.micros + Math.round(Number(key) * 1e6);
+      const micros = start.micros + Math.round(Number(key) * (Number(step.nanos) / 1000));
       // Keys that lead far beyond the stated end are not seconds.
       if (end !== undefined && micros - end.micros > end.micros - start.micros) return null;
       const row = rows.get(micros) ?? [(micros - first.micros) / 1e6];
@@ -82,6 +89,7 @@ export function channelTable(text: string, options: ImportOptions): JsonTable | 
       rows.set(micros, row);
       requireFilled(rows.size, channels.length, ++cells);
     }
+  }
   const shared = (key: string, depth: number) => channels.every(({ path }) => path[depth] === key && depth < path.length - 1);
   const names = channels.map(({ path }) => path.filter((key, depth) => !shared(key, depth)).join(' ') || 'Value');
   return {
@@ -111,12 +119,13 @@ function channelsIn(around: Channel, depth = 0): readonly Channel[] {
   const start = timeAt(entries, startKey) ?? timeAt(heads, startKey) ?? around.start;
   const end = timeAt(entries, endKey) ?? timeAt(heads, endKey) ?? around.end;
   const stamp = timeAt(entries, stampKey) ?? around.stamp;
+  const timeUnit = [...entries, ...heads].find(([key]) => timeUnitKey.test(key))?.[1] ?? around.timeUnit;
   const bodies = inner.filter(({ head }) => head === null);
   // A unit beside several objects may describe only one of them.
   const stated = bodies.length === 1 ? entries.find(([key]) => unitKey.test(key))?.[1] : undefined;
   const unit = typeof stated === 'string' ? unitInCell(stated) : null;
   const pathTo = (key: string) => (containerKey.test(key) ? around.path : [...around.path, key]);
-  return bodies.flatMap(({ key, values }) => channelsIn({ path: pathTo(key), unit, start, stamp, end, values }, depth + 1));
+  return bodies.flatMap(({ key, values }) => channelsIn({ path: pathTo(key), unit, start, stamp, end, timeUnit, values }, depth + 1));
 }
 
 function areSeconds(entries: readonly Entry[]): boolean {

@@ -153,7 +153,9 @@ function tableRows(file: TextFile, found: JsonTable, importOptions: ImportOption
     decimals,
     decisions: [
       ...encodingDecisions(file),
-      ...(start === undefined ? [] : [say`The keys of the values are read as seconds since the start.`]),
+      ...(start === undefined
+        ? []
+        : [say`The keys of the values are read as seconds since the start, unless the file gives another unit of time.`]),
     ],
     header: { names, units, titles: start === undefined ? [] : [{ line: 0, cells: ['Start', start] }] },
     first: rows.slice(0, SAMPLE_ROWS),

@@ -80,7 +80,7 @@ test('asks about times that it cannot read, and reads them with a pattern', asyn
 
 test('says how to get times if the rows have only a time of day', async () => {
   const path = write('Time,Heat', (row) => `08:00:0${row},${row}`);
-  expect((await read(path)).questions.map(({ about }) => english(about)).join()).toContain('sampling interval');
+  expect((await read(path)).decisions.map(english).join()).toContain('sampling interval');
   expect((await read(path, { start: '2026-04-14 08:00:00', interval: '1 s' })).time?.last).toBe('2026-04-14T08:00:07Z');
 });
 
@@ -131,9 +131,6 @@ test.each<[string, string, (row: number) => string | string[], string[], string 
 test.each<[string, string, (row: number) => string | string[], string[]]>([
   ['times that are too coarse', 'Time,Heat', (row) => [`${at(row)},1`, `${at(row)},2`], []],
   ['small steps back', 'Time,Heat', (row) => `${at(row % 4 === 3 ? row - 2 : row).replace(/00$/, `0${row % 4}`)},1`, ['small-steps']],
-  ['days from an unknown start', 'MJD,Heat', (row) => `${(61144 + row / 96).toFixed(5)},1`, ['no-time']],
-  ['elapsed times without a start', 'Time (s),Heat', (row) => `${row},1`, ['no-time']],
-  ['a start time above rows without times', 'Start Time 21:35:00\nHeat,Flow', () => '1,2', ['no-time']],
   ['one repeated row', 'Time,Heat', (row) => `${at(row === 3 ? 2 : row)},1`, []],
   ['rows of one time that fill different columns', 'Time,Heat,Flow', (row) => [`${at(row)},${row}.5,`, `${at(row)},,${row}.2`], []],
   ['a column that describes another', 'Time,Snow (cm),Snow (cm) grade', (row) => `${at(row)},${row},8`, []],
@@ -143,6 +140,18 @@ test.each<[string, string, (row: number) => string | string[], string[]]>([
 ])('asks only what is open about %s', async (_, header, lines, kinds) => {
   const { questions } = await read(write(header, lines, 20));
   expect(questions.map(({ topic }) => topic[0]).filter((kind) => kind !== 'zone')).toEqual(kinds);
+});
+
+test.each<[string, (row: number) => string, string]>([
+  ['MJD,Heat', (row) => `${(61144 + row / 96).toFixed(5)},1`, 'enter the start time.'],
+  ['Time (s),Heat', (row) => `${row},1`, 'enter the start time.'],
+  ['Start Time 21:35:00\nHeat,Flow', () => '1,2', 'enter the start time and the sampling interval.'],
+  ['When,Heat', (row) => `Mar 14 08:00:${10 + row},1`, 'enter their pattern'],
+  ['Stamp,Heat', (row) => `14 Brumaire 2026 08:${10 + row},1`, 'enter their pattern'],
+])('says how to get times under %j, because no choice could give them', async (header, lines, advice) => {
+  const { questions, decisions } = await read(write(header, lines, 20));
+  expect(questions).toEqual([]);
+  expect(decisions.map(english).join()).toContain(`To get times, ${advice}`);
 });
 
 test('a preset of 0.5.0 that accepted the largest table keeps reading only that table', async () => {

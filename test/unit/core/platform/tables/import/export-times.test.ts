@@ -17,6 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 async function inspect(path: string, options: ImportOptions = {}) {
   const reading = await inspectTable(path, {}, { defaultsToUtc: true, ...options });
+  expect(reading.questions.filter(({ choices }) => choices.length < 2)).toEqual([]);
   return { reading, found: { ...reading.time, asked: reading.questions.map(({ topic }) => topic[0]) } };
 }
 

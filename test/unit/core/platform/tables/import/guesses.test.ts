@@ -15,6 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** `ranges` has each column or series of numbers as `least..greatest`, followed by the number of its gaps. */
 async function inspect(path: string, options: ImportOptions = {}) {
   const reading = await inspectTable(path, {}, { defaultsToUtc: true, ...options });
+  expect(reading.questions.filter(({ choices }) => choices.length < 2)).toEqual([]);
   const numbers = (reading.series.length > 0 ? reading.series : reading.columns).filter(({ kind }) => kind === 'number');
   const ranges = numbers.map(({ min, max, missing }) => `${min}..${max}${missing > 0 ? ` -${missing}` : ''}`);
   return { ...reading, ranges, asked: reading.questions.map(({ topic }) => topic.join(' ')) };

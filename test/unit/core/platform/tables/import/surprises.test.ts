@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { english } from '../../../../../../core/base/sentence.ts';
 import { readingKey } from '../../../../../../core/dataset/import/beyond-table.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';
 import { keysForPreset, optionsOfPreset } from '../../../../../../core/dataset/import/preset.ts';
@@ -34,6 +35,7 @@ function table(header: string, cells: string): string {
 /** Returns the columns of numbers with their ranges and units, and the kinds of the questions. */
 async function read(path: string, options: ImportOptions = {}): Promise<[string, string[]]> {
   const { columns, series, questions } = await inspectTable(path, {}, { zone: 'UTC', ...options });
+  expect(questions.filter(({ choices }) => choices.length < 2)).toEqual([]);
   const numbers = (series.length > 0 ? series : columns).filter(({ min }) => min !== null);
   const shown = numbers.map(({ name, min, max, unit }) => `${name} ${min === max ? min : `${min}..${max}`}${unit ?? ''}`);
   return [shown.join(', '), questions.map(({ topic }) => topic[0])];
@@ -69,6 +71,7 @@ test.each([
   ['Time,No,Unit,Weight', '1,kg,2', 'No 1, Weight 2kg', []],
   ['Time,Temp,Unit,Pressure', '60,bar,2', 'Temp 60, Pressure 2bar', []],
   ['Time,Unit,In,Unit,Out', '°C,60,bar,2', 'In 60°C, Out 2bar', []],
+  ['Time,Count,Unit,A,Unit,Length', '7,kg,60,m,2', 'Count 7, A 60, Length 2m', []],
   ['Time,Flow,OilUnit,Oil', '30,°C,60', 'Flow 30, Oil 60°C', []],
 ])('gives units only to their own columns under %j', async (header, cells, numbers, asked) => {
   expect(await read(table(header, cells))).toEqual([numbers, asked]);
@@ -96,6 +99,41 @@ describe('each answer gives its own result', () => {
   test('for a unit before the letter of a phase', async () => {
     const results = await resultsOf('unit-then-letter.csv');
     expect(results.map(({ columns }) => columns.map(({ unit }) => unit).join())).toEqual([',kW,kW', ',,']);
+  });
+});
+
+test.each([
+  ['Time,T', 'E01', 'UTC', 'no-numbers', ['as text', 'as error codes, which count as missing']],
+  ['Time (JST-1h),T', '1', undefined, 'stated-zone', ['UTC+09:00 all year', 'UTC all year']],
+  ['Time zone: GMT 7\nTime,T', '1', undefined, 'stated-zone', ['UTC all year', 'UTC+07:00 all year', 'UTC-07:00 all year']],
+  ['Time zone: plant\nTime,T', '1', undefined, 'stated-zone', ['UTC', 'another zone']],
+  ['Time,T', '1', 'ECT', 'chosen-zone', ['Europe/Paris', 'UTC']],
+])('offers a real choice under %j with %s in the zone %s', async (header, cell, zone, kind, choices) => {
+  const path = write({ 'log.csv': `${header}\n2026-04-14 08:00,${cell}\n2026-04-14 08:01,${cell}\n` });
+  const { questions } = await inspectTable(path, {}, { defaultsToUtc: true, ...(zone && { zone }) });
+  expect(questions.map((question) => [question.topic[0], question.choices.map(english)])).toEqual([[kind, choices]]);
+});
+
+describe.each([0, 7, 15])('in row %d of 16', (place) => {
+  const log = (header: string, usual: string, odd: string) => {
+    const rows = Array.from({ length: 16 }, (_, row) => (row === place ? odd : usual).replace('§', at(row)));
+    return inspectTable(write({ 'log.csv': [header, ...rows].join('\n') }));
+  };
+
+  test.each([
+    ['a lone padded text is kept', '§,PA666', '§,PA6\0\0', 16, `They are kept. The first is in line ${place + 2}.`],
+    ['a text with other padding is kept', '§,PA6\0\0', '§,P\0\0\0\0\0\0', 16, `They are kept. The first is in line ${place + 2}.`],
+    ['a number with other padding is skipped', '§,61\0\0', '§,6\0\0\0\0\0\0', 15, `skipped: 1. Line numbers: ${place + 2}.`],
+  ])('%s, with a note', async (_, usual, odd, count, note) => {
+    const { rows, decisions } = await log('Time,A', usual, odd);
+    expect([rows, decisions.map(english).join()]).toEqual([count, expect.stringContaining(note)]);
+  });
+
+  test.each([
+    ['Time,T', '§,60'],
+    ['T', '60'],
+  ])('a further cell under %s refuses the file', async (header, usual) => {
+    await expect(log(header, usual, `${usual},7`)).rejects.toThrow(new RegExp(`Line ${place + 2} .*skip damaged lines`));
   });
 });
 
@@ -146,6 +184,12 @@ describe('JSON whose keys are seconds', () => {
   ])('is read with a start %s', async (_, content) => {
     expect(await read(json(content))).toEqual(['T 1..2', []]);
     expect((await inspectTable(json(content), {}, { zone: 'UTC' })).time?.first).toBe(start);
+  });
+
+  test('follows another unit of time that the file gives', async () => {
+    const lastWith = async (timeUnit: string) => (await inspectTable(json({ start, timeUnit, T: values }), {}, { zone: 'UTC' })).time?.last;
+    expect([await lastWith('minutes'), await lastWith('ms')]).toEqual(['2026-04-14T09:00:00Z', '2026-04-14T08:00:00.060000Z']);
+    await expect(lastWith('ticks')).rejects.toThrow(/no list of rows/);
   });
 
   test('asks about a start whose day could be its month', async () => {

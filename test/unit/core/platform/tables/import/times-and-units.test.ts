@@ -101,6 +101,7 @@ describe('a start in the titles', () => {
     const file = (day: number) => table(`Exported: 20.03.2026 10:00:00\nRun of ${day}.03.2026 08:00:00\nTime (s),U (V)`, '§,3.§');
     const reading = await read(file(14));
     expect([span(reading), asked(reading)]).toEqual([null, ['no-time']]);
+    expect(() => requireSettled(reading, ['["zone"]'])).not.toThrow();
     expect(span(await read(file(15), reading.questions[0]?.answers[1]))).toBe('2026-03-15T08:00:01 2026-03-15T08:00:06');
   });
 
@@ -205,21 +206,16 @@ describe('files with other time columns', () => {
 
 describe('a time that is not found', () => {
   test.each([
-    ['Date,Time,Power', '2026-03-14,08:00:0§;25,§.5', true],
-    ['Date,Clock,Power', '2026-03-14,08:0§ o’clock,§.5', true],
-    ['Date,Time,Power', '2026-03-14,2880§9,§.5', true],
-    ['When,Power', 'Mar 14 08:00:0§,§.5', false],
-    ['Time,Power', '08:00:0§,§.5', false],
-    ['Stamp,Power', '14 Brumaire 2026 08:0§,§.5', false],
-  ])('%s with %s is a question that a choice of the time settles', async (header, row, stopsPreset) => {
+    ['Date,Time,Power', '2026-03-14,08:00:0§;25,§.5'],
+    ['Date,Clock,Power', '2026-03-14,08:0§ o’clock,§.5'],
+    ['Date,Time,Power', '2026-03-14,2880§9,§.5'],
+  ])('%s with %s is a question that a choice of the time settles', async (header, row) => {
     const reading = await read(table(header, row));
     expect(asked(reading)).toEqual(['no-time']);
     const { answers = [] } = reading.questions.find(({ topic }) => topic[0] === 'no-time') ?? {};
     for (const answer of [...answers.filter((each) => 'time' in each), { time: [] }])
       expect(asked(await read(table(header, row), answer))).not.toContain('no-time');
-    const unattended = () => requireSettled(reading, ['["zone"]']);
-    if (stopsPreset) expect(unattended).toThrow('cannot be read as a time of day');
-    else expect(unattended).not.toThrow();
+    expect(() => requireSettled(reading, ['["zone"]'])).toThrow('cannot be read as a time of day');
   });
 
   test.each([
