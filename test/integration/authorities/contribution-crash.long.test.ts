@@ -95,6 +95,10 @@ test('repeating a command that was killed while it computed the first keys compl
 });
 
 test.each(steps)('phase 2 continues after the host is killed at "%s"', (step) => kill('host', step));
+
+// A failed attempt keeps its downloads, so the next tests need a new member.
+test('repeating the failed command completes the contribution to phase 2', () => complete());
+
 test.each(steps)('phase 2 continues after the member’s command is killed at "%s"', (step) => kill('member', step));
 
 test('accepted contributions remain after the host is killed, and the keys are valid', async () => {
