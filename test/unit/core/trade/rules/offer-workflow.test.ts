@@ -63,13 +63,11 @@ function draft(behaviours: readonly ProxyBehaviour[] = ['honest', 'honest', 'hon
       return receipts[position];
     };
     const putHeader = async () => calls.push(`header to ${position}`);
-    return {
-      keepGrant,
-      waitForCopy,
-      putHeader,
-      uploadedBytes: async () => 0,
-      uploadCiphertext: async () => calls.push(`file to ${position}`),
+    const uploadCiphertext = async () => {
+      expect(calls, 'no proxy gets the file twice').not.toContain(`file to ${position}`);
+      calls.push(`file to ${position}`);
     };
+    return { keepGrant, waitForCopy, putHeader, uploadedBytes: async () => 0, uploadCiphertext };
   });
   const sent: unknown[] = [];
   const outbox = {
@@ -141,8 +139,9 @@ test.each<[ProxyBehaviour[], string[], number]>([
   expect(sent).toMatchObject([{ arguments: [{ receipts: { length: signed } }] }]);
 });
 
-test('uploads nothing if too few proxies could sign afterwards', async () => {
-  const { run, calls } = draft(['honest', 'PROXY_FILE_MISSING', 'SERVICE_UNREACHABLE']);
+test('does not wait for an unreachable proxy, and uploads nothing if too few proxies could sign afterwards', async () => {
+  const { run, proxies, calls } = draft(['honest', 'PROXY_FILE_MISSING', 'SERVICE_UNREACHABLE']);
+  Object.assign(proxies[2] ?? {}, { waitForCopy: () => expect.fail('This proxy copies nothing.') });
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   expect(calls.filter((call) => call.includes(' to '))).toEqual([]);
 });

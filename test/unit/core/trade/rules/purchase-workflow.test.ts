@@ -187,14 +187,17 @@ test('the price is refunded after the deadline if the PKG stays offline', async 
   expect(calls).toEqual(['settle']);
 });
 
-test('reads the chain again only before it buys and before it confirms', async () => {
+test.each([
+  ['found', ['download from 1', 'read', 'buy', 'read', 'confirm']],
+  ['fetched', ['buy', 'read', 'confirm']],
+] as const)('from the state %s, reads the chain again only before a later step buys or confirms', async (state, expected) => {
   const { runFrom, ports, calls } = await sold(['honest', 'honest']);
   ports.lookUp = (read, isShared) => {
     if (!isShared) calls.push('read');
     return read();
   };
-  await runFrom('found', 'open');
-  expect(calls).toEqual(['download from 1', 'read', 'buy', 'read', 'confirm']);
+  await runFrom(state, 'open');
+  expect(calls).toEqual(expected);
 });
 
 test('a sale resumes when the PKG is online again', async () => {
@@ -341,6 +344,14 @@ test.each([
 
 test('only a refused purchase counts as kept', () => {
   expect(isKept({ state: 'received' } as BoughtWork)).toBe(false);
+});
+
+test.each([
+  ['the table fails the quality test "never flat" for column heat', true],
+  ['the table does not have this column as it was offered: heat', true],
+  ['the header cannot be decrypted', false],
+])('whether the data is kept after the refusal "%s" is %s', (reason, expected) => {
+  expect(isKept({ state: 'refused', reason } as BoughtWork)).toBe(expected);
 });
 
 test('refuses a purchase whose header opens neither with fragments nor with the key of the dataset', async () => {

@@ -93,6 +93,13 @@ test('passes a cancellation on to the uploads', async () => {
   expect(signals.map((signal) => signal?.reason)).toEqual(['cancelled', 'cancelled']);
 });
 
+test('begins no upload after a cancellation', async () => {
+  const { run, ports, uploaded } = publish([true, true]);
+  Object.assign(ports.transfer, { signal: AbortSignal.abort('cancelled') });
+  await expect(run()).rejects.toBe('cancelled');
+  expect(uploaded).toEqual([]);
+});
+
 test('needs as many proxies as the threshold, and then gives up on silent ones', async () => {
   const { run, givenUp } = publish([true, false, true]);
   expect(await run()).toMatchObject({ state: 'ready' });
@@ -122,6 +129,19 @@ test.each([
   });
   await run();
   expect(uploaded).toEqual(expected);
+});
+
+test('does not report the interruption of an upload that has succeeded since', async () => {
+  const { run, proxies } = publish([true, true]);
+  const interruptions = [failure('SERVICE_UNREACHABLE')];
+  for (const [position, proxy] of proxies.entries()) {
+    proxy.uploadedBytes = async () => 100;
+    proxy.uploadCiphertext = async () => {
+      const error = position === 0 ? interruptions.pop() : failure('PROXY_STORAGE_FULL');
+      if (error !== undefined) throw error;
+    };
+  }
+  await expect(run()).rejects.toMatchObject({ code: 'PROXY_STORAGE_FULL' });
 });
 
 test('continues if another account has sent the same record first', async () => {
