@@ -22,7 +22,7 @@ import { argumentInvalid, numberArgument, parseCoins, timeArgument, wholeNumber,
 import type { TestOptions } from './feed-tests.ts';
 import { type HoursOptions, hoursOf } from './hours-options.ts';
 
-export interface PromiseOptions extends HomeOptions, HoursOptions, TestOptions {
+interface PromiseOptions extends HomeOptions, HoursOptions, TestOptions {
   readonly description?: string;
   readonly keywords?: string[];
   readonly licence?: Licence;

@@ -8,7 +8,7 @@ import type { Requirement } from './requirement.ts';
 import { pairColumns, type Sample } from './sample-trial.ts';
 import { tryColumns } from './trial.ts';
 
-export interface ColumnAdvice {
+interface ColumnAdvice {
   readonly asks: string;
   /** Its numbers are in the requested unit. */
   readonly healthy: TestOf<'healthy'>;

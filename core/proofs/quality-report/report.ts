@@ -16,7 +16,7 @@ const faultShape = z.strictObject({
 });
 export type ReportedFault = z.infer<typeof faultShape>;
 
-export const columnReportShape = z.strictObject({
+const columnReportShape = z.strictObject({
   position: z.int(),
   title: z.string(),
   unit: z.string(),
@@ -29,7 +29,7 @@ export const columnReportShape = z.strictObject({
 export type ColumnReport = z.infer<typeof columnReportShape>;
 
 /** A part without findings. `columns` has positions, and omits the time. As in a cut, `toMs` is not included, and null sets no limit. */
-export const cleanPartShape = z.strictObject({
+const cleanPartShape = z.strictObject({
   columns: z.array(z.int()),
   fromMs: z.int().nullable(),
   toMs: z.int().nullable(),

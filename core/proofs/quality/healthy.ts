@@ -9,7 +9,7 @@ import { byFirstRow, STRETCHES_MAX, Stretches } from './stretches.ts';
 import { type HealthyPart, healthyParts } from './tests.ts';
 
 /** The fields of the test, with its sizes in stored integers. */
-export interface HealthyOptions {
+interface HealthyOptions {
   readonly band: number | undefined;
   readonly spike: number | undefined;
   readonly rests: boolean;

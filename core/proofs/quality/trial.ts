@@ -116,7 +116,7 @@ async function locateFaults(table: Table, asked: ColumnTest, stretches: readonly
 }
 
 /** Returns the longest period that passes those of the failed tests that have faults. Returns null if there is none, or no time column. */
-export async function passingPeriod(table: Table, failed: readonly FailedTest[]): Promise<PassingPeriod | null> {
+async function passingPeriod(table: Table, failed: readonly FailedTest[]): Promise<PassingPeriod | null> {
   const withFaults = failed.filter(({ result }) => result.stretches.length > 0);
   if (withFaults.length === 0 || !table.columns.some(({ kind }) => kind === 'time')) return null;
   const rows = await longestPassingRows(table, withFaults);

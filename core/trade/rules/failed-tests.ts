@@ -23,7 +23,7 @@ function withVisibleTexts(slot: RequirementSlot): RequirementSlot {
   return slot.kind === 'number' ? { ...slot, asks, unit: visibleLine(slot.unit) } : { ...slot, asks };
 }
 
-export function nameColumn({ slots }: Requirement, slot: number): string | number {
+function nameColumn({ slots }: Requirement, slot: number): string | number {
   return visibleLine(slots[slot]?.asks ?? '') || slot + 1;
 }
 
