@@ -1,5 +1,5 @@
 /**
- * `vouchsafe/scheme`: the paper's algorithms, without a home and without a network. examples/scheme.ts uses all of them.
+ * `vouchsafe/scheme`: the paper's algorithms, without a home and without a network. examples/scheme.ts shows a whole trade.
  * The npm package joins the declarations of the files below into one, so their exports must name no type of another file.
  */
 export * from './encryption.ts';
