@@ -18,6 +18,7 @@ import {
   Stack,
   Text,
   Time,
+  useRemembered,
   useSettled,
 } from '../../ui/index.ts';
 import styles from '../network/network.module.css';
@@ -26,10 +27,16 @@ import { useCallDescription } from './call-description.ts';
 export function Blocks({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
   const [, navigate] = useLocation();
-  const [typed, setTyped] = useState('');
+  const [kept, keep] = useRemembered(`search of blocks in ${networkId}`, '');
+  // A remembered value arrives after the keystroke, which would move the caret, so the field has its own state.
+  const [typed, setTyped] = useState(kept);
+  const type = (text: string) => {
+    setTyped(text);
+    keep(text);
+  };
   const search = useSettled(typed.trim().slice(0, BLOCK_SEARCH_LENGTH_MAX));
   // Each search begins at the newest block.
-  const [paging, setPaging] = useState<{ search: string; before: number } | null>(null);
+  const [paging, setPaging] = useRemembered<{ search: string; before: number } | null>(`page of blocks in ${networkId}`, null);
   const before = paging?.search === search ? paging.before : null;
   const isLive = before === null && search === '';
   const blocks = useCall('ownNetwork.blocks', { networkId, before, search }, { keepPrevious: true, ...(isLive && { everyMs: 3_000 }) });
@@ -37,7 +44,7 @@ export function Blocks({ networkId }: { readonly networkId: string }) {
   return (
     <Stack gap={3}>
       <Text tone="quiet">{t('blocksLead')}</Text>
-      <SearchField label={t('blocksSearch')} value={typed} onChange={setTyped} />
+      <SearchField label={t('blocksSearch')} value={typed} onChange={type} />
       <Query result={blocks}>
         {(page) => (
           <div className={styles.blocks}>

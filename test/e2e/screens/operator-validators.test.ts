@@ -239,7 +239,7 @@ test('the operator removes a fourth validator of a group, and replaces another w
   await expectCalls(screen, 'validator.follow', { validatorId: follower.id, height: validators.height });
 });
 
-test('the list of blocks says what happened, and a search begins at the newest block', async () => {
+test('the list of blocks says what happened, and a search begins at the newest block and outlasts a visit to a block', async () => {
   const page = recorded('owner', 'ownNetwork.blocks', { before: null });
   const bought = { kind: 'call', contract: 'tradeMarket', method: 'buy', succeeded: true, count: 1, wei: String(5n * COIN) } as const;
   const others = [
@@ -254,8 +254,10 @@ test('the list of blocks says what happened, and a search begins at the newest b
   await screen.press('Older');
   await screen.window.getByRole('searchbox', { name: /^Search by block/ }).fill('#123456789012');
   await screen.sees('Offer made (2 times) · Failed: Purchase confirmed');
-  await screen.sees('Offer bought, 5 coins');
   expect(screen.calls('ownNetwork.blocks').at(-1)).toMatchObject({ before: null, search: '#123456789012' });
+  await screen.goTo(`/advanced/blocks/${ids.block}`);
+  await screen.goTo('/advanced/blocks');
+  await screen.sees('Offer bought, 5 coins');
   expect(await screen.button('Older').isDisabled()).toBe(true);
   await screen.window.getByRole('searchbox', { name: /^Search by block/ }).fill('Ada');
   await checkAt(screen, 'operator-no-block-found', 'No block found');
