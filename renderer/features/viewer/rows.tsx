@@ -14,6 +14,7 @@ import {
   ErrorPanel,
   formatCount,
   LinesNotice,
+  Notice,
   type PagedHeader,
   PagedTable,
   type PagedTableProps,
@@ -66,6 +67,7 @@ export function Rows({ view }: { readonly view: View }) {
   return (
     <Stack gap={3}>
       {fields && <Fields narrow>{fields}</Fields>}
+      {filter && (filter.low ?? filter.high) !== null && <Notice>{t('filter.scope')}</Notice>}
       <Row wrap gap={4}>
         {(tables.length > 1 || view.isFleet) && (
           <Select
