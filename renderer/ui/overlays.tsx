@@ -315,6 +315,13 @@ function ToastRow({ content }: { readonly content: ShownToast }) {
   );
 }
 
+/** Keeps the token `--toasts` at the height of the toasts, so that screens and dialogs leave room for them. */
+function reserveHeight(region: HTMLElement) {
+  const observer = new ResizeObserver(() => document.documentElement.style.setProperty('--toasts', `${region.offsetHeight}px`));
+  observer.observe(region);
+  return () => observer.disconnect();
+}
+
 /** Displays the toasts. Render it once per window. */
 export function ToastRegion() {
   const t = useTexts('ui');
@@ -326,7 +333,7 @@ export function ToastRegion() {
     () => toasts,
   );
   return (
-    <section aria-label={t('toast.region')} aria-live="polite" className={styles.toasts}>
+    <section ref={reserveHeight} aria-label={t('toast.region')} aria-live="polite" className={styles.toasts}>
       <ul>
         {shown.map((content) => (
           <ToastRow key={content.id} content={content} />

@@ -1,5 +1,6 @@
 /** Tests what a buyer does with offers and data: comparing, the viewer's distribution and filter, and the names and tags of purchases. */
 import { expect, test } from 'vitest';
+import { smallestWindow } from '../../../electron/main/windows/window-state-file.ts';
 import { picture } from '../kit/app.ts';
 import { failure, show } from '../kit/recorded.ts';
 import { ids, recorded } from '../kit/recording.ts';
@@ -91,6 +92,7 @@ test('the rows are filtered by a range of values, and jump to the maximum', asyn
   await screen.tab('Rows');
   await screen.type({ 'At least': '90.5', 'At most': '1,000' });
   await screen.sees('5,000 rows');
+  await screen.sees(/^The filter applies only to this table/);
   await screen.sees('Do you mean 1000 or 1?');
   await screen.press('Go to the maximum');
   await screen.window.getByRole('gridcell', { selected: true, name: '3,000.5' }).waitFor();
@@ -147,12 +149,21 @@ test.each([
   expect(await screen.window.getByRole('columnheader', { name: column }).getAttribute('aria-sort')).toBe('ascending');
 });
 
-test('a toast leaves the search free', async () => {
+test('a toast covers no part of a screen or a dialog, even in the smallest window', async () => {
   const screen = await show(`/datasets/${ids.newDataset}`, { responses: { 'dataset.archive': failure('DISK_FULL') } });
+  const { app, window } = screen;
   await screen.pick('More actions', 'Archive');
-  const toast = await screen.window.getByRole('region', { name: 'Notices' }).getByRole('listitem').boundingBox();
-  expect(toast?.y).toBeGreaterThan(400);
-  await picture(screen.app, 'toast');
+  await screen.check('toast');
+  await (await app.browserWindow(window)).evaluate((frame, { width, height }) => frame.setContentSize(width, height), smallestWindow);
+  await window.waitForFunction((height) => innerHeight <= height + 1, smallestWindow.height);
+  const edgeOf = (selector: string, edge: 'top' | 'bottom') =>
+    window.locator(selector).evaluate((element, side) => element.getBoundingClientRect()[side], edge);
+  const gapBelow = async (selector: string) => (await edgeOf('[aria-label="Notices"] li', 'top')) - (await edgeOf(selector, 'bottom'));
+  await expect.poll(() => gapBelow('main')).toBeGreaterThanOrEqual(0);
+  expect(await gapBelow('main')).toBeLessThan(10);
+  await screen.press('Help');
+  await expect.poll(() => gapBelow('[role="dialog"]')).toBeGreaterThanOrEqual(0);
+  await screen.check('toast-and-dialog');
 });
 
 test('beside an entry of the catalogue, the hint keeps its width, and a chart shows values only under the pointer', async () => {
