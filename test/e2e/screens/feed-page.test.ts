@@ -6,6 +6,7 @@ import { pageOf } from '../../../core/platform/operations/page.ts';
 import { feedRoute } from '../../../renderer/app/item-routes.ts';
 import { sharePlan } from '../../kit/feeds/share-plan.ts';
 import { typedHours } from '../../kit/feeds/working-hours.ts';
+import { picture } from '../kit/app.ts';
 import { COIN, coverageOf, feedWith, HOUR_MS, hourMs, periodWith, planWith, sourceResponses, sourceWith } from '../kit/feed-views.ts';
 import { type Responses, type Screen, show } from '../kit/recorded.ts';
 import { checkAt, clickText, confirm, expectCalls } from '../kit/recorded-steps.ts';
@@ -108,6 +109,21 @@ test('the periods show a gap with its coverage, and a missed deadline', async ()
   await screen.window.getByRole('listitem').filter({ hasText: '66.6% coverage' }).getByRole('button').click();
   await screen.row(/Heat.*40 of 60.*21 minutes/).waitFor();
   await screen.check('feed-coverage');
+});
+
+test('a period that fails a quality test shows the reason, and leads to the readings', async () => {
+  const { startMs, endMs } = periodWith(1);
+  const reason = say`From ${new Date(startMs)} to ${new Date(endMs)}, it has ${'60 flat readings'}.`;
+  const period = { startMs, endMs, state: 'outside' } as const;
+  const cause = { series: null, from: startMs, to: endMs, value: null, bound: null, failsTest: true } as const;
+  const screen = await showFeed(kiln, {
+    'viewer.periods': { items: [{ ...period, count: 1 }], isComplete: true },
+    'viewer.period': { ...period, reason, cause, offerIds: [] },
+  });
+  await screen.press('Outside the conditions: 1');
+  await screen.sees(/it has 60 flat readings/);
+  await screen.button('Zoom to these readings').scrollIntoViewIfNeeded();
+  await picture(screen.app, 'feed-withheld');
 });
 
 test('the source and the feed both show that the machine has stopped sending', async () => {
