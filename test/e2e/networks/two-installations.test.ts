@@ -113,22 +113,23 @@ test('the buyer buys data from the other installation', async () => {
 
 test("the operator sees the buyer's coins, and finds the blocks of the trade and of the buyer's pseudonym", async () => {
   const { window } = operator;
-  const { become, open, choose, row } = handsAt(window);
+  const { become, open, choose } = handsAt(window);
+  const row = (list: string, hasText: RegExp) => window.getByRole('grid', { name: list }).getByRole('row').filter({ hasText });
   await become('Operator');
   await open('Members');
   await choose(/Carl Analytics/);
   await says(operator, '35 coins');
-  await row(/ 40 coins$/, 'Coins sent').waitFor();
+  await row('Coins sent', /40\scoins$/).waitFor();
 
   await window.evaluate(() => location.assign('#/advanced/blocks'));
   const search = window.getByRole('searchbox', { name: /^Search by block/ });
-  const recorded = row(/Dataset recorded/);
+  const recorded = row('Blocks', /Dataset recorded/);
   await recorded.first().waitFor();
   await search.fill(`#${offerId.slice(0, 12)}`);
   await recorded.first().waitFor({ state: 'detached' });
-  await row(/Offer bought, 5 coins/).waitFor();
+  await row('Blocks', /Offer bought, 5\scoins/).waitFor();
   await search.fill((await identity()).pseudonyms[0]?.address ?? '');
-  await row(/Coins sent.*, 40 coins/).waitFor();
+  await row('Blocks', /Coins sent.*, 40\scoins/).waitFor();
   expect(await recorded.count()).toBe(0);
 });
 
