@@ -11,7 +11,7 @@ import { chooseFile } from '../kit/system-dialogs.ts';
 import { checkWindow } from '../kit/window-checks.ts';
 
 export const check = async (name: string) => expect.soft(await checkWindow(running, `viewer-${name}`)).toEqual([]);
-export const see = (text: string | RegExp) => running.window.getByText(text).first().waitFor();
+export const see = (text: string | RegExp) => running.window.getByText(text).filter({ visible: true }).first().waitFor();
 export const open = (route: string) => running.window.evaluate((hash) => Reflect.set(location, 'hash', hash), route);
 export const chart = () => running.window.getByRole('application', { name: 'Chart' });
 export const datasetOnSale = () => ask(running.window, 'dataset.get', { datasetId: running.window.url().split('/').at(-2) ?? '' });

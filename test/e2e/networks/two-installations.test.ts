@@ -130,7 +130,7 @@ test("the operator sees the buyer's coins, and finds the blocks of the trade and
   await row('Blocks', /Offer bought, 5\scoins/).waitFor();
   await search.fill((await identity()).pseudonyms[0]?.address ?? '');
   await row('Blocks', /Coins sent.*, 40\scoins/).waitFor();
-  expect(await recorded.count()).toBe(0);
+  expect(await row('Blocks', /Pseudonym registered/).count()).toBe(1);
 });
 
 test('the operator sees who owes what, marks a debt as paid and saves the settlement statement', async () => {
