@@ -61,6 +61,14 @@ export function Questions({ questions, onChoose }: Pick<ReadingProps, 'questions
   );
 }
 
+/** Repeats the import's advice on times that it could not read. That is no question, but the owner must not miss it. */
+export function UnreadTimes({ decisions }: Pick<InspectionView, 'decisions'>) {
+  const localize = useLocalizedText();
+  // The sentences are in core/dataset/import/time/missed-times.ts.
+  const advice = decisions.find((decision) => typeof decision !== 'string' && decision.template.includes('To get times, enter'));
+  return advice === undefined ? null : <Notice kind="warning">{localize(advice)}</Notice>;
+}
+
 function zoneOption(id: string) {
   return { id, label: /^[+-]/.test(id) ? `UTC${id.replace('-', '−')}` : id };
 }

@@ -19,7 +19,7 @@ import { ColumnTable, type OnKind } from './column-table.tsx';
 import { FileLines } from './file-lines.tsx';
 import { FilePreview } from './file-preview.tsx';
 import { useFormEntries } from './form-entries.ts';
-import { HowItWasRead, MainChoices, Questions, type ReadingProps } from './how-it-was-read.tsx';
+import { HowItWasRead, MainChoices, Questions, type ReadingProps, UnreadTimes } from './how-it-was-read.tsx';
 import { fileTokens, type GroupProps } from './import-batch.ts';
 import styles from './import-form.module.css';
 import { KeepAsPreset, type PresetChoice } from './presets.tsx';
@@ -145,6 +145,7 @@ export function ImportForm({ group, update, inspection, reading, known, isStale,
         {update === undefined && <Pseudonym value={pseudonym} onChange={(pseudonym) => enter({ pseudonym })} />}
       </div>
       {update === undefined && <Questions {...reading} />}
+      <UnreadTimes decisions={inspection.decisions} />
       {badValues > 0 && (
         <Notice kind="info">{t('reading.bad-values', { count: badValues, values: formatCount(badValues, language) })}</Notice>
       )}

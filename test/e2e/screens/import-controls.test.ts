@@ -120,11 +120,12 @@ test('marks a number column until it has a unit', async () => {
   await marks.waitFor({ state: 'detached' });
 });
 
-test('a pattern replaces the question about unreadable times', async () => {
+test('a pattern replaces the warning about unreadable times', async () => {
   const screen = await open(
     write('odd.csv', `Time,Level (m)\n${[1, 2, 3].map((row) => `DT#2026-04-03-08:0${row}:00!,${row}\n`).join('')}`),
   );
-  await screen.sees('Questions about the file');
+  await screen.sees(/cannot be read as a date and time. To get times, enter their pattern/);
+  await screen.check('import-unread-times');
   await openOptions(screen);
   await enter(screen, 'Pattern of the time', 'DT#YYYY-MM-DD-HH:mm:ss!');
   await screen.sees('The time of a row comes from: Time.');
