@@ -240,7 +240,7 @@ describe('a feed with tests beside 0.6.0', async () => {
   beforeAll(async () => {
     await start(current);
     fay = await runAs(await admit(network, current, 'Fay', current), current);
-    otto = await runAs(await admit(network, current, 'Otto', previous), previous);
+    otto = await runAs(await admit(network, current, 'Oskar', previous), previous);
   });
   afterAll(() => Promise.all([...running.values()].map((program) => program.stop())));
 
