@@ -88,7 +88,8 @@ function shareBefore(address: Hex | null): number {
 
 /** Estimates the number of names and the time left from what this round has `read` of one node. */
 function reportProgress(share: number, read: { share: number; pages: number; ms: number }): void {
-  if (read.ms < LONG_MS) return;
+  const isOnlyPage = read.pages === 1 && read.share === 1;
+  if (read.ms < LONG_MS || isOnlyPage) return;
   const total = Math.min(PAGE_NAMES * Math.round(read.pages / read.share), NAMES_MAX);
   const amount = say`Downloaded ${Math.floor(100 * share)} % of about ${total} confirmed names`;
   notifyTransfer(share === 1 ? amount : say`${amount}, ${timeLeft(((1 - share) / read.share) * (read.ms / 1000))}`, share);

@@ -201,6 +201,8 @@ test('a long reading reports its size, its progress and the time left', async ()
     'Downloaded 75 % of about 200 confirmed names, about 10 seconds left',
     'Downloaded 100 % of about 200 confirmed names',
   ]);
+  await watchTransfers(note, () => confirmedNames(reader([{ namePage: () => namePage('0xc') }])));
+  expect(notices, 'a slow single page is no long list').toHaveLength(4);
 });
 
 test('a name check and a restore read on while pages arrive', async () => {
