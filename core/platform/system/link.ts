@@ -28,14 +28,25 @@ const hosts = new Map<string, { roundTripMs: number; state: 'new' | 'answering' 
 const waiting = new Set<{ readonly host: string }>();
 let silentSinceMs = 0;
 let bytes = 0;
+let hasFixedLimits = false;
+
+/**
+ * Stops the measurements in a process that runs a service. Its clients cannot know that its limits have grown or paused.
+ * They would give up on a healthy service while it waits for another company that is off.
+ */
+export function keepLimitsFixed(): void {
+  hasFixedLimits = true;
+  hosts.clear();
+}
 
 /** Notes how long a TCP handshake took. This is the first estimate for a new host. */
 export function noteConnected(host: string, ms: number): void {
-  if (!hosts.has(host)) hosts.set(host, { roundTripMs: Math.min(ms, ROUND_TRIP_MS_MAX), state: 'new' });
+  if (!hasFixedLimits && !hosts.has(host)) hosts.set(host, { roundTripMs: Math.min(ms, ROUND_TRIP_MS_MAX), state: 'new' });
 }
 
 /** Notes how long a TLS handshake took. Unlike a TCP handshake, it cannot be answered early by a satellite modem or a web proxy. */
 export function noteRoundTrip(host: string, ms: number): void {
+  if (hasFixedLimits) return;
   const state = hosts.get(host)?.state === 'silent' ? 'silent' : 'answering';
   hosts.set(host, { roundTripMs: Math.min(ms, ROUND_TRIP_MS_MAX), state });
   silentSinceMs = performance.now();

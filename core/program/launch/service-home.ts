@@ -53,6 +53,7 @@ import { withJudges } from '../../platform/rules/authorities/judges.ts';
 import type { CopyStatus } from '../../platform/rules/messages/copies.ts';
 import { ServiceScheduler, type ServiceWorld, systemWorld } from '../../platform/scheduler/service-scheduler.ts';
 import { superviseService } from '../../platform/scheduler/supervised-service.ts';
+import { keepLimitsFixed } from '../../platform/system/link.ts';
 import { systemRandom } from '../../platform/system/system-random.ts';
 import type { ProxyStorage } from '../../trade/storage-node/proxy.ts';
 import { openProxyKeys } from '../../trade/storage-node/state.ts';
@@ -126,6 +127,7 @@ export async function startOpened(
   colocated: readonly string[] = [],
   gate?: ChainGate,
 ): Promise<Running> {
+  keepLimitsFixed();
   const scheduler = new ServiceScheduler(log, parentWorld, basename(store.folder)).start();
   const { world } = scheduler;
   try {

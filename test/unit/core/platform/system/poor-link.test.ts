@@ -1,6 +1,6 @@
 /** Time limits on a slow or interrupted link, on a virtual clock. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { despiteCut, noteReceived, noteRoundTrip } from '../../../../../core/platform/system/link.ts';
+import { despiteCut, keepLimitsFixed, noteConnected, noteReceived, noteRoundTrip } from '../../../../../core/platform/system/link.ts';
 import { responseTimeout, setFallbackTimeout } from '../../../../../core/platform/system/timeout.ts';
 
 const HOST = 'node.example';
@@ -113,4 +113,14 @@ test.each([
   const outcome = Promise.allSettled([despiteCut(HOST, request, {})]);
   await vi.advanceTimersByTimeAsync(200_000);
   expect(await outcome).toMatchObject([{ status }]);
+});
+
+// This test comes last, because the limits stay fixed until the process ends.
+test("a service's limits neither grow nor pause while another company is silent", async () => {
+  noteRoundTrip('other.example', 600);
+  keepLimitsFixed();
+  noteConnected(HOST, 600);
+  noteRoundTrip(HOST, 600);
+  unanswered(HOST);
+  expect(await secondsUntilTimeout()).toBe(10);
 });
