@@ -25,7 +25,7 @@ export const deltaFilter: Filter = (direction, name, content) => {
 
 /** Yields the offsets of the wire numbers in the constraints, and of the wires' labels. */
 function* numberOffsets(r1cs: Buffer): Generator<number> {
-  for (let at = HEADER_BYTES; at < r1cs.length; ) {
+  for (let at = HEADER_BYTES; at < r1cs.length;) {
     const section = r1cs.readUInt32LE(at);
     const end = at + HEADER_BYTES + Number(r1cs.readBigUInt64LE(at + 4));
     at += HEADER_BYTES;

@@ -7,7 +7,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
 import { isForbidden, SetUpError } from './setup/failure.mjs';
-import { requireNode, setUpMinimums } from './setup/node-versions.mjs';
+import { requireNode } from './setup/node-versions.mjs';
 import { announceEntry, buildFolder, projectRoot } from './setup/places.mjs';
 import { descriptorsFor, runElectronNode } from './setup/processes.mjs';
 import { commandLineSteps, isMarkedReady } from './setup/ready-mark.mjs';
@@ -120,7 +120,7 @@ async function main([name, ...commandArgs]) {
     console.error(`usage: node scripts/run.mjs COMMAND [ARGUMENT ...]\ncommands: ${Object.keys(commands).join(', ')}`);
     return 2;
   }
-  requireNode(setUpMinimums);
+  requireNode();
   // A global installation has announced itself already, and runs this file from a copy.
   if (name === 'vouchsafe' && !process.env.VOUCHSAFE_ENTRY_SCRIPT) announceEntry();
   const { args, runOnNode } = headlessCommands.includes(name)

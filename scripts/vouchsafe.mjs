@@ -6,16 +6,13 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { SetUpError } from './setup/failure.mjs';
 import { readCached } from './setup/file-states.mjs';
-import { requireNode, serverMinimums } from './setup/node-versions.mjs';
+import { requireNode } from './setup/node-versions.mjs';
 import { announceEntry, cacheFolder, projectRoot } from './setup/places.mjs';
 
 /** The archive of `npm pack` has this program, which needs no set-up. */
 const serverProgram = path.join(projectRoot, 'server', 'build', 'server-cli', 'main.js');
-/** From this major version on, the manual promises that no Electron is used. An outdated Node is then refused instead. */
-const SERVER_NODE_MAJOR = 24;
 
 async function runOnThisNode() {
-  requireNode(serverMinimums());
   // Child processes inherit the variable. If the cache cannot be written, Node runs without it.
   process.env.NODE_COMPILE_CACHE ??= path.join(cacheFolder(), 'compiled');
   module.enableCompileCache(process.env.NODE_COMPILE_CACHE);
@@ -56,7 +53,8 @@ async function runOnElectron() {
 
 announceEntry();
 try {
-  if (Number.parseInt(process.versions.node, 10) >= SERVER_NODE_MAJOR && existsSync(serverProgram)) await runOnThisNode();
+  requireNode();
+  if (existsSync(serverProgram)) await runOnThisNode();
   else await runOnElectron();
 } catch (error) {
   if (!(error instanceof SetUpError)) throw error;

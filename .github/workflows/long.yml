@@ -42,7 +42,7 @@ jobs:
         run: |
           sudo apt-get update
           sudo apt-get install -y libgtk-3-0t64 libnss3 libasound2t64 libgbm1
-          sudo apt-get install -y xvfb xauth dbus dbus-x11 gnome-keyring fontconfig fonts-dejavu-core
+          sudo apt-get install -y xvfb xauth dbus dbus-x11 gnome-keyring libsecret-tools fontconfig fonts-dejavu-core
           # Chromium's sandbox needs user namespaces, which this system forbids otherwise.
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Install the programs that the long tests call
@@ -54,7 +54,6 @@ jobs:
           create() { "$CONDA/bin/conda" create --yes --quiet --override-channels --channel conda-forge --prefix "$@"; }
           create "$RUNNER_TEMP/tools" micromamba actionlint shellcheck docker-compose mosquitto python=3.12 asyncua pecos z3-solver=4.16
           create ./build/bucket-servers minio-server seaweedfs
-          for n in 22 24; do create "./build/node-$n" "nodejs=$n"; done
           create ./build/node-newest nodejs
           printf '%s\n' "$RUNNER_TEMP/tools/bin" "$RUNNER_TEMP/tools/sbin" >> "$GITHUB_PATH"
       - run: npm run check:all -- ${{ matrix.name }} --shard ${{ matrix.shard }}/6

@@ -78,18 +78,8 @@ jobs:
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run ${{ matrix.script }} -- --node node
 
-  # The oldest versions of scripts/setup/node-versions.mjs: two for the set-up, and one for a server.
+  # The oldest version that scripts/setup/node-versions.mjs allows.
   oldest-node:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - node: 20.19.0
-            command: npm run demo
-          - node: 22.12.0
-            command: npm run demo
-          - node: 24.5.0
-            command: npm run demo -- --node node
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
@@ -98,13 +88,13 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26.0.0
           cache: npm
       - name: Install Electron's system libraries
         run: |
           sudo apt-get update
           sudo apt-get install -y libgtk-3-0t64 libnss3 libasound2t64 libgbm1
-      - run: ${{ matrix.command }}
+      - run: npm run demo -- --node node
 
   # Installs the npm package, and runs a node, a member and a delegate as real services of each system.
   service:
@@ -123,7 +113,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version-file: .nvmrc
           check-latest: true
           cache: npm
       - name: Install Electron's system libraries

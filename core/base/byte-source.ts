@@ -24,7 +24,7 @@ export class ByteSource {
   /** Reads exactly `length` bytes. */
   async exactly(length: number): Promise<Uint8Array> {
     const pieces: Uint8Array[] = [];
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const piece = await this.atMost(left);
       pieces.push(piece);
       left -= piece.length;
@@ -34,7 +34,7 @@ export class ByteSource {
 
   /** Yields the next `length` bytes, without copying them. */
   async *pieces(length: number): AsyncGenerator<Uint8Array> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const piece = await this.atMost(left);
       left -= piece.length;
       yield piece;

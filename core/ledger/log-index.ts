@@ -34,7 +34,7 @@ export function topicWrites(height: number, receipts: readonly Receipt[]): Store
 export async function completeTopics(store: LedgerStore, headHeight: number): Promise<void> {
   const mark = store.get(topicMarkKey);
   const to = receiptsKey(headHeight + 1);
-  for (let height = (mark === undefined ? 0 : heightIn(mark)) + 1; height <= headHeight; ) {
+  for (let height = (mark === undefined ? 0 : heightIn(mark)) + 1; height <= headHeight;) {
     const entries = await store.scan({ from: receiptsKey(height), to, ...batch });
     const gap = entries.length === 0 ? 0 : entries.findIndex(([key], index) => heightIn(key) !== height + index);
     if (gap >= 0) throw corruptStore(say`The receipts of block ${height + gap} are missing.`);

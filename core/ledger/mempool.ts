@@ -234,7 +234,7 @@ export class Mempool {
       [[...others], ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
     ];
     for (const [senders, fits] of passes) {
-      for (let round: readonly Hex[] = senders; round.length > 0; ) {
+      for (let round: readonly Hex[] = senders; round.length > 0;) {
         const served: Hex[] = [];
         for (const sender of round) {
           const nonce = nonces.get(sender) as number;

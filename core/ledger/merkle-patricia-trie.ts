@@ -88,7 +88,7 @@ export class MerklePatriciaTrie {
   get(key: Uint8Array): Uint8Array | undefined {
     const path = nibbles(key);
     let depth = 0;
-    for (let next = this.#root; next !== null; ) {
+    for (let next = this.#root; next !== null;) {
       const node = this.#load(next, path.subarray(0, depth));
       if (node.kind === 'branch') {
         next = node.children[path[depth++] as number] ?? null;

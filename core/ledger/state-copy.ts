@@ -198,7 +198,7 @@ function storageNodesOf(address: Uint8Array): NodeKey {
 }
 
 async function* pagesOf(store: StoreView, range: KeyRange): AsyncGenerator<Entries> {
-  for (let { from } = range; ; ) {
+  for (let { from } = range; ;) {
     const entries = await store.scan({ from, to: range.to, limit: stateEntriesMax });
     const last = entries.at(-1);
     if (last === undefined) return;

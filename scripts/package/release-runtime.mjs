@@ -1,7 +1,7 @@
 /** Decides whether the installed Electron may be used for a release (docs/releasing.md). */
 
 /** The major version of Electron in package.json, and that version's release date. `npm view electron time` prints the date. */
-export const electronLine = { major: 45, since: '2026-10-20' };
+export const electronLine = { major: 46, since: '2027-01-07' };
 
 /** The Electron project supports its latest three major versions. A new major version appears at most once in eight weeks. */
 const supportedWeeks = 3 * 8;

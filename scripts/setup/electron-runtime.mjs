@@ -259,10 +259,7 @@ async function link(runtime) {
   writeFileSync(pathFile, executableName());
 }
 
-/**
- * Removes a folder with Electron's binaries. If `folder` is a link, removes only the link and keeps the folder that it points to.
- * `rmSync` cannot do this, because it follows a link from Node 23 to 24.13.0.
- */
+/** Removes a folder with Electron's binaries. If `folder` is a link, removes only the link and keeps the folder that it points to. */
 function removeRuntime(folder) {
   return rm(folder, { recursive: true, force: true });
 }

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { SetUpError } from './failure.mjs';
-import { describeMinimums, isAtLeast, serverMinimums } from './node-versions.mjs';
+import { isSupportedNode, NODE_MAJOR_MIN } from './node-versions.mjs';
 import { electronNodeEnvironment, run } from './processes.mjs';
 
 /**
@@ -23,7 +23,7 @@ function inspectNode(program) {
   const output = program === '' ? '' : spawnSync(program, ['-p', question], options).stdout;
   const found = output?.startsWith('{"node":') ? JSON.parse(output) : undefined;
   if (found === undefined || found.electron !== undefined) throw refusal(`"${program}" is not a Node program.`);
-  if (!isAtLeast(found.node, serverMinimums())) throw refusal(`${program} is Node ${found.node}, which is too old.`);
+  if (!isSupportedNode(found.node)) throw refusal(`${program} is Node ${found.node}, which is too old.`);
   return { program: found.execPath, version: found.node };
 }
 
@@ -31,7 +31,7 @@ function refusal(what) {
   return new SetUpError(
     what,
     'Nothing was run.',
-    `After --node, give the program of ${describeMinimums(serverMinimums())}, such as DIR/bin/node.`,
+    `After --node, give the program of Node ${NODE_MAJOR_MIN} or newer, such as DIR/bin/node.`,
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * Copies a global npm installation of Vouchsafe to the user's cache. The copy is then set up like a checkout (docs/manual/command-line.md).
- * An installation from git or on an older Node needs the copy.
+ * An installation from git needs the copy.
  * Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
  * The name of the copy's folder includes a hash of the copied files. The folder has a temporary name until the copy is complete.
  */

@@ -34,13 +34,7 @@ export async function installPackages(lend) {
     for (const file of [stampFile, recordFile]) await rm(file, { force: true });
     const { code } = await runNpm(
       ['install', '--no-save', '--include=dev', '--include=optional', '--ignore-scripts', '--no-audit', '--no-fund'],
-      {
-        env: {
-          ...process.env,
-          NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${new URL('electron-node-version.mjs', import.meta.url)}`,
-        },
-        onStart: lend,
-      },
+      { onStart: lend },
     );
     const consequence = 'The packages are incomplete; your data is not touched.';
     const remedy = 'Check the network and the free disk space, then run the same command again.';

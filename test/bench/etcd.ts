@@ -64,10 +64,10 @@ export async function measureEtcd(
       await once(stream, 'end');
       if (status !== '0') throw new Error(`etcd refused a value: status ${status}`);
     };
-    for (const begunMs = performance.now(); performance.now() - begunMs < warmMs; ) await send();
+    for (const begunMs = performance.now(); performance.now() - begunMs < warmMs;) await send();
     const latenciesMs: number[] = [];
     const begunMs = performance.now();
-    for (let now = begunMs; now - begunMs < measureMs; ) {
+    for (let now = begunMs; now - begunMs < measureMs;) {
       await send();
       latenciesMs.push(performance.now() - now);
       now = performance.now();

@@ -20,7 +20,7 @@ export async function measure(url: string, raws: readonly string[]): Promise<num
       last = result as string;
     }
   }
-  for (let answered = false; !answered; ) {
+  for (let answered = false; !answered;) {
     if (performance.now() - startedMs > measureMsMax) throw new Error(`no receipt of the last transaction after ${measureMsMax} ms`);
     await setTimeout(pollMs);
     // Send evm_mine too, because anvil can otherwise hang on 6,000 transfers (cause unknown). Our ledger answers that call with "no

@@ -188,7 +188,7 @@ export class MeasuredNetwork {
     const first = Number(await ask<Hex>(rpcUrl, 'eth_blockNumber', [], patienceMs)) + 1;
     const follow = async (): Promise<number> => {
       let newsMs = performance.now();
-      for (let height = first; ; ) {
+      for (let height = first; ;) {
         const at = `0x${height.toString(16)}`;
         const block = await ask<{ transactions: Hex[] } | null>(rpcUrl, 'eth_getBlockByNumber', [at, false], patienceMs);
         if (block === null) {

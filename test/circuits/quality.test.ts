@@ -2,7 +2,7 @@
  * Shows with `small-quality` that the circuit has a chain of proofs exactly if `evaluateTest` holds, and that it refuses forged inputs.
  * That circuit has 8 cells in a proof, and 24 in a segment.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { SEGMENT_CELLS, SPREAD_MAX } from '../../core/dataset/table/constants.ts';
@@ -46,7 +46,7 @@ describe('the circuit and the evaluation agree', () => {
   /** `variants` gives a test that the column only just passes, and one that it only just fails. */
   async function expectAgreement<Drawn>(drawn: fc.Arbitrary<Drawn>, variants: (column: CellColumn, drawn: Drawn) => EncodedTest[]) {
     const verdicts = new Set<boolean>();
-    const agree = fc.asyncProperty(columns, drawn, async (column, values) => {
+    const agree = fc.property(columns, drawn, async (column, values) => {
       for (const encoded of variants(column, values)) {
         const { holds } = evaluateTest(encoded, column);
         verdicts.add(holds);

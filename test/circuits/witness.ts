@@ -61,7 +61,7 @@ function calculatorOf(circuit: string): WebAssembly.Module {
 export function witnessValues(file: Uint8Array): bigint[] {
   const view = new DataView(file.buffer, file.byteOffset, file.byteLength);
   const values: bigint[] = [];
-  for (let offset = 12; offset < file.byteLength; ) {
+  for (let offset = 12; offset < file.byteLength;) {
     const length = Number(view.getBigUint64(offset + 4, true));
     if (view.getUint32(offset, true) === 2) {
       for (let at = offset + 12; at < offset + 12 + length; at += 32)

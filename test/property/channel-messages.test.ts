@@ -1,5 +1,5 @@
 /** A channel's envelope opens only as it was written, and no bytes make its parser throw. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import { concatBytes, toHex } from '../../core/base/bytes.ts';
@@ -58,12 +58,12 @@ test('refuses another author, key, listing, share, buyer or purpose', () => {
 
 test.each<EnvelopeKind<unknown>>([dataHeader, acknowledgement])(
   'refuses other JSON that the right author has signed as a $purpose',
-  (kind) => {
+  async (kind) => {
     const isRefused = (content: unknown) => {
       const message = sealEnvelope(authors[kind.author], channel, { ...kind, schema: z.unknown() }, content);
       return openEnvelope(aead, channel, kind, message) === null;
     };
-    fc.assert(fc.property(fc.jsonValue({ maxDepth: 2 }), isRefused), { numRuns: 25 });
+    await fc.assert(fc.property(fc.jsonValue({ maxDepth: 2 }), isRefused), { numRuns: 25 });
   },
 );
 

@@ -1,5 +1,5 @@
 /** Compares the fast integer and hexadecimal codecs with simple reference versions. Both the results and the errors must match. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromBigEndian, toHex } from '../../core/base/bytes.ts';
 import { DecodeError, Decoder } from '../../core/base/codec.ts';
@@ -37,18 +37,18 @@ const bytes = fc.oneof(
 );
 
 describe('the fast codec', () => {
-  it('writes hexadecimal like the reference', () => {
-    fc.assert(
+  it('writes hexadecimal like the reference', async () => {
+    await fc.assert(
       fc.property(bytes, (value) => toHex(value) === plainHex(value)),
       { numRuns: 20_000 },
     );
     expect(toHex(Uint8Array.from({ length: 256 }, (_, byte) => byte))).toBe(plainHex(Uint8Array.from({ length: 256 }, (_, byte) => byte)));
   });
 
-  it('returns the same values and errors as the reference for a sequence of integers', () => {
+  it('returns the same values and errors as the reference for a sequence of integers', async () => {
     let refused = 0;
     let taken = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 6 }), (value, lengths) => {
         const decoder = new Decoder(value);
         let offset = 0;
@@ -67,8 +67,8 @@ describe('the fast codec', () => {
     expect(Math.min(refused, taken)).toBeGreaterThan(10_000);
   });
 
-  it('reads large integers like the reference', () => {
-    fc.assert(
+  it('reads large integers like the reference', async () => {
+    await fc.assert(
       fc.property(bytes, (value) => {
         const plain = value.length === 0 ? 0n : BigInt(plainHex(value));
         expect(fromBigEndian(value)).toBe(plain);

@@ -2,7 +2,7 @@
  * Tests the encodings of consensus records and envelopes (batches of messages). Each value must have exactly one encoding. The tests also
  * check the size limits, and feed arbitrary input to the decoders.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeAs } from '../../core/base/binary-format.ts';
 import { concatBytes, type Hex } from '../../core/base/bytes.ts';
@@ -37,8 +37,8 @@ const one = <T>(values: readonly T[]): T => {
 };
 
 describe('records of the vote log', () => {
-  it('survive a round trip and have one encoding', () => {
-    fc.assert(
+  it('survive a round trip and have one encoding', async () => {
+    await fc.assert(
       fc.property(durableRecord, (record) => {
         const encoding = encodeRecord(record);
         expect(decodeRecord(encoding)).toEqual(record);
@@ -48,8 +48,8 @@ describe('records of the vote log', () => {
     );
   });
 
-  it('are refused if truncated or followed by extra bytes', () => {
-    fc.assert(
+  it('are refused if truncated or followed by extra bytes', async () => {
+    await fc.assert(
       fc.property(durableRecord, fc.nat(), (record, at) => {
         const encoding = encodeRecord(record);
         expect(() => decodeRecord(encoding.slice(0, at % encoding.length))).toThrow(DecodeError);
@@ -58,8 +58,8 @@ describe('records of the vote log', () => {
     );
   });
 
-  it('decode only from canonical input, and otherwise throw a DecodeError', () => {
-    const samples = fc.sample(durableRecord, { numRuns: 400, seed: 1 }).map(encodeRecord);
+  it('decode only from canonical input, and otherwise throw a DecodeError', async () => {
+    const samples = (await fc.sample(durableRecord, { numRuns: 400, seed: 1 })).map(encodeRecord);
     const { taken, refused } = fuzz({ seed: 1, count: fuzzInputs, samples, decode: decodeRecord, encode: encodeRecord });
     expect(taken + refused).toBe(fuzzInputs);
     expect(Math.min(taken, refused)).toBeGreaterThan(fuzzInputs / 20);
@@ -67,8 +67,8 @@ describe('records of the vote log', () => {
 });
 
 describe('envelopes', () => {
-  it('survive a round trip and have one encoding', () => {
-    fc.assert(
+  it('survive a round trip and have one encoding', async () => {
+    await fc.assert(
       fc.property(envelope, (value) => {
         const encoding = one(encodeEnvelope(value));
         expect(decodeEnvelope(encoding)).toEqual(value);
@@ -78,8 +78,8 @@ describe('envelopes', () => {
     );
   });
 
-  it('are refused if truncated or followed by extra bytes', () => {
-    fc.assert(
+  it('are refused if truncated or followed by extra bytes', async () => {
+    await fc.assert(
       fc.property(envelope, fc.nat(), (value, at) => {
         const encoding = one(encodeEnvelope(value));
         expect(() => decodeEnvelope(encoding.slice(0, at % encoding.length))).toThrow(DecodeError);
@@ -88,8 +88,8 @@ describe('envelopes', () => {
     );
   });
 
-  it('decode only from canonical input, and otherwise throw a DecodeError', () => {
-    const samples = fc.sample(envelope, { numRuns: 400, seed: 2 }).map((value) => one(encodeEnvelope(value)));
+  it('decode only from canonical input, and otherwise throw a DecodeError', async () => {
+    const samples = (await fc.sample(envelope, { numRuns: 400, seed: 2 })).map((value) => one(encodeEnvelope(value)));
     const { taken, refused } = fuzz({
       seed: 2,
       count: fuzzInputs,

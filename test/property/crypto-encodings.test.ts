@@ -3,7 +3,7 @@
  * In this file, p is the order of the groups, q is the modulus of the base field, and u is the curve's parameter.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { concatBytes, fromBigEndian, toBigEndian, toHex } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
@@ -279,7 +279,7 @@ describe('the check that an element of GT has order p', () => {
     expect(groupOrder < parameter ** 4n).toBe(true);
   });
 
-  test('gives the same answer as the direct test value^p = 1', () => {
+  test('gives the same answer as the direct test value^p = 1', async () => {
     const inGroup = fc
       .bigInt({ min: 1n, max: groupOrder - 1n })
       .map((exponent) => Fp12.fromBytes(noble.encodeGt(noble.powerGt(noble.gt, toScalar(exponent)))));
@@ -289,7 +289,7 @@ describe('the check that an element of GT has order p', () => {
     // The order of value^p divides the cofactor. So value^p is in the cyclotomic subgroup, but outside GT.
     const inCofactor = inCyclotomic.map((value) => Fp12.pow(value, groupOrder));
     const withRoot = inGroup.map((value) => Fp12.mul(value, rootOfUnity));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(inGroup, anywhere, inCyclotomic, inCofactor, withRoot), (value) => {
         expect(hasGroupOrder(value)).toBe(Fp12.eql(Fp12.pow(value, groupOrder), Fp12.ONE));
       }),

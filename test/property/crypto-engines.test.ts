@@ -1,6 +1,6 @@
 /** Compares the fast pairing engine with the reference engine. Every operation must return the same bytes on random inputs. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import curveOfProofs from 'mcl-wasm';
 import { describe, expect, test } from 'vitest';
 import { toBigEndian, toHex } from '../../core/base/bytes.ts';
@@ -27,8 +27,8 @@ const agree = (compute: (engine: PairingEngine) => Uint8Array[]) => {
 const distinct = fc.tuple(scalar, scalar, exponent).filter(([left, right]) => left !== right && left + right !== groupOrder);
 
 describe('both engines agree on', () => {
-  test('G1', () => {
-    fc.assert(
+  test('G1', async () => {
+    await fc.assert(
       fc.property(distinct, ([left, right, factor]) =>
         agree((engine) => {
           const first = engine.multiplyG1(engine.g1, left);
@@ -46,8 +46,8 @@ describe('both engines agree on', () => {
     );
   });
 
-  test('G2', () => {
-    fc.assert(
+  test('G2', async () => {
+    await fc.assert(
       fc.property(distinct, ([left, right, factor]) =>
         agree((engine) => {
           const first = engine.multiplyG2(engine.g2, left);
@@ -65,8 +65,8 @@ describe('both engines agree on', () => {
     );
   });
 
-  test('GT and products of pairings', () => {
-    fc.assert(
+  test('GT and products of pairings', async () => {
+    await fc.assert(
       fc.property(distinct, ([left, right, factor]) =>
         agree((engine) => {
           const p = engine.multiplyG1(engine.g1, left);
@@ -90,8 +90,8 @@ describe('both engines agree on', () => {
     );
   });
 
-  test('hashing to G2, even with long messages and long tags', () => {
-    fc.assert(
+  test('hashing to G2, even with long messages and long tags', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 3_000 }),
         fc.string({ unit: 'grapheme-ascii', minLength: 1, maxLength: 255 }),
@@ -102,8 +102,8 @@ describe('both engines agree on', () => {
   });
 });
 
-test('the whole scheme gives the same bytes on both engines', () => {
-  fc.assert(
+test('the whole scheme gives the same bytes on both engines', async () => {
+  await fc.assert(
     fc.property(fc.string(), (seed) =>
       agree((engine) => {
         const net = network(engine, seed);

@@ -1,5 +1,5 @@
 /** Tests the re-encryption scheme end to end: which deliveries the receiver can open (decrypt), and which party is blamed for a failure. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { toHex } from '../../core/base/bytes.ts';
 import { encodeGrantContext, encodeSourceContext } from '../../core/crypto/context.ts';
@@ -105,9 +105,9 @@ test.each([
   }
 });
 
-test('the owner can open a header, for any dataset ID, plaintext length and chunk size', () => {
+test('the owner can open a header, for any dataset ID, plaintext length and chunk size', async () => {
   const net = network(engine, 'any context');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.nat(), (number, plaintextLength, chunkSize) => {
       const context = { ...sourceContextOf(number), plaintextLength, chunkSize };
       const { header, key } = encapsulate(engine, net.publicParameters, context, net.random);

@@ -1,6 +1,6 @@
 /** Property tests of decimal rounding, stored values and CSV parsing. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compareDecimals, type Decimal, decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../core/dataset/decimal.ts';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
@@ -17,8 +17,8 @@ const power = (exponent: number) => 10n ** BigInt(exponent);
 const scaled = ({ digits, exponent }: Decimal) => digits * power(exponent + 60);
 
 describe('decimals', () => {
-  test('survive formatting and parsing', () => {
-    fc.assert(
+  test('survive formatting and parsing', async () => {
+    await fc.assert(
       fc.property(decimal, fc.constantFrom('.' as const, ',' as const), (value, mark) => {
         const read = parseDecimal(formatDecimal(value).replace('.', mark), mark) as Decimal;
         expect(scaled({ ...read })).toBe(scaled(value));
@@ -27,8 +27,8 @@ describe('decimals', () => {
     );
   });
 
-  test('compare by numeric value', () => {
-    fc.assert(
+  test('compare by numeric value', async () => {
+    await fc.assert(
       fc.property(decimal, decimal, (left, right) => {
         const difference = scaled(left) - scaled(right);
         expect(compareDecimals(left, right)).toBe(difference > 0n ? 1 : difference < 0n ? -1 : 0);
@@ -36,8 +36,8 @@ describe('decimals', () => {
     );
   });
 
-  test('round half to even and report the exact error', () => {
-    fc.assert(
+  test('round half to even and report the exact error', async () => {
+    await fc.assert(
       fc.property(decimal, fc.integer({ min: 0, max: 18 }), (value, scale) => {
         const fixed = toFixedPoint(value, scale);
         if (fixed === null) {
@@ -58,8 +58,8 @@ describe('decimals', () => {
 });
 
 describe('stored values', () => {
-  test('a number survives a round trip', () => {
-    fc.assert(
+  test('a number survives a round trip', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(16 as const, 32 as const, 64 as const),
         fc.integer({ min: 0, max: 18 }),
@@ -77,8 +77,8 @@ describe('stored values', () => {
     );
   });
 
-  test('a time is read exactly to the millisecond', () => {
-    fc.assert(
+  test('a time is read exactly to the millisecond', async () => {
+    await fc.assert(
       fc.property(
         fc.date({ min: new Date('0100-01-01T00:00:00Z'), max: new Date('9999-12-31T23:59:59.999Z'), noInvalidDate: true }),
         (date) => {
@@ -91,8 +91,8 @@ describe('stored values', () => {
     );
   });
 
-  test('the packed field elements of a segment hold its values in order, followed by zeros', () => {
-    fc.assert(
+  test('the packed field elements of a segment hold its values in order, followed by zeros', async () => {
+    await fc.assert(
       fc.property(
         fc.constantFrom(16 as const, 32 as const, 64 as const),
         fc.array(fc.bigInt(0n, 2n ** 64n - 1n), { maxLength: 40 }),
@@ -114,8 +114,8 @@ describe('stored values', () => {
   });
 });
 
-test('keywords do not change when they are normalized again', () => {
-  fc.assert(
+test('keywords do not change when they are normalized again', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       expect(normalizeKeyword(normalizeKeyword(text))).toBe(normalizeKeyword(text));
     }),
@@ -126,7 +126,7 @@ test('arbitrary rows survive a round trip through CSV, for any chunk size', asyn
   const cell = fc.string({ unit: fc.constantFrom('a', 'ü', '"', ',', ';', '\n', ' ', '1') });
   const row = fc.array(cell, { minLength: 2, maxLength: 2 });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(row, { minLength: 1, maxLength: 6 }),
       fc.constantFrom('\n', '\r\n', '\r'),
       fc.integer({ min: 1, max: 7 }),

@@ -8,7 +8,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
 import { ciphertextLength, type FileLabel, fileHeaderBytes } from '../../core/crypto/file-stream.ts';
@@ -77,7 +77,7 @@ describe('files on disk', () => {
     const key = new Uint8Array(randomBytes(32));
     const whole = await encrypted(plaintext, key);
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1, maxLength: 6 }), async (sizes) => {
+      fc.property(fc.array(fc.integer({ min: 1, max: 9000 }), { minLength: 1, maxLength: 6 }), async (sizes) => {
         const report = await encryptToFile({
           source: blocksOf(plaintext, sizes),
           outputPath: join(folder, 'pieces'),
@@ -108,7 +108,7 @@ describe('decryption refuses', () => {
     ];
     const position = fc.oneof(fc.constantFrom(...regions), fc.nat(ciphertext.length - 1));
     await fc.assert(
-      fc.asyncProperty(position, fc.nat(7), async (at, bit) => {
+      fc.property(position, fc.nat(7), async (at, bit) => {
         const changed = ciphertext.slice();
         changed[at] = (changed[at] ?? 0) ^ (1 << bit);
         const code = await codeOfDecrypting(changed, key, label);
@@ -122,7 +122,7 @@ describe('decryption refuses', () => {
   test('truncation at any length, and any trailing bytes', async () => {
     const { key, label, ciphertext } = await encrypted(plaintext);
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.oneof(fc.constantFrom(...[1, 2, 3].map((count) => fileHeaderBytes + count * sealedBytes)), fc.nat(ciphertext.length - 1)),
         async (length) => {
           expect(await codeOfDecrypting(ciphertext.subarray(0, length), key, label)).toBe(

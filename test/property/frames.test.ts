@@ -1,5 +1,5 @@
 /** Frames of integers are encoded and decoded in halves of 32 bits. The result must be that of exact arithmetic. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeIntegers, encodeIntegers } from '../../core/dataset/table/frames.ts';
 import { EMPTY, MalformedTable } from '../../core/dataset/table/table.ts';
@@ -10,8 +10,8 @@ const code = fc.oneof(
   fc.bigInt(0n, 2n ** 64n - 1n),
 );
 
-test('any frame gives the exact integers, or is refused if one is out of range', () => {
-  fc.assert(
+test('any frame gives the exact integers, or is refused if one is out of range', async () => {
+  await fc.assert(
     fc.property(fc.array(code, { minLength: 1, maxLength: 5 }), (codes) => {
       const planes = Uint8Array.from(
         [0n, 8n, 16n, 24n, 32n, 40n, 48n, 56n].flatMap((bits) => codes.map((c) => Number((c >> bits) & 255n))),

@@ -1,5 +1,5 @@
 /** Checks that the fast way of reading text, in clean blocks, gives the same table and the same problems as reading it row by row. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isAppError } from '../../core/base/app-error.ts';
 import { blockScanner } from '../../core/dataset/import/formats/block-scanner.ts';
@@ -130,7 +130,7 @@ test('clean blocks give the same table, notes, questions and refusals as single 
   const runs = 300;
   let fastFiles = 0;
   await fc.assert(
-    fc.asyncProperty(file, options, fc.noBias(fc.integer({ min: 100, max: 1500 })), async (given, chosen, length) => {
+    fc.property(file, options, fc.noBias(fc.integer({ min: 100, max: 1500 })), async (given, chosen, length) => {
       const text = textOf(given);
       const taken = { rows: 0 };
       const fast = await importResult(blockSource(text, length, taken), chosen).catch(refusal);
@@ -155,10 +155,10 @@ const timesOfHour = fc
     ]),
   );
 
-test('a block has the times that its cells have alone, also if only their minutes and seconds differ', () => {
+test('a block has the times that its cells have alone, also if only their minutes and seconds differ', async () => {
   const time = planOf(textSource('time,flow\n2026-01-01T00:00:00Z,1\n2026-01-01T00:00:01Z,2\n'), {}).time as TimePlan;
   const memory = blockMemory(2000);
-  fc.assert(
+  await fc.assert(
     fc.property(timesOfHour, fc.constantFrom('', '"'), fc.constantFrom('\n', '\r\n'), (cells, quote, newline) => {
       const reader = new TimeReader(time, '.');
       const alone = cells.map((cell) =>

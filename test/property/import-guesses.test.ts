@@ -1,5 +1,5 @@
 /** Checks that neither the order of the rows nor one odd row changes what a file's readings are. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readTable } from '../../core/dataset/import/reading.ts';
 import { tableOf } from '../../core/dataset/import/rows/filled-table.ts';
@@ -55,7 +55,7 @@ const largeFile = fc.record({
 test('moving a block of rows to the start or the end gives the same readings, or a question', async () => {
   let compared = 0;
   await fc.assert(
-    fc.asyncProperty(largeFile, async ({ rows, calm, fraction, date, label, machines, mark: [mark, good, bad], block }) => {
+    fc.property(largeFile, async ({ rows, calm, fraction, date, label, machines, mark: [mark, good, bad], block }) => {
       const lines = Array.from({ length: rows }, (_, row) => {
         const isCalm = row < calm * rows;
         const half = Math.floor(rows / 2);
@@ -99,7 +99,7 @@ function smallLines({ mark: [, good, bad], rows }: { mark: readonly string[]; ro
 
 test('adding one row with an unknown status changes no other row', async () => {
   await fc.assert(
-    fc.asyncProperty(smallFile, unknownCode, fc.constantFrom(0, 73, 500, -4), fc.nat(8), async (file, code, value, index) => {
+    fc.property(smallFile, unknownCode, fc.constantFrom(0, 73, 500, -4), fc.nat(8), async (file, code, value, index) => {
       const header = `Time,${file.header},${file.mark[0]}`;
       const lines = smallLines(file);
       const seconds = START + 60 * index - 30;
@@ -113,7 +113,7 @@ test('adding one row with an unknown status changes no other row', async () => {
 test('no assumed answer drops a plausible reading', async () => {
   const code = fc.oneof(unknownCode, fc.constantFrom('Bad', 'fault', 'NOK', 'Störung'));
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       marks,
       fc.array(fc.tuple(fc.integer({ min: 1, max: 90 }), fc.option(code)), { minLength: 2 }),
       async ([mark, good], rows) => {

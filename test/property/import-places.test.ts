@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { isAppError } from '../../core/base/app-error.ts';
 import { inspectTable } from '../../core/platform/tables/import/inspect.ts';
@@ -82,7 +82,7 @@ test.each(oddities.map(([name, lineOf, expected], index) => ({ name, lineOf, exp
   async ({ lineOf, expected, seed }) => {
     for (const [min, max] of stretches)
       await fc.assert(
-        fc.asyncProperty(fc.noBias(fc.integer({ min, max })), async (place) => {
+        fc.property(fc.noBias(fc.integer({ min, max })), async (place) => {
           const lines = Array.from({ length: ROWS }, (_, row) => lineOf(row, place));
           expect(await treatmentOf(lines)).toEqual(typeof expected === 'string' ? expected : { ...whole, ...expected });
         }),

@@ -1,5 +1,5 @@
 /** Checks that every imported table is valid input for the commitment (the hash tree over a table). */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isAppError } from '../../core/base/app-error.ts';
 import { readTable } from '../../core/dataset/import/reading.ts';
@@ -38,7 +38,7 @@ test('every imported table passes the checks of the commitment', async () => {
   const hash = await loadPoseidon();
   let committed = 0;
   await fc.assert(
-    fc.asyncProperty(file, async (text) => {
+    fc.property(file, async (text) => {
       const reading = await readTable(textSource(text)).catch((error: unknown) => {
         if (isAppError(error)) return null;
         throw error;

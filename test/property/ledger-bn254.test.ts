@@ -4,7 +4,7 @@
  */
 import { NobleBN254 } from '@ethereumjs/evm';
 import { bn254 } from '@noble/curves/bn254.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import mcl from 'mcl-wasm';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { concatBytes, toBigEndian, toHex } from '../../core/base/bytes.ts';
@@ -76,16 +76,16 @@ const anyG1 = fc.oneof({ weight: 5, arbitrary: g1 }, { weight: 1, arbitrary: fc.
 const anyG2 = fc.oneof({ weight: 5, arbitrary: g2 }, { weight: 1, arbitrary: fc.oneof(junk(128), edges(4), flipped(g2), foreignG2) });
 
 describe('BN254 precompiles', () => {
-  it('add as the stock implementation does', () => {
-    fc.assert(
+  it('add as the stock implementation does', async () => {
+    await fc.assert(
       fc.property(anyG1, anyG1, (left, right) => expectEqual('add', concatBytes(left, right))),
       { seed, numRuns: 200 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(g1, (point) => expectEqual('add', concatBytes(point, point))),
       { seed, numRuns: 20 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         g1.filter((point) => point.some((byte) => byte !== 0)),
         (point) => {
@@ -98,8 +98,8 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('multiply as the stock implementation does', () => {
-    fc.assert(
+  it('multiply as the stock implementation does', async () => {
+    await fc.assert(
       fc.property(anyG1, fc.oneof(scalar, edge), (point, factor) =>
         expectEqual('mul', concatBytes(point, word(factor), new Uint8Array(32))),
       ),
@@ -107,15 +107,15 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('compute pairings as the stock implementation does', () => {
-    fc.assert(
+  it('compute pairings as the stock implementation does', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(anyG1, anyG2), { maxLength: 3 }), (pairs) => expectEqual('pairing', concatBytes(...pairs.flat()))),
       { seed, numRuns: 60 },
     );
   });
 
-  it('accept pairings whose product is 1', () => {
-    fc.assert(
+  it('accept pairings whose product is 1', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 1n, max: Fr.ORDER - 1n }), fc.bigInt({ min: 1n, max: Fr.ORDER - 1n }), (left, right) => {
         const first = bn254.G1.Point.BASE.multiply(left).toAffine();
         const second = bn254.G1.Point.BASE.multiply(Fr.mul(left, right)).negate().toAffine();
@@ -141,9 +141,9 @@ describe('BN254 precompiles', () => {
     };
     const right = (factor: bigint): Uint8Array => encodeG2(bn254.G2.Point.BASE.multiplyUnsafe(factor).toAffine());
 
-    it('agree with the stock implementation when a point returns with valid, invalid and infinite partners', () => {
+    it('agree with the stock implementation when a point returns with valid, invalid and infinite partners', async () => {
       const lefts = [left(3n), left(4n), new Uint8Array(64), concatBytes(word(1n), word(3n)), left(3n)];
-      const rights = [right(5n), new Uint8Array(128), ...fc.sample(foreignG2, { seed, numRuns: 1 })];
+      const rights = [right(5n), new Uint8Array(128), ...(await fc.sample(foreignG2, { seed, numRuns: 1 }))];
       for (const second of rights)
         for (const first of lefts) {
           const input = concatBytes(first, second, left(-3n), second);
@@ -161,8 +161,8 @@ describe('BN254 precompiles', () => {
     });
   });
 
-  it('refuse a point that is on the twisted curve but outside G2', () => {
-    fc.assert(
+  it('refuse a point that is on the twisted curve but outside G2', async () => {
+    await fc.assert(
       fc.property(foreignG2, (point) => {
         const input = concatBytes(word(1n), word(2n), point);
         expect(outcome(stock, 'pairing', input)).toBe('refused');

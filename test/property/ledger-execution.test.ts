@@ -10,7 +10,7 @@ import { createAccount, createAddressFromString } from '@ethereumjs/util';
 import { createVM, runTx } from '@ethereumjs/vm';
 import { bn254 } from '@noble/curves/bn254.js';
 import { getCreateAddress, Interface } from 'ethers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { concatBytes, fromHex, toBigEndian, toHex } from '../../core/base/bytes.ts';
 import type { TransactionOutcome } from '../../core/ledger/evm.ts';
@@ -187,7 +187,7 @@ describe('execution', () => {
     const counts = { executed: 0, failed: 0, logs: 0, created: 0 };
 
     await fc.assert(
-      fc.asyncProperty(blocks, async (plan) => {
+      fc.property(blocks, async (plan) => {
         const genesis = testGenesis(chainId);
         const common = ledgerCommon(chainId, crypto);
         const decode = transactionDecoder(common);

@@ -3,7 +3,7 @@
 import { genTransactionsTrieRoot } from '@ethereumjs/block';
 import { MerklePatriciaTrie as StockTrie } from '@ethereumjs/mpt';
 import { keccak_256 } from '@noble/hashes/sha3.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
 import { emptyTrieRoot, MerklePatriciaTrie, orderedTrieRoot } from '../../core/ledger/merkle-patricia-trie.ts';
@@ -35,7 +35,7 @@ function apply(nodes: Map<string, Uint8Array>, trie: MerklePatriciaTrie): Uint8A
 describe('the trie', () => {
   it('has the same root as the stock trie, and stores all current nodes and no others', async () => {
     await fc.assert(
-      fc.asyncProperty(rounds, async (plan) => {
+      fc.property(rounds, async (plan) => {
         const nodes = new Map<string, Uint8Array>();
         let root = emptyTrieRoot;
         let trie = trieOver(nodes, root);

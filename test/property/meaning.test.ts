@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { toHex } from '../../core/base/bytes.ts';
 import { english, type LocalizedText } from '../../core/base/sentence.ts';
@@ -212,7 +212,7 @@ function checkLosses({ columns, lossOf, questionAbout }: Sale, { measured }: Mea
 test.each([...Object.keys(fileWriters).entries()])(
   'every value of file %i, %s, arrives with its meaning or with an explanation',
   async (index, fileName) => {
-    const property = fc.asyncProperty(measuredTable, async (table) => {
+    const property = fc.property(measuredTable, async (table) => {
       const sale = await sell(table, fileName);
       checkLosses(sale, table);
       for (const [index, column] of table.measured.entries()) checkTrial(column, index + 1, sale);

@@ -1,5 +1,5 @@
 /** Sends generated streams with marks of quality through a decoder. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decoding } from '../kit/sources/decoded.ts';
 
@@ -28,7 +28,7 @@ function storedOf(field: string, key: string, stream: readonly (readonly [number
   return lines.map((each) => each.filter((line) => line.startsWith(`m.${field} `)).map((line) => line.split(' ')[2] as string));
 }
 
-test('one message with an unknown status changes no other reading', () => {
+test('one message with an unknown status changes no other reading', async () => {
   const streams = fc.array(fc.tuple(values, fc.boolean()), { minLength: 1, maxLength: 12 });
   const property = fc.property(
     makers,
@@ -45,14 +45,14 @@ test('one message with an unknown status changes no other reading', () => {
       expect(storedOf(field, key, stream.toSpliced(at, 0, [value, mark])).toSpliced(at, 1)).toEqual(storedOf(field, key, stream));
     },
   );
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });
 
-test('no doubtful mark drops a plausible reading', () => {
+test('no doubtful mark drops a plausible reading', async () => {
   const marks = fc.oneof(unknownMarks, fc.constantFrom('Bad', 'error', 'fault', 'Alarm', 'Out of range', 'off'), fc.constant(null));
   const property = fc.property(makers, fc.array(fc.tuple(plausible, marks), { maxLength: 12 }), ([field, key, good], marked) => {
     const stream = marked.map(([value, mark]) => [value, mark ?? good] as const);
     expect(storedOf(field, key, stream)).toEqual(stream.map(([value]) => [String(value)]));
   });
-  fc.assert(property, options);
+  await fc.assert(property, options);
 });

@@ -1,5 +1,5 @@
 /** Fuzzes the decoders of a broker's messages, with fixed seeds. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ChangeSink } from '../../core/dataset/readings/machine-readings.ts';
 import { MessageDecoder } from '../../core/dataset/readings/messages/decoder.ts';
@@ -48,7 +48,7 @@ test.each([
   expect(sink.readings).toBeGreaterThan(200);
 });
 
-test('any JSON with meaningful keys gives storable readings or none', () => {
+test('any JSON with meaningful keys gives storable readings or none', async () => {
   const key = fc.constantFrom(...'n bn bt bv v s t u ts time id value unit q meta last_seen linkquality __proto__ toString'.split(' '));
   const leaf = fc.oneof(fc.double(), fc.constantFrom(null, true, 'x', '', NOW, NOW / 1000, -1, 1e308));
   const { json } = fc.letrec((tie) => ({
@@ -60,11 +60,11 @@ test('any JSON with meaningful keys gives storable readings or none', () => {
     decoder.decode(messageOf('m', value), sink);
     expect(decoder.timeFieldsOf(messageOf('m', value)).length).toBeLessThanOrEqual(20);
   };
-  fc.assert(fc.property(json, fc.constantFrom(undefined, 'arrival', 'meta.ts'), check), { numRuns: 1500 });
+  await fc.assert(fc.property(json, fc.constantFrom(undefined, 'arrival', 'meta.ts'), check), { numRuns: 1500 });
   expect(sink.readings).toBeGreaterThan(200);
 });
 
-test('a Sparkplug integer of any width arrives unchanged', () => {
+test('a Sparkplug integer of any width arrives unchanged', async () => {
   const check = (datatype: number, random: bigint) => {
     const width = 8 << ((datatype - 1) % 4);
     const value = datatype <= 4 ? BigInt.asIntN(width, random) : BigInt.asUintN(width, random);
@@ -72,5 +72,5 @@ test('a Sparkplug integer of any width arrives unchanged', () => {
     const birth = sparkplug({ metrics: [{ name: 'x', datatype, ...sent }] });
     expect(decoding().send('spBv1.0/g/NBIRTH/n', birth)).toEqual([`g/n.x := ${value}`]);
   };
-  fc.assert(fc.property(fc.integer({ min: 1, max: 8 }), fc.bigInt(0n, 2n ** 64n - 1n), check), { numRuns: 300 });
+  await fc.assert(fc.property(fc.integer({ min: 1, max: 8 }), fc.bigInt(0n, 2n ** 64n - 1n), check), { numRuns: 300 });
 });

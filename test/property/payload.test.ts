@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { zstdCompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { concatBytes, toHex } from '../../core/base/bytes.ts';
 import { Encoder } from '../../core/base/codec.ts';
@@ -50,7 +50,7 @@ const changes = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 1 });
 
 test('a payload with extreme cells, unusual units or a changed byte gets a verdict and throws no error', async () => {
   const steps = new Set<number | null>();
-  const judged = fc.asyncProperty(column, changes, async (made, changed) => {
+  const judged = fc.property(column, changes, async (made, changed) => {
     const manifest = encodeManifest({ columns: [made], rows: 2, seed, original: null });
     const bytes = concatBytes(manifest, new Encoder().bytes(zstdCompressSync(made.content)).finish());
     for (const [back, value] of changed) bytes[bytes.length - 1 - back] = value;

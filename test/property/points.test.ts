@@ -1,6 +1,6 @@
 /** Tests the line protocol in writes and in files, with examples, lines from InfluxData's own client, and damaged lines. */
 import { Point } from '@influxdata/influxdb-client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLineProtocol, pointRows } from '../../core/dataset/import/formats/line-protocol.ts';
 import { type Precision, readPoints } from '../../core/dataset/import/formats/points.ts';
@@ -126,16 +126,16 @@ const lineOf = ([measurement, tag, tagValue, field, value, time]: typeof points 
   return (typeof value === 'string' ? point.stringField(field, value) : point.floatField(field, value)).toLineProtocol();
 };
 
-test("reads back what InfluxData's client writes", () => {
+test("reads back what InfluxData's client writes", async () => {
   const property = fc.property(fc.array(points, { maxLength: 4 }), (all) => {
     expect(parse(all.map(lineOf).join('\n')).readings).toEqual(
       all.map(([m, , tag, field, value, time]) => [`${m}.${field} ${tag}`, Number(time / 1000000n), Number(time % 1000000n), value]),
     );
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
-test('a damaged line never throws, and never changes the line before it', () => {
+test('a damaged line never throws, and never changes the line before it', async () => {
   const edits = fc.array(fc.tuple(fc.nat(), fc.nat(2), fc.constantFrom('', ...' ,="\\\n\r\0-ei9')), { maxLength: 5 });
   const property = fc.property(points, edits, (point, changes) => {
     const characters = [...(lineOf(point) as string)];
@@ -145,7 +145,7 @@ test('a damaged line never throws, and never changes the line before it', () => 
     expect(line === null).toBe(bad === 0);
     expect(readings.every(([, ms, ns]) => Number.isInteger(ms) && ns >= 0 && ns < 1e6)).toBe(true);
   });
-  fc.assert(property, { numRuns: 3000 });
+  await fc.assert(property, { numRuns: 3000 });
 });
 
 test.each(['\\', '"', ',', '1', ' ', 'a=', 'm v="a\n'])('terminates on a million characters of %j', (unit) => {

@@ -1,5 +1,5 @@
 /** Both WebAssembly modules of the Poseidon hash agree with poseidon-lite, which has circomlib's constants. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import { FIELD_WORDS } from '../../core/dataset/field.ts';
@@ -13,8 +13,8 @@ const wordsOf = (leaf: bigint) => Array.from({ length: FIELD_WORDS }, (_, word) 
 describe.each(['poseidon', 'poseidon-plain'] as const)('%s.wasm', (name) => {
   const hash = startPoseidon(name) ?? expect.fail('this processor cannot run the module');
 
-  test.each(Array.from({ length: 16 }, (_, index) => index + 1))('hashes %i inputs like circomlib', (arity) => {
-    fc.assert(
+  test.each(Array.from({ length: 16 }, (_, index) => index + 1))('hashes %i inputs like circomlib', async (arity) => {
+    await fc.assert(
       fc.property(fc.array(element, { minLength: arity, maxLength: arity }), (inputs) => {
         expect(hash.hash(inputs)).toBe(plainPoseidon(inputs));
       }),
@@ -34,7 +34,7 @@ describe.each(['poseidon', 'poseidon-plain'] as const)('%s.wasm', (name) => {
         .map(([usual, other, places]) => Array.from({ length: leaves }, (_, index) => (places.includes(index) ? other : usual)));
     const forest = fc.oneof(fc.constant(432), fc.integer({ min: 2, max: 512 })).chain((leaves) => fc.array(tree(leaves), { minLength: 1 }));
     await Promise.all(
-      fc.sample(forest, 10).map(async (trees) => {
+      (await fc.sample(forest, { numRuns: 10 })).map(async (trees) => {
         const roots = await hash.treeRoots(Uint32Array.from(trees.flat().flatMap(wordsOf)), trees[0]?.length as number);
         expect(roots).toEqual(trees.map((leaves) => treeRoot(hash, leaves)));
       }),

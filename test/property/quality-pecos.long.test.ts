@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { QualityTest } from '../../core/proofs/quality/tests.ts';
 import { pythonWith } from '../kit/runner/python.ts';
@@ -102,7 +102,7 @@ const randomCase: fc.Arbitrary<Case> = fc
   }));
 
 it('agrees with Pecos on 500 random columns, each with all four tests', async () => {
-  const verdicts = await agreedVerdicts(fc.sample(randomCase, { seed: 1, numRuns: 500 }));
+  const verdicts = await agreedVerdicts(await fc.sample(randomCase, { seed: 1, numRuns: 500 }));
   for (const test of [0, 1, 2, 3]) {
     const passed = verdicts.filter((row) => row[test]).length;
     expect(passed).toBeGreaterThan(100);

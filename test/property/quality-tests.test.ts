@@ -2,7 +2,7 @@
  * Compares the quality tests with a plain second implementation, on seeded random tables.
  * The product gets blocks of a random size, so every fault meets their borders. It gets times in nanoseconds, which exceed 2^53.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { healthyParts } from '../../core/proofs/quality/tests.ts';
 import { plainResult } from '../kit/tables/plain-quality.ts';
@@ -14,7 +14,7 @@ const nanoseconds = (seconds: number | null) => (seconds === null ? null : (1_80
 
 it.each(testNames)('%s agrees with the plain implementation, on a table and on a part of it', async (name) => {
   const seen = new Set<unknown>();
-  const agrees = fc.asyncProperty(randomCases(name), fc.integer({ min: 1, max: 50 }), fc.nat(9), async (drawn, blockRows, cut) => {
+  const agrees = fc.property(randomCases(name), fc.integer({ min: 1, max: 50 }), fc.nat(9), async (drawn, blockRows, cut) => {
     const { cells, gate, times } = drawn.table;
     const rows = { firstRow: 0, lastRow: cells.length - 1 };
     if (cut > 5 && cells.length > 2 * cut) Object.assign(rows, { firstRow: cut, lastRow: cells.length - cut });

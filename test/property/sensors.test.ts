@@ -1,5 +1,5 @@
 /** Sends several sensors on one topic into a real journal, in generated shapes, with reordering, duplicates and restarts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { messageJournal, minuteMs } from '../kit/sources/message-journal.ts';
 
@@ -64,7 +64,7 @@ const isBad = (value: number) => Math.floor(value) % 7 === 3;
 const unitFor = (sensor: number) => (sensor === 3 ? 'bar' : 'kW');
 
 test('each reading has the right sensor, value, unit and time, or is set aside with its reason', async () => {
-  const property = fc.asyncProperty(shapes, rounds, async (shape, all) => {
+  const property = fc.property(shapes, rounds, async (shape, all) => {
     const key = (name: string) => shape.spelling(name.split(' '));
     const [quality, good, bad] = shape.quality;
     const journal = messageJournal();

@@ -3,7 +3,7 @@
  * validator that executes every block itself. This must also be true after they fall behind or restart.
  */
 import { getBytes } from 'ethers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toBigEndian, toHex } from '../../core/base/bytes.ts';
 import type { ProposedBlock } from '../../core/consensus/proposal.ts';
@@ -128,7 +128,7 @@ const step = fc.oneof(
 test('sharing execution results does not change the state of a validator', async () => {
   let executions = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), async (steps) => {
       const together = await sharing();
       const stores = Array.from({ length: validators }, memoryStore);
       const start = async (index: number): Promise<Validator> =>

@@ -2,7 +2,7 @@
  * Computes the facts (column statistics) of random tables twice: with the product's code, and with simple code that follows
  * docs/spec/proofs.md. The results must be equal.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { commitTable } from '../../core/dataset/table/commitment.ts';
 import { SPREAD_MAX } from '../../core/dataset/table/constants.ts';
@@ -80,7 +80,7 @@ function plainFacts({ kind, decimals, cells }: FilledColumn): bigint[] {
 
 test('the facts of a table match the reference implementation', async () => {
   await fc.assert(
-    fc.asyncProperty(table, async (columns) => {
+    fc.property(table, async (columns) => {
       const { columns: committed } = await commitTable(tableOf(columns), { seed: new Uint8Array(32), original: null, datasetId: 1n }, hash);
       expect(committed.map(({ facts }) => facts)).toEqual(columns.map(plainFacts));
     }),
@@ -91,7 +91,7 @@ test('the facts of a table match the reference implementation', async () => {
 test('counting texts in several runs gives the same result as in one', async () => {
   const hashes = fc.array(fc.oneof(fc.bigInt({ min: 0n, max: 5n }), fc.bigInt({ min: 0n, max: INTEGER_END - 1n })), { maxLength: 60 });
   await fc.assert(
-    fc.asyncProperty(hashes, fc.integer({ min: 1, max: 9 }), async (values, runLength) => {
+    fc.property(hashes, fc.integer({ min: 1, max: 9 }), async (values, runLength) => {
       expect(await countTexts(BigUint64Array.from(values), {}, runLength)).toEqual(await countTexts(BigUint64Array.from(values), {}));
     }),
   );

@@ -1,5 +1,5 @@
 /** Checks the layouts, and every list on the way between two of them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { resilienceOf } from '../../core/consensus/resilience.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault, validatorListFault } from '../../core/ledger/validators.ts';
@@ -102,9 +102,9 @@ describe('the steps', () => {
     expect(checkedSteps(layoutOf('abcd'), target)).toHaveLength(3);
   });
 
-  test('survive the outage of any company if the first layout does, and give none a quorum', () => {
+  test('survive the outage of any company if the first layout does, and give none a quorum', async () => {
     const companies = fc.shuffledSubarray([...'abcdefg'], { minLength: 2 });
-    fc.assert(
+    await fc.assert(
       fc.property(companies, fc.nat(), fc.constantFrom('joins', 'leaves', 'succeeds'), (from, index, kind) => {
         const to = from.toSpliced(index % from.length, kind === 'joins' ? 0 : 1, ...(kind === 'leaves' ? [] : ['z']));
         fc.pre(layoutChangeFault(from.length, to.length) === null);
@@ -117,10 +117,10 @@ describe('the steps', () => {
     );
   });
 
-  test('keep the quorum on the way from any list, although some of its validators are down', () => {
+  test('keep the quorum on the way from any list, although some of its validators are down', async () => {
     const isUp = fc.nat(3).map((value) => value > 0);
     const lists = fc.array(fc.array(isUp, { minLength: 3, maxLength: 6 }), { minLength: 4, maxLength: 7 });
-    fc.assert(
+    await fc.assert(
       fc.property(lists, fc.integer({ min: 2, max: 7 }), (states, companies) => {
         const present = states.map((group, index) => validatorsOf(`old${index}`, group.length));
         const down = new Set(present.flat().filter((_, position) => !states.flat()[position]));
@@ -132,10 +132,10 @@ describe('the steps', () => {
     );
   });
 
-  test('sort any mixture of the wanted validators, if one of them is new', () => {
+  test('sort any mixture of the wanted validators, if one of them is new', async () => {
     const target = layoutOf('abcd');
     const mixtures = fc.shuffledSubarray([...target.flat().slice(1), ...validatorsOf('old', 3)], { minLength: 12, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(mixtures, (mixed) => {
         checkedSteps(
           [0, 3, 6, 9].map((first) => mixed.slice(first, first + 3)),

@@ -2,7 +2,7 @@
  * Compares the vote log with a simple in-memory model. Also tests compaction, which drops the records that a member does not need. A member
  * must restore the same state from a compacted log as from the full log.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AppError } from '../../core/base/app-error.ts';
 import { toHex } from '../../core/base/bytes.ts';
@@ -31,7 +31,7 @@ describe('the log', () => {
     );
     let losses = 0;
     await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.array(act, { minLength: 20, maxLength: 120 }), async (seed, acts) => {
+      fc.property(fc.nat(), fc.array(act, { minLength: 20, maxLength: 120 }), async (seed, acts) => {
         const random = new Seeded(seed);
         const history = voteHistory(seed, 40);
         let disk = new PowerLossDisk();
@@ -89,8 +89,8 @@ describe('the log', () => {
     expect(losses).toBeGreaterThan(300);
   });
 
-  it('has the same records after two compactions as after a single compaction at the end', () => {
-    fc.assert(
+  it('has the same records after two compactions as after a single compaction at the end', async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.nat({ max: 30 }), fc.nat({ max: 30 }), (seed, at, settled) => {
         const history = voteHistory(seed, 30);
         const cut = Math.floor((history.length * at) / 30);

@@ -1,5 +1,5 @@
 /** One generated plant arrives as messages, as a long file, as a wide file and as one file for each tag. All must give its readings. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { folderJournal } from '../kit/sources/folder-journal.ts';
 import { messageJournal, minuteMs, type readingsIn } from '../kit/sources/message-journal.ts';
@@ -119,7 +119,7 @@ test.each([
   ['one file for each tag', asTagFiles],
 ])('a plant gives its readings or a question as %s, and questions are the minority', { timeout: 300_000 }, async (_, send) => {
   let asked = 0;
-  const property = fc.asyncProperty(plants, async (plant) => {
+  const property = fc.property(plants, async (plant) => {
     const samples = samplesOf(plant);
     const good = groups(
       samples.filter(({ isBad }) => !isBad),

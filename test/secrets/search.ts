@@ -44,7 +44,7 @@ export class Search {
     try {
       const buffer = Buffer.alloc(chunkBytes + this.#longest);
       let kept = 0;
-      for (let position = 0; ; ) {
+      for (let position = 0; ;) {
         const { bytesRead } = await handle.read(buffer, kept, chunkBytes, position);
         if (bytesRead === 0) break;
         const filled = kept + bytesRead;

@@ -41,18 +41,6 @@ describe('runtime', () => {
     expect(versions).toEqual(process.versions);
   });
 
-  test('the set-up chooses packages for the oldest Node that the app may run on', () => {
-    const [, oldest] = /'v([\d.]+)'/.exec(readProjectFile('scripts/setup/electron-node-version.mjs'))!;
-    if (process.versions.electron === copy) expect(process.versions.node).toBe(oldest);
-    else expect(process.versions.node.localeCompare(oldest!, 'en', { numeric: true })).toBeGreaterThanOrEqual(0);
-  });
-
-  // From Node 23 to 24.13.0, `rmSync` follows a link. On Windows, both functions also fail on a path that is not ASCII.
-  test("the scripts that run on the user's Node use `rm` and `cp` instead of `rmSync` and `cpSync`", () => {
-    const scripts = projectFiles().filter((file) => /^scripts\/(?!dev\/).*\.mjs$/.test(file));
-    expect(scripts.filter((file) => /\b(?:rm|cp)Sync\(/.test(readProjectFile(file)))).toEqual([]);
-  });
-
   // A called workflow does not inherit its caller's variables.
   test("each workflow that runs the set-up forbids the third party's Electron", () => {
     const workflows = globSync('.github/workflows/*', { cwd: projectRoot });

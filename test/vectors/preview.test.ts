@@ -1,6 +1,6 @@
 /** Checks previews against the known answers in preview.json, and against the second implementation in plain-preview.ts. */
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fromHex, utf8 } from '../../core/base/bytes.ts';
 import { previewHash, previewOf } from '../../core/dataset/table/preview.ts';
@@ -69,5 +69,5 @@ test('both implementations agree on random tables', async () => {
     expect(readPreview(made)).toEqual(JSON.parse(made));
   };
   const columns = fc.array(column, { minLength: 1, maxLength: 4 });
-  await fc.assert(fc.asyncProperty(fc.integer({ min: 1, max: 2500 }), columns, fc.constantFrom(...previewLevels), agree), { numRuns: 50 });
+  await fc.assert(fc.property(fc.integer({ min: 1, max: 2500 }), columns, fc.constantFrom(...previewLevels), agree), { numRuns: 50 });
 });

@@ -16,7 +16,7 @@ export async function warnAboutHomesOnFallback(): Promise<void> {
     warn(
       `Warning: this command creates a home on a third party's build of Electron ${process.versions.electron}.`,
       'The official Electron could not be downloaded. This older build lacks security fixes, and it can read the keys of the home.',
-      'For real data, install Node 24 or newer, and then the npm package, which runs there without Electron:',
+      'For real data, install Node 26 or newer, and then the npm package, which runs there without Electron:',
       '  npm install --global ./vouchsafe-VERSION.tgz',
       'An installation from git always needs Electron. To allow only the official build, set VOUCHSAFE_NO_ELECTRON_FALLBACK=1.',
     );

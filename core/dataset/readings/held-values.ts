@@ -36,7 +36,7 @@ export function overlay(list: Held[], held: Held, isWithdrawn: boolean): void {
  */
 export function* uncontradicted({ timesNs, values, held = [] }: SeriesReadings): Generator<Held> {
   let reading = 0;
-  for (let heldIndex = 0; heldIndex < held.length; ) {
+  for (let heldIndex = 0; heldIndex < held.length;) {
     const { fromNs: startNs, value } = held[heldIndex] as Held;
     let toNs = startNs;
     for (let next = held[heldIndex]; next?.fromNs === toNs && isSameValue(next.value, value); next = held[++heldIndex]) toNs = next.toNs;

@@ -290,7 +290,7 @@ interface Stored extends Pick<Column, 'decimals' | 'rounded'> {
 
 /** Drops decimal places until the format can hold the values. `at` gives them with another number of places. */
 function fitted(column: SeriesColumn, finest: Stored, at: (decimals: number) => Stored): Stored {
-  for (let stored = finest; ; ) {
+  for (let stored = finest; ;) {
     const { integers, decimals } = stored;
     const least = integers.reduce((a, b) => lesser(a, b));
     const greatest = integers.reduce((a, b) => greater(a, b));

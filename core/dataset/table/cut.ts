@@ -146,7 +146,7 @@ class Output {
   }
 
   pushAll(cells: Cells): void {
-    for (let done = 0; done < cells.length; ) {
+    for (let done = 0; done < cells.length;) {
       const offset = this.rows % BLOCK_ROWS;
       const count = Math.min(cells.length - done, BLOCK_ROWS - offset);
       if (cells instanceof BigInt64Array) (this.#open as BigInt64Array).set(cells.subarray(done, done + count), offset);

@@ -137,7 +137,7 @@ export async function countTexts(hashes: BigUint64Array, watch: Interruptible, r
     runs.push({ sorted: hashes.subarray(first, first + runLength).sort(), next: 0 });
   }
   const counts: TextCounts = { different: 0, mostFrequentHash: 0n, mostCount: 0 };
-  for (let merged = 0, checkedAt = 0; merged < hashes.length; ) {
+  for (let merged = 0, checkedAt = 0; merged < hashes.length;) {
     if (merged - checkedAt >= runLength) {
       await checkpoint(watch);
       checkedAt = merged;

@@ -17,7 +17,7 @@ export function monthlyCosts(runs: readonly PaidRun[], periodSeconds: number): S
   const periodMs = 1000 * periodSeconds;
   const sums = new Map<number, { paid: number; wei: bigint }>();
   for (const { first, count, price } of runs)
-    for (let done = 0; done < count; ) {
+    for (let done = 0; done < count;) {
       const date = new Date(Math.min((first + done) * periodMs, LAST_MONTH_MS));
       const startMs = Date.UTC(date.getUTCFullYear(), date.getUTCMonth());
       const endMs = startMs === LAST_MONTH_MS ? Infinity : Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + 1);

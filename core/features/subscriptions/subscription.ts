@@ -285,7 +285,7 @@ export class Subscription {
   async reconcileRequests(caller: Caller): Promise<void> {
     const { openHome } = this.#member;
     if (this.keys.awaitsNodes && isActiveSubscription(await this.snapshot())) await this.keys.checkNodes();
-    for (let hasPublished = false; ; ) {
+    for (let hasPublished = false; ;) {
       const snapshot = await this.#skipEarlierFeeds(await this.adoptVersion());
       const step = requestStep(snapshot);
       if (step === null || (step.kind === 'publish' && (hasPublished || snapshot.isOwnerRevoked))) return;

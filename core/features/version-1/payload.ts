@@ -91,7 +91,7 @@ export async function readPayload(bytes: AsyncIterable<Uint8Array>, length: numb
     const statistics: ColumnStatistics[] = [];
     for (const [position, column] of committedColumns(manifest.schema).entries())
       statistics.push(await readColumn(source, position, column, manifest.rows, sink));
-    for (let left = manifest.file.size; left > 0; ) {
+    for (let left = manifest.file.size; left > 0;) {
       const chunk = await source.atMost(Math.min(left, FILE_CHUNK_BYTES));
       await sink.file(chunk);
       left -= chunk.length;
@@ -156,7 +156,7 @@ async function readColumn(
 ): Promise<ColumnStatistics> {
   const statistics = new StatisticsCounter();
   let time: bigint | null = null;
-  for (let row = 0; row < rows; ) {
+  for (let row = 0; row < rows;) {
     const count = Math.min(rows - row, COLUMN_CHUNK_ROWS);
     const bytes = await source.exactly(count * storedBytes(column.width));
     const view = dataViewOf(bytes);

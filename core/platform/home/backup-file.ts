@@ -248,7 +248,7 @@ async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSea
     return sealed;
   };
   for await (const piece of plaintext)
-    for (let offset = 0; offset < piece.length; ) {
+    for (let offset = 0; offset < piece.length;) {
       // The last chunk is sealed with a special flag. A full chunk may turn out to be the last, so we seal it only when more data arrives.
       if (filled === chunkBytes) yield seal(false);
       const part = piece.subarray(offset, offset + chunkBytes - filled);

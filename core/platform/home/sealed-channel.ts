@@ -100,7 +100,7 @@ function readerOf(socket: Socket): Read {
   let rest: Buffer = Buffer.alloc(0);
   return async (length) => {
     const held = [rest];
-    for (let bytes = rest.length; bytes < length; ) {
+    for (let bytes = rest.length; bytes < length;) {
       const next = await pieces.next().catch(() => null); // a broken connection counts as its end
       if (next === null || next.done) return null;
       held.push(next.value);

@@ -137,7 +137,7 @@ export function readPass(view: StoreView): Pass {
 
 /** Yields the entries of a range in key order. `next` is the key at which the following batch begins. */
 export async function* batches(store: StoreView, range: KeyRange, limit = 10_000) {
-  for (let next = range.from; ; ) {
+  for (let next = range.from; ;) {
     const entries = await store.scan({ from: next, to: range.to, limit, bytesMax: 4_194_304 });
     const last = entries.at(-1);
     if (last === undefined) return;

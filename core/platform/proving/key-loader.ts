@@ -94,7 +94,7 @@ class HashingReader {
   }
 
   fill(target: Buffer): Buffer {
-    for (let done = 0; done < target.length; ) {
+    for (let done = 0; done < target.length;) {
       const count = this.#read(target.subarray(done));
       if (count === 0) throw new DamagedFileError(this.#file.path);
       done += count;

@@ -50,7 +50,7 @@ export class AtomicFile {
   /** Appends all of `bytes`. The caller must not modify `bytes` until the promise settles. */
   async write(bytes: Uint8Array): Promise<void> {
     await writing(this.path, async () => {
-      for (let offset = 0; offset < bytes.length; ) {
+      for (let offset = 0; offset < bytes.length;) {
         const { bytesWritten } = await this.#handle.write(bytes, offset, bytes.length - offset);
         offset += bytesWritten;
       }

@@ -95,7 +95,7 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
         read += block.length;
         if (read > plaintextBytes) throw sourceChanged('longer', plaintextBytes, read);
         plaintextHash?.update(block);
-        for (let offset = 0; offset < block.length; ) {
+        for (let offset = 0; offset < block.length;) {
           const bytesNeeded = Math.min(chunkBytes, plaintextBytes - sealed * chunkBytes) - carried;
           const part = block.subarray(offset, offset + bytesNeeded);
           offset += part.length;

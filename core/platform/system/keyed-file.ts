@@ -212,7 +212,7 @@ export class KeyedFile {
 
   /** Adds bytes at the end. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
   append(bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const filled = this.#size % CHUNK_BYTES;
       if (filled === 0 && this.#size > 0) this.#writeTail(false);
       const part = bytes.subarray(done, done + CHUNK_BYTES - filled);
@@ -287,7 +287,7 @@ export class KeyedFile {
     const sealed = chunks.seal(this.#room, index, isLast, this.#tail.subarray(0, this.#size - index * CHUNK_BYTES));
     try {
       for (const bytes of index === 0 ? [chunks.header, sealed] : [sealed])
-        for (let written = 0; written < bytes.length; ) written += writeSync(this.#file.fd, bytes, written);
+        for (let written = 0; written < bytes.length;) written += writeSync(this.#file.fd, bytes, written);
     } catch (cause) {
       throw writeFailure(this.#location.path, cause);
     }

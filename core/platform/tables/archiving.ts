@@ -29,7 +29,7 @@ export async function archiveDeliveries(store: HomeStore, deliveries: readonly F
   const left = deliveries.toReversed();
   while (left.length > 0) {
     const batch: FinishedDelivery[] = [];
-    for (let bytes = 0; bytes < COMMIT_BYTES && left.length > 0; ) {
+    for (let bytes = 0; bytes < COMMIT_BYTES && left.length > 0;) {
       const delivery = left.pop() as FinishedDelivery;
       batch.push(delivery);
       bytes += tableBytes(join(store.folder, folderName.received(delivery.offerId)));

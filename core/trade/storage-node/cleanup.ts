@@ -141,7 +141,7 @@ export class ProxyCleanup {
   ): Promise<void> {
     const { database, index, signal } = this.#options;
     const page = database.prepare(`SELECT rowid, * FROM ${table} WHERE rowid > ? AND ${condition} ORDER BY rowid LIMIT ${PAGE_ROWS}`);
-    for (let after = 0; !signal.aborted; ) {
+    for (let after = 0; !signal.aborted;) {
       const rows = page.all(after, ...values) as unknown as (Rows[Table] & { rowid: number })[];
       if (rows.length === 0) return;
       const visitPage = async () => {

@@ -122,7 +122,7 @@ export class Copier {
   async #takeTurn(peer: Peer, isDeletion: boolean): Promise<void> {
     const { queue, log, signal } = this.#options;
     const untilMs = performance.now() + TURN_MS;
-    for (let failures = 0; failures < TURN_FAILURES && performance.now() < untilMs; ) {
+    for (let failures = 0; failures < TURN_FAILURES && performance.now() < untilMs;) {
       // Yield to the event loop. Many items need no input or output, so this loop could otherwise block the members' requests.
       await new Promise(setImmediate);
       signal.throwIfAborted();

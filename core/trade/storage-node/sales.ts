@@ -117,7 +117,7 @@ export class ProxySales {
     const page = database.prepare('SELECT rowid, offer_id, request_id FROM sale_grant WHERE rowid > ? ORDER BY rowid LIMIT ?');
     await index.reading(async () => {
       await trade.blockSeconds(); // builds the index even without offers, so the first owner need not wait for it
-      for (let after = 0; !signal.aborted; ) {
+      for (let after = 0; !signal.aborted;) {
         const rows = page.all(after, PAGE_OFFERS) as unknown as (SaleIds & { rowid: number })[];
         await this.#deleteEndedAmong(rows);
         const last = rows[PAGE_OFFERS - 1];

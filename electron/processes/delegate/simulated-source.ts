@@ -76,7 +76,7 @@ export class SimulatedSource {
     const { token, address, firstMs, lastMs } = await this.#call('source.renewToken', { name });
     const linesAt = await this.#simulation.open(firstMs ?? historyStartMs(Date.now()));
     let lastSentStep = Math.floor((lastMs ?? 0) / STEP_MS);
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const currentStep = Math.floor(Date.now() / STEP_MS);
       const firstStep = Math.max(lastSentStep + 1, historyStartMs(currentStep * STEP_MS) / STEP_MS);
       const lines = Array.from({ length: Math.max(0, currentStep - firstStep + 1) }, (_, index) => linesAt((firstStep + index) * STEP_MS));

@@ -36,7 +36,7 @@ export async function compaction(): Promise<void> {
     const target = { ...targetAt(join(root, 'year')), columns: [], compact: true };
     const hours = firstHours(HOURS);
     // Halving steps leave a file of each size, as a year of single deliveries does at worst.
-    for (let left = HOURS; left > UNMERGED; ) {
+    for (let left = HOURS; left > UNMERGED;) {
       left = Math.max(UNMERGED, left - 2400, Math.floor(left / 2.1));
       await deliver(target, hours.slice(0, -left), hourOf);
       // These merges stand for many days, so the files that the last one has replaced are deleted by now.

@@ -1,5 +1,6 @@
 /** Tests what the app keeps in the system's keychain and file dialogs from one start to the next, and its use of the clipboard and themes. */
-import { randomBytes } from 'node:crypto';
+import { execFileSync } from 'node:child_process';
+import { createCipheriv, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
@@ -54,13 +55,17 @@ test('the main window and the secret window follow the theme in the settings', a
   await Promise.all([beginning, choosePassphrase(app, 'a passphrase for this test')]);
 });
 
+/** Writes what `safeStorage.encryptString` wrote on Linux, until Electron 46 removed it. */
+function sealSynchronously(text: string, application: string): string {
+  const secret = execFileSync('secret-tool', ['lookup', 'application', application]);
+  const cipher = createCipheriv('aes-128-cbc', pbkdf2Sync(secret, 'saltysalt', 1, 16, 'sha1'), ' '.repeat(16));
+  return Buffer.concat([Buffer.from('v11'), cipher.update(text), cipher.final()]).toString('base64');
+}
+
 test("a key that Electron's synchronous method has sealed still opens", async () => {
   running = await launch({ userData });
   expect((await ask(running.window, 'lock.begin', { withPassphrase: false })).keychain).toMatchObject({ mode: 'keychain' });
-  const sealed = await running.app.evaluate(
-    ({ safeStorage }, key) => safeStorage.encryptString(key).toString('base64'),
-    toHex(randomBytes(32)),
-  );
+  const sealed = sealSynchronously(toHex(randomBytes(32)), await running.app.evaluate(({ app }) => app.getName()));
   await running.close();
   const file = join(userData, 'installation.json');
   const { state } = JSON.parse(readFileSync(file, 'utf8'));

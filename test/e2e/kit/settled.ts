@@ -57,7 +57,7 @@ export function settled(page: Page, { withRefreshes = false } = {}): Promise<voi
     }
 
     const deadline = performance.now() + 120_000;
-    for (let idleFrames = 0; idleFrames < 3; ) {
+    for (let idleFrames = 0; idleFrames < 3;) {
       await new Promise(requestAnimationFrame);
       const work = pendingWork();
       if (work !== undefined && performance.now() > deadline) throw new Error(`timed out waiting for ${work}`);

@@ -1,7 +1,6 @@
 /**
  * Tests `npm install --global` with two sources: a file made by `npm pack`, and the last git commit.
- * The file is installed on Node 24 from conda-forge, and on an older Node.
- * Each installation starts with an empty $HOME. The tests need access to the npm registry.
+ * Each installation uses Node from conda-forge, and starts with an empty $HOME. The tests need access to the npm registry.
  */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
@@ -10,13 +9,13 @@ import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { nodeFolder } from '../../kit/runner/runtime.ts';
+import { newestNodeFolder } from '../../kit/runner/runtime.ts';
 import { projectRoot } from '../../tidy/project.ts';
 
 /**
  * Returns a function that runs shell commands in an empty folder. The commands inherit only PATH and the settings for downloads.
  */
-function newUser(nodeFolder: string) {
+function newUser() {
   const folder = mkdtempSync(join(tmpdir(), 'global install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const cwd = join(folder, 'work');
@@ -30,7 +29,7 @@ function newUser(nodeFolder: string) {
   const env = {
     ...Object.fromEntries(reach),
     HOME: home,
-    PATH: [join(prefix, 'bin'), join(nodeFolder, 'bin'), ...programs].join(delimiter),
+    PATH: [join(prefix, 'bin'), join(newestNodeFolder(), 'bin'), ...programs].join(delimiter),
     npm_config_prefix: prefix,
     npm_config_userconfig: process.env.npm_config_userconfig ?? join(homedir(), '.npmrc'),
   };
@@ -41,8 +40,8 @@ function newUser(nodeFolder: string) {
 
 const packed = '(cd "$1" && npm pack --silent --pack-destination "$HOME/..") && npm install --global ../vouchsafe-*.tgz';
 
-test('on Node 24, an empty project type-checks and runs the example of vouchsafe/scheme', async () => {
-  const { shell } = newUser(nodeFolder(24));
+test('an empty project type-checks and runs the example of vouchsafe/scheme', async () => {
+  const { shell } = newUser();
   await shell('(cd "$1" && npm pack --silent --pack-destination "$HOME/..")', projectRoot);
   await shell('npm init --yes && npm pkg set type=module && npm install ../vouchsafe-*.tgz "$1/node_modules/@types/node"', projectRoot);
   await shell('cp node_modules/vouchsafe/examples/scheme.ts .');
@@ -50,8 +49,8 @@ test('on Node 24, an empty project type-checks and runs the example of vouchsafe
   expect(await shell('node scheme.ts')).toContain('which matches the record');
 });
 
-test('on Node 24, the packed file takes at most 200 MB, and trades without a download', async () => {
-  const { cwd, shell } = newUser(nodeFolder(24));
+test('the packed file takes at most 200 MB, and trades without a download', async () => {
+  const { cwd, shell } = newUser();
   await shell(packed, projectRoot);
   expect(Number.parseInt(await shell('du -sB1 ../prefix'), 10)).toBeLessThan(200e6);
   for (const options of ['--rows 100', '--feed']) {
@@ -71,12 +70,9 @@ test('on Node 24, the packed file takes at most 200 MB, and trades without a dow
   await shell('for name in $1; do node "../prefix/lib/node_modules/vouchsafe/server/core/$name.js" || exit; done', modules);
 });
 
-test.each([
-  ['a packed file', 22, packed, projectRoot],
-  ['git', 24, 'npm install --global --allow-git=root "$1"', `git+${pathToFileURL(projectRoot).href}`],
-])('after an installation from %s on Node %i, the command runs the demo in an empty folder', async (_, major, install, source) => {
-  const { cwd, shell } = newUser(nodeFolder(major));
-  await shell(install, source);
+test('after an installation from git, the command runs the demo in an empty folder', async () => {
+  const { cwd, shell } = newUser();
+  await shell('npm install --global --allow-git=root "$1"', `git+${pathToFileURL(projectRoot).href}`);
   // The first `vouchsafe` command triggers the set-up. The set-up must not read standard input or write to standard output.
   expect(JSON.parse(await shell('printf "level\\n1\\n2\\n" | vouchsafe dataset inspect - --json'))).toMatchObject({ rows: 2 });
   const { holds, kept } = JSON.parse(await shell('vouchsafe demo --rows 100 --keep story --json'));

@@ -8,13 +8,13 @@ import { draft, jsonCli, memberAt, sell } from '../../kit/commands/cli-member.ts
 import { serve } from '../../kit/commands/command-line.ts';
 import { storyServices } from '../../kit/networks/story-network.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
-import { nodeFolder } from '../../kit/runner/runtime.ts';
+import { newestNodeFolder } from '../../kit/runner/runtime.ts';
 
 /** The newest Node that this story has passed on. An older one in its folder would hide changes. */
 const MAJOR_MIN = 26;
 
 disableQuickProofs();
-process.execPath = join(nodeFolder('newest'), 'bin', 'node');
+process.execPath = join(newestNodeFolder(), 'bin', 'node');
 
 test('a network sells a feed, is backed up and restored with its members, and then sells a dataset', async () => {
   const version = execFileSync(process.execPath, ['-p', 'process.versions.node'], { encoding: 'utf8' });

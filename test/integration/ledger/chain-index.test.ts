@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { getAddress, type JsonRpcPayload, type JsonRpcResult } from 'ethers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { Hex } from '../../../core/base/bytes.ts';
 import { english } from '../../../core/base/sentence.ts';
@@ -223,7 +223,7 @@ describe('after any history', () => {
     const everyEnding = (['takeBack', 'confirm', 'fault', 'settle', 'buy', 'offer'] as const).flatMap((ending, round) =>
       (['record', 'publish', 'offer', ending] as const).map((move) => ({ move, one: 0, other: 1 + 20 * round, isRead: true })),
     );
-    const history = fc.asyncProperty(fc.array(step, { minLength: 60, maxLength: 80 }), async (steps) => {
+    const history = fc.property(fc.array(step, { minLength: 60, maxLength: 80 }), async (steps) => {
       const made: Made = { requests: [], datasets: [], offers: [] };
       const before = await snapshot();
       let index = open();
@@ -247,7 +247,7 @@ describe('after any history', () => {
       await revert(before);
       await mine(100); // the next history starts with this index, on a chain that has gone another way
     });
-    await fc.assert(history, { numRuns: 5, unbiased: true, endOnFailure: true, examples: [[everyEnding]] });
+    await fc.assert(history, { numRuns: 5, plugins: [fc.unbiased()], endOnFailure: true, examples: [[everyEnding]] });
     expect([...seen].sort()).toEqual([...saleStates].sort());
   }, 240_000);
 });

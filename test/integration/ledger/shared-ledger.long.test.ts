@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type TransactionRequest, Wallet } from 'ethers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { toHex } from '../../../core/base/bytes.ts';
 import { genesisHash } from '../../../core/ledger/genesis.ts';
@@ -17,7 +17,7 @@ import { testWallet } from '../../kit/ledger/ledger-network.ts';
 
 const lock = { key: new Uint8Array(32).fill(7) };
 const faultEvents = ['misbehaviour', 'votes-lost', 'invalid-block', 'ledger-damaged', 'ledger-refilling'];
-const choices = fc.sample(fc.nat(), { seed: 20_261_230, numRuns: 24, unbiased: true });
+const choices = await fc.sample<number>(fc.nat(), { seed: 20_261_230, numRuns: 24, plugins: [fc.unbiased()] });
 
 test('no validator votes twice, loses votes or stays behind', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'shared-ledger-'));

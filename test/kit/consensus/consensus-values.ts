@@ -1,5 +1,5 @@
 /** Generates consensus records and messages for property tests. The values are well-formed, but their signatures are not valid. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Hex, toHex } from '../../../core/base/bytes.ts';
 import { memberIdMax, signatureBytes } from '../../../core/consensus/encoded-parts.ts';
 import { groupsMax, publicKeyBytes } from '../../../core/consensus/limits.ts';

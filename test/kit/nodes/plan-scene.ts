@@ -77,7 +77,7 @@ export function paperPlan({ file, changes, epoch, validators }: PlanState, add: 
 /** Carries a plan out. Returns each step with the state before it, and the state at the end. */
 export function carryOut(effects: PlanEffects, first: PlanState) {
   const steps: { step: PlanStep; state: PlanState }[] = [];
-  for (let state = first; ; ) {
+  for (let state = first; ;) {
     const step = nextStep(effects, state);
     if (step.kind === 'done') return { steps, end: state };
     if (step.kind === 'overtaken' || step.kind === 'ceremony' || steps.length > 100)

@@ -54,7 +54,7 @@ function writeQuickKey(circuit: string): void {
 
 /** Changes an r1cs file in place, so that each of its constraints is 0 * 0 = 0. */
 function withoutConstraints(r1cs: Buffer): Buffer {
-  for (let head = HEAD_BYTES; head < r1cs.length; ) {
+  for (let head = HEAD_BYTES; head < r1cs.length;) {
     const section = r1cs.readUInt32LE(head);
     const start = head + HEAD_BYTES;
     const end = start + Number(r1cs.readBigUInt64LE(head + 4));

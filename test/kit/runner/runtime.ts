@@ -9,10 +9,9 @@ export const givenNode = process.env.VOUCHSAFE_TEST_NODE;
 /** Electron's program, for tests of the app itself. */
 export const electronProgram: string = process.versions.electron ? process.execPath : createRequire(import.meta.url)('electron');
 
-/** Returns the folder of a Node from conda-forge: the newest one, or one with this major version. */
-export function nodeFolder(version: number | 'newest'): string {
-  const folder = join(import.meta.dirname, '../../../build', `node-${version}`);
-  const wanted = version === 'newest' ? 'nodejs' : `nodejs=${version}`;
-  if (!existsSync(folder)) throw new Error(`This test needs: micromamba create -y -p ${folder} -c conda-forge ${wanted}`);
+/** Returns the folder of the newest Node from conda-forge. */
+export function newestNodeFolder(): string {
+  const folder = join(import.meta.dirname, '../../../build/node-newest');
+  if (!existsSync(folder)) throw new Error(`This test needs: micromamba create -y -p ${folder} -c conda-forge nodejs`);
   return folder;
 }

@@ -2,7 +2,7 @@
  * Generates tables whose meaning is known, and writes them as files. The units and their sizes are listed here,
  * so that a test does not depend on the code that reads units.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { workbookOf } from './zip.ts';
 

@@ -2,7 +2,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects } from 'hyparquet';
-import { parquetWriteBuffer } from 'hyparquet-writer';
+import { parquetWriteBuffer, type SchemaElement } from 'hyparquet-writer';
 import { COMMIT, commitPath, DeltaLog, LOG } from '../../../core/features/feeds/tables/delta-log.ts';
 import { folderStore } from '../../../core/features/feeds/tables/folder-store.ts';
 import { ORIGINS } from '../../../core/features/feeds/tables/origins.ts';
@@ -33,7 +33,7 @@ export async function optimize(target: GrowingTarget, names: readonly string[]):
   for (const name of names) {
     const part = rows.splice(0, share);
     const columnData = schema.slice(1).map((column) => ({ name: column.name, data: part.map((row) => row[column.name]) }));
-    const bytes = new Uint8Array(parquetWriteBuffer({ schema, columnData }));
+    const bytes = new Uint8Array(parquetWriteBuffer({ schema: schema as SchemaElement[], columnData }));
     mkdirSync(dirname(join(target.path, name)), { recursive: true });
     writeFileSync(join(target.path, name), bytes);
     actions.push({ add: { path: encodeURI(name), size: bytes.length, modificationTime: Date.now(), dataChange: false } });

@@ -1,5 +1,5 @@
 /** Builds columns from pieces, and draws random tables with quality tests for them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { QualityTest } from '../../../core/proofs/quality/tests.ts';
 import type { PlainTable } from './plain-quality.ts';
 

@@ -101,11 +101,11 @@ export async function settle(world: World, tickMs: number, quietTicks: number): 
 
 /** Resolves when no program has a task running. The clock jumps only then, so no signed request expires on its way. */
 export async function idle({ members, gateways, network, time }: Running): Promise<void> {
-  for (let fired = -1; fired !== time.fired; ) {
+  for (let fired = -1; fired !== time.fired;) {
     fired = time.fired;
     for (const computer of [...members, ...gateways]) {
       // A newer network file replaces the program.
-      for (let member: unknown; computer.isRunning && member !== (await computer.member()); ) {
+      for (let member: unknown; computer.isRunning && member !== (await computer.member());) {
         const current = await computer.member();
         await current.scheduler.idle();
         member = current;

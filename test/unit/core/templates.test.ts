@@ -1,5 +1,5 @@
 /** Tests templates: their files, the feeds that are made from them, and the listings that they refuse. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { english } from '../../../core/base/sentence.ts';
 import type { JournalReader, Series } from '../../../core/dataset/readings/readings.ts';
@@ -70,7 +70,7 @@ test('the model fits its template, and so does a feed that is made from the file
   });
   const periods = fc.constantFrom({ periodSeconds: 900 }, { periodSeconds: 86_400, zone: 'Europe/Berlin' });
   await fc.assert(
-    fc.asyncProperty(models, periods, fc.constantFrom(500, 9990, 10_000, 10_100), async (choice, period, ownMs) => {
+    fc.property(models, periods, fc.constantFrom(500, 9990, 10_000, 10_100), async (choice, period, ownMs) => {
       const model = await listingOf(presses, { ...choice, ...period, template: undefined, graceSeconds: 0, waitSeconds: 0 });
       const template = readTemplate(templateText(templateOf('presses', model)));
       expect(misfitOf(template, model)).toBeNull();

@@ -12,11 +12,7 @@ const { compareLibraries, findMissingImports } = (await import(urlOf('scripts/pa
   compareLibraries(folder: string): { missing: string[]; unused: string[] };
   findMissingImports(folder: string, platform: string): { file: string; library: string }[];
 };
-const { isAtLeast, setUpMinimums, serverMinimums } = (await import(urlOf('scripts/setup/node-versions.mjs'))) as {
-  isAtLeast(version: string, minimums: string[]): boolean;
-  setUpMinimums: string[];
-  serverMinimums(platform: string): string[];
-};
+const { NODE_MAJOR_MIN } = (await import(urlOf('scripts/setup/node-versions.mjs'))) as { NODE_MAJOR_MIN: number };
 const { packages } = JSON.parse(readProjectFile('package-lock.json')) as {
   packages: Record<string, { os?: string[]; cpu?: string[]; optionalDependencies?: Record<string, string> }>;
 };
@@ -105,26 +101,9 @@ test('on Windows, the set-up asks for the Visual C++ runtime until it is install
   expect(errorsOf(code)).toContain('package-lock.json');
 });
 
-test('the set-up and the server accept only the Node versions on which they work', () => {
-  const versions = [
-    '18.20.8',
-    '20.18.3',
-    '20.19.0',
-    '21.7.3',
-    '22.11.0',
-    '22.12.0',
-    '24.4.1',
-    '24.5.0',
-    '24.13.0',
-    '24.13.1',
-    '25.2.1',
-    '26.0.0',
-  ];
-  const accepted = (minimums: string[]) => versions.filter((version) => isAtLeast(version, minimums));
-  expect(accepted(setUpMinimums)).toEqual(['20.19.0', ...versions.slice(versions.indexOf('22.12.0'))]);
-  expect(accepted(serverMinimums('linux'))).toEqual(versions.slice(versions.indexOf('24.5.0')));
-  expect(accepted(serverMinimums('win32'))).toEqual(['24.13.1', '26.0.0']);
-  expect(JSON.parse(readProjectFile('package.json')).engines.node).toBe(`^${setUpMinimums.join(' || >=')}`);
+test('the set-up, package.json and .nvmrc name the same Node', () => {
+  expect(JSON.parse(readProjectFile('package.json')).engines.node).toBe(`>=${NODE_MAJOR_MIN}`);
+  expect(readProjectFile('.nvmrc')).toBe(`${NODE_MAJOR_MIN}\n`);
 });
 
 test('a passphrase gives the same key without native code', () => {

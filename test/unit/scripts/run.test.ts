@@ -100,14 +100,13 @@ test('on the fallback, the installed command names the official Electron, and st
 });
 
 test.each([
-  ['20.18.3', 1, 'Node 20.18.3 is too old'],
-  ['22.11.0', 1, 'Install Node 20.19 or a later 20.x, or 22.12 or newer'],
-  ['24.4.1', 1, 'Install Node 24.5 or newer'],
-  ['24.5.0', 0, ''],
+  ['20.19.0', 1, 'Node 20.19.0 is too old'],
+  ['25.9.0', 1, 'Install Node 26 or newer'],
+  ['26.0.0', 0, ''],
 ])('the npm package checks Node %s before it starts anything', (version, status, message) => {
   write('package.json', '{ "type": "module", "devDependencies": {} }');
   write('server/build/server-cli/main.js', '');
-  write('version.mjs', `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
+  write('version.mjs', `Object.defineProperty(process, 'versions', { value: { node: '${version}' } });`);
   const env = { ...process.env, XDG_CACHE_HOME: path.join(folder, 'cache') };
   const result = spawnSync(process.execPath, ['--import=./version.mjs', 'scripts/vouchsafe.mjs'], { cwd: folder, env, encoding: 'utf8' });
   expect(result).toMatchObject({ status, stderr: expect.stringContaining(message) });
@@ -149,7 +148,7 @@ test('--node runs the demo on that program, with its folder first in PATH', () =
 });
 
 test.each([
-  ['{"node":"24.4.1"}', 'is Node 24.4.1, which is too old'],
+  ['{"node":"25.9.0"}', 'is Node 25.9.0, which is too old'],
   ['{"node":"24.15.0","electron":"42.0.0"}', 'is not a Node program'],
   ['something else', 'is not a Node program'],
 ])('--node refuses a program that answers %s', (answer, refusal) => {

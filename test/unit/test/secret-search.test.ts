@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { placeOf } from '../../secrets/allowed-places.ts';
 import { leaksOf } from '../../secrets/canaries.ts';
@@ -29,8 +29,8 @@ const secret = fc.oneof(
 );
 
 describe('the search for secrets', () => {
-  it('finds a leak in every encoding', () => {
-    fc.assert(
+  it('finds a leak in every encoding', async () => {
+    await fc.assert(
       fc.property(secret, (value) => {
         const search = new Search(patternsOf(value));
         for (const [encoding, leak] of leaksOf(value)) {
@@ -41,8 +41,8 @@ describe('the search for secrets', () => {
     );
   });
 
-  it('finds nothing in text that has no secret', () => {
-    fc.assert(
+  it('finds nothing in text that has no secret', async () => {
+    await fc.assert(
       fc.property(secret, fc.uint8Array({ maxLength: 500 }), (value, other) => {
         expect(new Search(patternsOf(value)).bytes(Buffer.from(other), 'log')).toEqual([]);
       }),

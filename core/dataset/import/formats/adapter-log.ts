@@ -76,7 +76,7 @@ function fieldsOf(text: string): Fields {
 
 function itemsOf(fields: Fields): Item[] {
   const items: Item[] = [];
-  for (let at = 0; at < fields.length; ) {
+  for (let at = 0; at < fields.length;) {
     const next = fields.slice(at, at + 6);
     const [name = '', value, third = '', fourth = ''] = next;
     if (name === '') at++;

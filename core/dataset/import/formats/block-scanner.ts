@@ -70,7 +70,7 @@ function scanCells(memory: BlockMemory, begin: number, end: number, delimiter: n
   const { bytes, starts, digits, decimals } = memory;
   let index = 0;
   starts[0] = begin + 1;
-  for (let at = begin, column = 0; at < end; ) {
+  for (let at = begin, column = 0; at < end;) {
     const start = ++at;
     const first = bytes[at] === MINUS ? ++at : at;
     const mark = marks[column];

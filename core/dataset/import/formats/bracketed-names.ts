@@ -42,7 +42,7 @@ function countOpenBrackets(text: string): number {
 
 function joinBrackets(cells: Cells, delimiter: string): Cells {
   const names: string[] = [];
-  for (let start = 0; start < cells.length; ) {
+  for (let start = 0; start < cells.length;) {
     let open = countOpenBrackets(cells[start] as string);
     let end = start + 1;
     while (open > 0 && end < Math.min(cells.length, start + NAME_PARTS_MAX)) open += countOpenBrackets(cells[end++] as string);

@@ -79,7 +79,7 @@ type Field = SeriesName & { readonly field: string };
 export function readPoints(text: string, options: PointOptions, sink: ReadingSink): number | null {
   const reader = new PointReader();
   let firstBad = -1;
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const count = reader.readLine(text, start);
     if (count === null || (count > 0 && options.isLossy && text.slice(start, reader.at).includes('\ufffd'))) {
       sink.setAside('unreadable', firstBad < 0 ? describeBadLine(text, start) : undefined);

@@ -199,7 +199,7 @@ function sharedTimeTest(spans: readonly Span[]): (at: number) => boolean {
   }
   return (at) => {
     let low = 0;
-    for (let high = shared.length; low < high; ) {
+    for (let high = shared.length; low < high;) {
       const middle = (low + high) >>> 1;
       if ((shared[middle]?.last as number) < at) low = middle + 1;
       else high = middle;

@@ -145,7 +145,7 @@ function byHead(left: Head, right: Head): number {
 }
 
 function siftDown(heads: Head[]): void {
-  for (let index = 0; ; ) {
+  for (let index = 0; ;) {
     let child = 2 * index + 1;
     const left = heads[child];
     const right = heads[child + 1];

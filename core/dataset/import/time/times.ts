@@ -136,7 +136,7 @@ export class TimeScanner {
     if (length < 4 || length > 50) return false;
     let sign = 0;
     let hasColon = false;
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       const code = text.charCodeAt(at);
       if (code >= 0x30 && code <= 0x39) {
         if (this.#count === NUMBERS_MAX) return false;

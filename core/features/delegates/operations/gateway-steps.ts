@@ -16,7 +16,7 @@ export function gatewaySteps(version: string, suppliesFleet: boolean): GatewaySt
   };
   return [
     {
-      text: say`Move the folder to the gateway, and keep no copy. The gateway needs Node 24, and the release's .tgz file beside the folder. Inside the folder, install Vouchsafe and its service, which starts with the computer:`,
+      text: say`Move the folder to the gateway, and keep no copy. The gateway needs Node 26, and the release's .tgz file beside the folder. Inside the folder, install Vouchsafe and its service, which starts with the computer:`,
       commands: [`npm install --global ../vouchsafe-${version}.tgz`, 'vouchsafe service install --home .'],
     },
     {

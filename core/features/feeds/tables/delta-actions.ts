@@ -2,8 +2,8 @@
  * Encodes and decodes the entries ("actions") of a Delta Lake table's log, such as adding or removing a file.
  * Commits store them as JSON lines, and checkpoints as Parquet (https://github.com/delta-io/delta/blob/master/PROTOCOL.md).
  */
-import { parquetReadObjects, type SchemaElement } from 'hyparquet';
-import { parquetWriteBuffer } from 'hyparquet-writer';
+import { parquetReadObjects } from 'hyparquet';
+import { parquetWriteBuffer, type SchemaElement } from 'hyparquet-writer';
 import { z } from 'zod';
 import { utf8 } from '../../../base/bytes.ts';
 import { compressors } from '../../../platform/tables/import/parquet/pages.ts';

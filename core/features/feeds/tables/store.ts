@@ -50,7 +50,7 @@ export interface TableAccess {
 export async function lookUp(store: TableStore, names: Iterable<string>): Promise<Map<string, StoredFile>> {
   const sorted = [...names].sort();
   const files = new Map<string, StoredFile>();
-  for (let done = 0; done < sorted.length; ) {
+  for (let done = 0; done < sorted.length;) {
     const page = await store.lookUpPage(sorted.slice(done, done + PAGE_FILES));
     for (const file of page) if (file !== undefined) files.set(file.name, file);
     done += page.length;

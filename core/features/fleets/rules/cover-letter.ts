@@ -50,7 +50,7 @@ export function coverLetterText(letter: CoverLetter, translate: (sentence: Sente
     ),
     gatewayCommands.map((command) => `    vouchsafe ${command} --home vouchsafe-data`).join('\n'),
     translate(
-      say`On Linux and macOS, do not run these commands as root. On Windows, open the terminal as administrator. On Windows and macOS, install Node 24 or newer first, and then the .tgz file from step 2 with: ${'npm install --global ./vouchsafe-VERSION.tgz'}`,
+      say`On Linux and macOS, do not run these commands as root. On Windows, open the terminal as administrator. On Windows and macOS, install Node 26 or newer first, and then the .tgz file from step 2 with: ${'npm install --global ./vouchsafe-VERSION.tgz'}`,
     ),
     translate(say`For your IT department:`),
     factsForIt(letter)

@@ -81,7 +81,7 @@ export class PeriodSet {
   /** Returns the parts of a run that the set lacks. */
   absentRuns(run: PeriodRun): PeriodRun[] {
     const absent: PeriodRun[] = [];
-    for (let first = this.#nextAbsent(run[0]); first < endOf(run); ) {
+    for (let first = this.#nextAbsent(run[0]); first < endOf(run);) {
       const end = Math.min(endOf(run), this.#runs[this.#placeOf(first) + 1]?.[0] ?? Infinity);
       absent.push([first, end - first]);
       first = this.#nextAbsent(end);

@@ -104,7 +104,7 @@ export class Spool<Item> {
     try {
       file = openSync(this.#path, 'r+');
       ftruncateSync(file, this.#size);
-      for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at, bytes.length - at, this.#size + at);
+      for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at, bytes.length - at, this.#size + at);
       fdatasyncSync(file);
     } catch (error) {
       throw writeFailure(this.#path, error);

@@ -307,7 +307,7 @@ export class Frame {
     visitHeld: (seriesIndex: number, held: Held, isWithdrawn: boolean) => void,
   ): void {
     const view = this.#view;
-    for (let at = this.#first; at < view.byteLength; ) {
+    for (let at = this.#first; at < view.byteLength;) {
       const seriesIndex = view.getUint16(at, true);
       const ms = view.getFloat64(at + 2, true);
       const type = view.getUint8(at + 13);

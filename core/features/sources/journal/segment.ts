@@ -58,7 +58,7 @@ export class SegmentCipher {
 
   /** Yields the frames in `bytes`, which begin at `offset` of the segment. Stops before the first frame that is incomplete or changed. */
   *frames(bytes: Buffer, offset: number): Generator<{ readonly frame: Frame; readonly start: number; readonly end: number }> {
-    for (let at = 0; at + 4 <= bytes.length; ) {
+    for (let at = 0; at + 4 <= bytes.length;) {
       const length = bytes.readUInt32LE(at);
       const end = at + 4 + length;
       if (length <= aeadTagBytes || end > bytes.length) return;

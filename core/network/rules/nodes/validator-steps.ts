@@ -34,7 +34,7 @@ interface Difference {
 export function validatorSteps(present: ValidatorList, target: ValidatorList): ValidatorList[] | null {
   if (validatorListFault(target) !== null) return null;
   const steps: ValidatorList[] = [];
-  for (let list = present; ; ) {
+  for (let list = present; ;) {
     const change = addressChange(list, target) ?? seatChange(list, target);
     if (change === null) return steps;
     const next = changedList(list, change);

@@ -30,7 +30,7 @@ export class FrameReader {
    * @throws DecodeError if a frame's length prefix exceeds the limit. Such a frame is not buffered.
    */
   push(chunk: Uint8Array, bytesMax: () => number, onFrame: (frame: Uint8Array) => boolean): void {
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const part = chunk.subarray(offset, offset + this.#wanted - this.#filled);
       this.#append(part);
       offset += part.length;

@@ -41,7 +41,7 @@ export function filesIn(folder: string): LogFiles {
     const handle = await open(join(folder, name), flags, 0o600);
     return {
       append: async (bytes) => {
-        for (let offset = 0; offset < bytes.length; ) {
+        for (let offset = 0; offset < bytes.length;) {
           const { bytesWritten } = await handle.write(bytes, offset, bytes.length - offset);
           offset += bytesWritten;
         }

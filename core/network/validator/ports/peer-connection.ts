@@ -95,7 +95,7 @@ export class PeerConnection {
     this.#queue = new FrameQueue(options.queueBytesMax);
     const { socket, genesisHash } = options;
     socket.setNoDelay(true);
-    socket.on('data', (chunk) => this.#onData(chunk));
+    socket.on('data', (chunk: Buffer) => this.#onData(chunk));
     socket.on('drain', () => this.#flush());
     socket.on('error', (error) => this.#end(this.#isGreeted ? 'PEER_LOST' : 'PEER_HUNG_UP', error));
     socket.on('close', () => this.#end(this.#isGreeted ? 'PEER_LOST' : 'PEER_HUNG_UP'));

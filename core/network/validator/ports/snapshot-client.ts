@@ -222,7 +222,7 @@ export class SnapshotClient {
   async #addBlocks(copy: LedgerCopy, node: Hex, height: number): Promise<boolean> {
     const askAfter = (last: number) => (last < height ? this.#ask(node, { kind: 'past-wanted', fromHeight: last + 1 }) : null);
     try {
-      for (let next = askAfter(copy.height); next !== null; ) {
+      for (let next = askAfter(copy.height); next !== null;) {
         const blocks = (await this.#waitFor(next))?.blocks.slice(0, height - copy.height) ?? [];
         if (blocks.length === 0) return false;
         next = askAfter(copy.height + blocks.length);

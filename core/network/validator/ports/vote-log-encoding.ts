@@ -125,7 +125,7 @@ function hasBatchAfter(file: Uint8Array, offset: number, marker: Uint8Array): bo
 }
 
 function readRecords(payload: Uint8Array, records: DurableRecord[]): void {
-  for (let offset = 0; offset < payload.length; ) {
+  for (let offset = 0; offset < payload.length;) {
     const length = new Decoder(payload.subarray(offset, offset + 4)).count(4);
     const end = offset + 4 + length;
     if (end > payload.length) throw new DecodeError('record longer than its batch');

@@ -44,7 +44,7 @@ export function isTooWide(error: unknown): boolean {
 /** Searches one range of blocks at a time. If the node refuses a range as too large, the range is halved. */
 async function* inRanges<Found>(first: number, last: number, search: (from: number, to: number) => Promise<Found>): AsyncGenerator<Found> {
   let blocksMax = LOG_BLOCKS_MAX;
-  for (let from = first; from <= last; ) {
+  for (let from = first; from <= last;) {
     const blocks = Math.min(blocksMax, last - from + 1);
     try {
       yield await search(from, from + blocks - 1);

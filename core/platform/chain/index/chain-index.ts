@@ -508,7 +508,7 @@ export class ChainIndex {
     const { skipsUpTo = 0 } = store.progress;
     this.#building = building;
     const accounts = new Set<Hex>();
-    for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
+    for (let from = first; store.progress.cursor?.hash !== head.hash;) {
       const { logs, end, parentHash } = await this.#chain.batch(addresses, from, head, skipsUpTo);
       if (store !== this.#store) break;
       // The chain can be replaced between two batches.

@@ -85,7 +85,7 @@ async function allLogs(follower: Follower, { blockHash, fromBlock, toBlock, addr
   const first = Math.max(1, await heightOf(follower, blockHash === undefined ? fromBlock : { blockHash }));
   const last = await follower.limitToHead(await heightOf(follower, toBlock));
   const found: unknown[][] = [];
-  for (let from = first; from <= last; ) {
+  for (let from = first; from <= last;) {
     const blocks = await follower.blocks(from, last);
     found.push(blocks.flatMap((linked) => logsOf(linked, keccak256, (log) => matchesLog(filter, log)).map(logJson)));
     from += blocks.length;

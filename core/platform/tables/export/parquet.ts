@@ -2,8 +2,7 @@
  * Writes a table as a Parquet file, one row group at a time. The table holds numbers and times as integers with a fixed number of decimals
  * per column. Columns that are marked `long` are written as DECIMAL, which keeps all their digits.
  */
-import type { SchemaElement } from 'hyparquet';
-import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
+import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer';
 import { say } from '../../../base/sentence.ts';
 import type { Cells, ExportedTable } from '../../../dataset/table/exported.ts';
 import { decimalText } from '../../../dataset/table/facts.ts';

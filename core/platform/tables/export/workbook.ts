@@ -48,7 +48,9 @@ export function workbookOf(table: ExportedTable): AsyncIterable<Uint8Array> {
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;
   const sheet = Readable.from(sheetOf(table));
-  for (const stream of [zip, sheet]) stream.on('error', (error: Error) => output.destroy(error));
+  const fail = (error: Error) => output.destroy(error);
+  zip.on('error', fail);
+  sheet.on('error', fail);
   // If the export is cancelled, the table must stop reading and close its files.
   output.on('close', () => sheet.destroy());
   for (const [name, text] of Object.entries(fixedFiles)) zip.addBuffer(Buffer.from(`${header}\n${text}`), name);

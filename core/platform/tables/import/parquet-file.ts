@@ -86,7 +86,7 @@ async function readRows(
     onRead?.(row, rowsMax);
     const readers: (() => string)[] = [];
     for (const column of columns) readers.push(await cellsOf(file, group, column).catch(throwDecodingFailure));
-    for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end; ) sink(nextRow(readers), ++row);
+    for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end;) sink(nextRow(readers), ++row);
   }
 }
 

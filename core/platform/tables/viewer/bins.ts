@@ -47,7 +47,7 @@ export class Bins {
 
   addReadings({ times, values, held = [] }: Readings, { interval, longestStep }: Rate, range: Range): void {
     const [firstRow, endRow] = rowsWithin(times, range);
-    for (let row = firstRow; row < endRow; ) {
+    for (let row = firstRow; row < endRow;) {
       const start = row;
       const first = times[row] as number;
       const end = this.#endAfter(first);

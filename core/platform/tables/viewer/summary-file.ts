@@ -14,7 +14,7 @@ const ENTRIES_MAX = 64;
 export function readEntries(path: string): Map<string, Uint8Array> {
   const entries = new Map<string, Uint8Array>();
   try {
-    for (let rest = readFileSync(path); rest.length >= HEADER_BYTES; ) {
+    for (let rest = readFileSync(path); rest.length >= HEADER_BYTES;) {
       const end = HEADER_BYTES + rest.readUInt32BE(NAME_BYTES);
       entries.set(rest.toString('hex', 0, NAME_BYTES), rest.subarray(HEADER_BYTES, end));
       rest = rest.subarray(end);

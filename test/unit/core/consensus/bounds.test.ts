@@ -47,7 +47,7 @@ describe('a leader', () => {
     for (let count = 0; count < 40; count++) raft.append(100_000);
     take();
     const sizes: number[][] = [];
-    for (let index = 0; index < 46; ) {
+    for (let index = 0; index < 46;) {
       raft.tick();
       raft.step(1, { kind: 'appended', term: 1, matched: false, index });
       const append = take().findLast(({ entries }) => entries.length > 0);

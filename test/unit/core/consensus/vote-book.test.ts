@@ -3,7 +3,7 @@
  * The vote book must never sign two block hashes for one slot, and must never sign in a view that the validator has left.
  * V1 and V2 are rules in docs/spec/consensus.md.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { forgets } from '../../../../core/consensus/evidence.ts';
 import { type Signed, type SignedRecord, VoteBook } from '../../../../core/consensus/vote-book.ts';
@@ -65,14 +65,14 @@ describe('vote book', () => {
     expect(votes.vote({ phase: 'prepare', height: 2, view: 0, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('never signs conflicting messages, in whichever order requests and restarts occur', () => {
+  test('never signs conflicting messages, in whichever order requests and restarts occur', async () => {
     const ask = fc.record({
       what: fc.constantFrom('prepare', 'commit', 'state', 'propose', 'enter', 'settle', 'restart'),
       height: fc.integer({ min: 1, max: 3 }),
       view: fc.integer({ min: 0, max: 4 }),
       hash: fc.integer({ min: 1, max: 2 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(ask, { maxLength: 40 }), (asks) => {
         const sign = quickKeys.signerOf(0);
         let votes = new VoteBook(committee, 0, sign);

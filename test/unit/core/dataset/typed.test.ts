@@ -1,5 +1,5 @@
 /** Tests the readers of typed numbers, times and zones. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import { zoneNote, zoneQuestions } from '../../../../core/dataset/import/time/doubtful-zone.ts';
@@ -173,10 +173,10 @@ describe('times', () => {
   });
 });
 
-test('no reader throws, and each accepts its own suggestions', () => {
+test('no reader throws, and each accepts its own suggestions', async () => {
   const pieces = '2024 0000 9999 02 30 3 000 1 - - / . , : T e + Z BST Etc/GMT-14 Europe/Berlin 2024-10-27 02:30 24:00 May'.split(' ');
   const texts = fc.array(fc.constantFrom(...pieces, ' '), { maxLength: 6 }).map((parts) => parts.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, (text) => {
       for (const read of [readNumber, readCoins, readWhole, readZone, readTime]) {
         const result = read(text);

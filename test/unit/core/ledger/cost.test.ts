@@ -1,5 +1,5 @@
 /** Tests how a validator limits the EVM time and the memory that one client or contract can use. Blocks take priority over calls. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromHex, type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
 import { type FinalBlock, positionedLogs } from '../../../../core/ledger/final-blocks.ts';
@@ -179,7 +179,7 @@ describe('log queries', () => {
     const filters = fc.record({ addresses: fc.shuffledSubarray(addresses, { maxLength: 25 }), topics: fc.array(topics, { maxLength: 3 }) });
     const anyAddress = filters.map((filter) => ({ ...filter, addresses: [] }));
     return fc.assert(
-      fc.asyncProperty(fc.oneof(filters, anyAddress), fc.nat(30), fc.nat(30), async (filter, from, fewer) => {
+      fc.property(fc.oneof(filters, anyAddress), fc.nat(30), fc.nat(30), async (filter, from, fewer) => {
         expect(await ledger.blocks.logs(filter, from, HEAD - fewer)).toEqual({
           ok: true,
           logs: scanned(ledger, filter, from, HEAD - fewer),

@@ -1,6 +1,6 @@
 /** Tests the encodings of blocks, receipts, certificates and genesis documents with known answers, round trips and malformed input. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { toHex } from '../../../../core/base/bytes.ts';
 import { DecodeError, Decoder } from '../../../../core/base/codec.ts';
@@ -49,9 +49,9 @@ describe('blocks', () => {
     expect(decodeBlock(encodeBlock(block))).toEqual(block);
   });
 
-  it('are refused if truncated, extended or random', () => {
+  it('are refused if truncated, extended or random', async () => {
     for (const bytes of damaged(encodeBlock(block))) expect(() => decodeBlock(bytes)).toThrow(DecodeError);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
         expect(() => decodeBlock(bytes)).toThrow(DecodeError);
       }),

@@ -135,7 +135,7 @@ describe('an unfinished copy', () => {
   /** Downloads what the copy lacks in small parts. */
   async function download(copy: LedgerCopy, source = original): Promise<LedgerCopy> {
     for (const block of pastBlocks(source, copy.height + 1)) expect(await copy.addBlocks([block])).toBe(true);
-    for (let after: Uint8Array | undefined = new Uint8Array(0); after !== undefined; ) {
+    for (let after: Uint8Array | undefined = new Uint8Array(0); after !== undefined;) {
       const part: StateEntry[] = (await statePart(source, after)).slice(0, 7);
       expect(await copy.addState(part)).toBe(true);
       after = part.at(-1)?.key;

@@ -90,7 +90,7 @@ async function* openChunks(aead: Aead, innerKey: Uint8Array, { bytes, pieces }: 
   const source = new ByteSource(pieces, truncated);
   const salt = (await source.exactly(HEADER_BYTES)).subarray(SEALED_MARK.length);
   const opener = new FileOpener(aead, chunkKey(innerKey, salt), SEALED_MARK, { chunkBytes: CHUNK_BYTES });
-  for (let left = bytes - HEADER_BYTES; left > 0; ) {
+  for (let left = bytes - HEADER_BYTES; left > 0;) {
     const sealed = await source.exactly(Math.min(left, CHUNK_BYTES + aeadTagBytes));
     left -= sealed.length;
     const chunk = new Uint8Array(Math.max(0, sealed.length - aeadTagBytes));

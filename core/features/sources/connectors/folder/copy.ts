@@ -24,7 +24,7 @@ export async function copyLines(path: string, isWhole: boolean, mark: FileMark |
     const length = isWhole ? size : await endOfLines(file, size);
     const hash = createHash('sha256');
     let hasGrown = false;
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       const stop = mark !== undefined && at < mark.length ? Math.min(mark.length, length) : length;
       const piece = await bytesAt(file, at, Math.min(PIECE_BYTES, stop - at));
       // The file was emptied meanwhile. It is read again at the next poll.

@@ -88,7 +88,7 @@ export async function compare(
 
 function classifyReading({ timesNs, values }: SeriesReadings, ns: bigint, value: ReadingValue, dueNs: bigint) {
   let low = 0;
-  for (let high = timesNs.length; low < high; ) {
+  for (let high = timesNs.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((timesNs[middle] as bigint) < ns) low = middle + 1;
     else high = middle;

@@ -45,7 +45,7 @@ export async function keepSubscribed(
     signal?.removeEventListener('abort', close);
     return reason;
   };
-  for (let pauseMs = 0; !signal?.aborted; ) {
+  for (let pauseMs = 0; !signal?.aborted;) {
     const sinceMs = performance.now();
     const reason = await readUntilLost()
       .finally(() => intake.end())

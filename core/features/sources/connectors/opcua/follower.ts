@@ -162,7 +162,7 @@ export class Follower {
    * If one has moved, we end the connection, and the next one finds the variables again.
    */
   async #checkPaths(): Promise<never> {
-    for (let waiting: RecordedVariable[] = []; ; ) {
+    for (let waiting: RecordedVariable[] = []; ;) {
       await delay(CHECK_MS);
       this.#requireRunning();
       if (waiting.length === 0) waiting = [...this.#followed.values()];

@@ -27,7 +27,7 @@ async function walk(session: ClientSession, isWanted: (location: NodeLocation) =
   const tree = { session, namespaces: await namespacesOf(session) };
   const waiting = [{ node: coerceNodeId('i=85'), path: [] as Path }];
   const variables: NodeLocation[] = [];
-  for (let count = 0; waiting.length > 0 && count < NODES_MAX && !isDone(); ) {
+  for (let count = 0; waiting.length > 0 && count < NODES_MAX && !isDone();) {
     const parents = waiting.splice(0, NODES_AT_ONCE);
     const nodes = parents.map(({ node }) => node);
     const lists = await childrenOf(tree, nodes, CHILDREN_MAX);

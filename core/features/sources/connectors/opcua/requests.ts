@@ -35,7 +35,7 @@ export async function inPortions<Item, Result>(
   send: (portion: Item[]) => Promise<{ readonly results: Result[] | null }>,
 ): Promise<Result[]> {
   const all: Result[] = [];
-  for (let size = PORTION; all.length < items.length; ) {
+  for (let size = PORTION; all.length < items.length;) {
     const portion = items.slice(all.length, all.length + size);
     try {
       const { results } = await send(portion);

@@ -129,7 +129,7 @@ export class Subscriptions<Item extends { readonly node: NodeId }> {
   async #spread(items: readonly Item[]): Promise<Map<Item, string>> {
     const refused = new Map<Item, string>();
     let subscription = this.#subscriptions.at(-1) ?? (await this.#create());
-    for (let left = items; ; ) {
+    for (let left = items; ;) {
       await this.#monitor(subscription, left, refused);
       left = left.filter((item) => refused.get(item) === 'BadTooManyMonitoredItems');
       // If even an empty subscription accepts no item, the limit applies to the whole server, so another subscription would not help.

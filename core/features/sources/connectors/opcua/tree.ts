@@ -123,7 +123,7 @@ export class Crawl {
 
   /** Continues the crawl for about `ms` milliseconds. */
   async advance(ms: number): Promise<void> {
-    for (const endMs = performance.now() + ms; !this.hasEnded && performance.now() < endMs; ) {
+    for (const endMs = performance.now() + ms; !this.hasEnded && performance.now() < endMs;) {
       const parents = this.#waiting.slice(0, NODES_AT_ONCE);
       const nodes = parents.map(({ node }) => node);
       const lists = await childrenOf(this.#tree, nodes, CHILDREN_MAX);

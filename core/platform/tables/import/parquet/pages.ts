@@ -28,8 +28,9 @@ export interface Page {
   /** The number of entries, including the missing ones. */
   readonly count: number;
   /** Empty if no entry is missing. */
-  readonly definitionLevels: number[];
-  readonly repetitionLevels: number[];
+  readonly definitionLevels: ArrayLike<number>;
+  /** Empty if the leaf is in no list. */
+  readonly repetitionLevels: ArrayLike<number>;
   /** The number of entries that have a value. */
   readonly values: number;
   text(value: number): string;
@@ -91,7 +92,7 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
   const maxDefinitionLevel = getMaxDefinitionLevel(schemaPath);
   let dictionary: ArrayLike<Stored> = [];
   let texts: string[] = [];
-  for (let left = Number(chunk.num_values); left > 0; ) {
+  for (let left = Number(chunk.num_values); left > 0;) {
     const header = parquetHeader(reader);
     const body = new Uint8Array(bytes.subarray(reader.offset, reader.offset + header.compressed_page_size));
     reader.offset += body.length;

@@ -42,12 +42,12 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test('a command that creates several homes warns once on standard error, and names Node 24', async () => {
+test('a command that creates several homes warns once on standard error, and names Node 26', async () => {
   const args = ['authorities', 'init', '--home', folder, '--name', 'Acme', '--port', '0', '--json'];
   const { code, output, errors } = await vouchsafe(args, { passphrase: 'a long enough passphrase' });
   expect(code).toBe(0);
   expect(errors.match(warning)).toHaveLength(1);
-  expect(errors).toContain('Node 24');
+  expect(errors).toContain('Node 26');
   expect(JSON.stringify(JSON.parse(output))).not.toContain('Electron');
 });
 

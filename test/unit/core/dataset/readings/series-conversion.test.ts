@@ -1,5 +1,5 @@
 /** Tests that a feed converts units exactly as the export of a purchase does. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SeriesConversion } from '../../../../../core/dataset/readings/series-conversion.ts';
 import {
@@ -34,7 +34,7 @@ test('converts units to the same values as an export in the requested unit, with
   const readings = fc.array(fc.integer({ min: -20_000, max: 20_000 }), { minLength: 1, maxLength: 8 });
   const every = fc.constantFrom<RowRule['every']>(null, { ms: 2000, take: 'max' }, { ms: 2000, take: 'mean' });
   await fc.assert(
-    fc.asyncProperty(units, readings, every, async ([from = '', unit = ''], tenths, rule) => {
+    fc.property(units, readings, every, async ([from = '', unit = ''], tenths, rule) => {
       const { own, table } = tablesOf(
         tenths.map((each) => each / 10),
         { from },

@@ -1,5 +1,5 @@
 /** Tests version 1 requirements: validation, encodings, and conversion between JSON descriptions and stored values. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isAppError } from '../../../../../core/base/app-error.ts';
 import {
@@ -65,8 +65,8 @@ describe('the JSON description of a requirement', () => {
     expect(requirementProblems(fields)).toEqual([]);
   });
 
-  it('rounds lower bounds up and upper bounds down, so every accepted cell meets the original bound', () => {
-    fc.assert(
+  it('rounds lower bounds up and upper bounds down, so every accepted cell meets the original bound', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -1e7, max: 1e7 }), fc.integer({ min: 0, max: 1e7 }), (from, length) => {
         const decimal = (thousandths: number): string =>
           `${thousandths < 0 ? '-' : ''}${Math.floor(Math.abs(thousandths) / 1000)}.${String(Math.abs(thousandths) % 1000).padStart(3, '0')}`;

@@ -2,7 +2,7 @@
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isAppError } from '../../../../../core/base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../../../../../core/base/bytes.ts';
@@ -142,7 +142,7 @@ const tablesIn = (folder: string): string[] =>
   readdirSync(folder)
     .filter((name) => name.endsWith('.ldb'))
     .sort();
-const places = (numRuns: number): number[] => fc.sample(fc.nat(), { seed, numRuns, unbiased: true });
+const places = await fc.sample<number>(fc.nat(), { seed, numRuns: 16, plugins: [fc.unbiased()] });
 
 const withDamage = (source: string, table: string, damage: (bytes: Buffer) => void, work: (folder: string) => Promise<void>) =>
   withFolder(async (folder) => {
@@ -155,7 +155,7 @@ const withDamage = (source: string, table: string, damage: (bytes: Buffer) => vo
 
 test('does not open after seeded damage to a table that holds both indexes and their mirror', async () => {
   for (const table of tablesIn(original))
-    for (const [trial, index] of places(16).entries()) {
+    for (const [trial, index] of places.entries()) {
       const flip = (bytes: Buffer) => {
         // A table ends with its Bloom filters, its index and a footer of 48 bytes. Every second trial aims there.
         const end = bytes.length - 44;
@@ -182,7 +182,7 @@ test('gives no wrong answer after seeded damage to the filters of a table that o
     }
     await source.close();
     let foundByReads = 0;
-    for (const index of places(16)) {
+    for (const index of places) {
       const invert = (bytes: Buffer) => {
         // The Bloom filters come just before their name.
         const start = bytes.lastIndexOf('filter.leveldb') - 60 - (index % 150);

@@ -22,7 +22,7 @@ const copy = (await location.begin(present, () => true)) as LedgerCopy;
 say('begun');
 await copy.addBlocks(pastBlocks(others, copy.height + 1));
 say('blocks');
-for (let part = await statePart(others, new Uint8Array(0)); part.length > 0; ) {
+for (let part = await statePart(others, new Uint8Array(0)); part.length > 0;) {
   await copy.addState(part);
   say('state');
   part = await statePart(others, part.at(-1)?.key as Uint8Array);

@@ -1,6 +1,6 @@
 /** Tests when background work runs, and what the user hears of its failures. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
 import type { ErrorCode } from '../../../../../core/base/error-codes/index.ts';
@@ -130,7 +130,7 @@ test('a run does not inherit the context of the code that wakes it', async () =>
 test('never overlaps two runs, and loses no wake', async () => {
   const steps = fc.array(fc.constantFrom('wake', 'pause', 'resume', 'runNow', 'pass'), { size: 'medium' });
   await fc.assert(
-    fc.asyncProperty(steps, async (names) => {
+    fc.property(steps, async (names) => {
       let active = 0;
       let mostActive = 0;
       let isOwed = true;

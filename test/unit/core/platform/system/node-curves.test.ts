@@ -4,7 +4,7 @@ import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { bytesToNumberLE, numberToBytesBE, numberToBytesLE } from '@noble/curves/utils.js';
 import { sha512 } from '@noble/hashes/sha2.js';
 import { computeAddress } from 'ethers/transaction';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { concatBytes, toHex } from '../../../../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../../../../core/crypto/key-derivation.ts';
@@ -41,7 +41,7 @@ describe('Ed25519', () => {
     return concatBytes(noncePoint, numberToBytesLE(Fn.create(nonce + challenge * secret), 32));
   }
 
-  test('makes the same keys and signatures, and refuses a changed bit', () => {
+  test('makes the same keys and signatures, and refuses a changed bit', async () => {
     const property = fc.property(bytes32, fc.uint8Array(), fc.nat(8 * 96 - 1), (seed, message, bit) => {
       const key = inBothWays(() => requestKeyFrom(seed));
       const signature = inBothWays(() => signWithRequestKey(key, message));
@@ -49,7 +49,7 @@ describe('Ed25519', () => {
       const changed = concatBytes(key.publicKey, signature).map((byte, index) => (index === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
       expect(verify(changed.subarray(0, 32), message, changed.subarray(32))).toBe(false);
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
   test('refuses every encoding of a key of small order, for which anybody can sign', () => {
@@ -94,23 +94,23 @@ describe('secp256k1', () => {
     expect(nativeCurves().secp256k1 !== undefined).toBe(hasBinary);
   });
 
-  test('makes the same addresses and signatures', () => {
+  test('makes the same addresses and signatures', async () => {
     const property = fc.property(scalar, scalar.map(toHex), (privateKey, digest) => {
       const address = inBothWays(() => addressOfPrivateKey(privateKey));
       expect(inBothWays(() => computeAddress(new AccountKey(privateKey)).toLowerCase())).toBe(address);
       const signature = inBothWays(() => signDigest({ privateKey, address }, digest));
       expect(inBothWays(() => signerOfDigest(signature, digest))).toBe(address);
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
-  test('recovers the same signer, or none, from any signature', () => {
+  test('recovers the same signer, or none, from any signature', async () => {
     const edges = [0n, 1n, secp256k1.Point.BASE.x, ORDER / 2n, ORDER / 2n + 1n, 2n ** 255n, ORDER - 1n, ORDER, 2n ** 256n - 1n];
     const word = fc.oneof(bytes32, fc.constantFrom(...edges.map((value) => numberToBytesBE(value, 32))));
     const ending = fc.constantFrom<number[]>([], [0], [1], [2], [27], [28], [29], [37], [27, 0]);
     const property = fc.property(word, word, ending, word, (r, s, v, digest) => {
       inBothWays(() => signerOfDigest(toHex(concatBytes(r, s, Uint8Array.from(v))), toHex(digest)));
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 });

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { ByteSource } from '../../../../../core/base/byte-source.ts';
 import { SPREAD_MAX } from '../../../../../core/dataset/table/constants.ts';
@@ -59,7 +59,7 @@ test('a table with random cells is unchanged after it is written and read again'
   const distance = fc.option(fc.bigInt({ min: 0n, max: spread }), { freq: 5 });
   const rows = fc.array(fc.tuple(distance, fc.option(fc.string({ unit: 'binary' }))), { minLength: 1, maxLength: 50 });
   await fc.assert(
-    fc.asyncProperty(least, rows, async (from, cells) => {
+    fc.property(least, rows, async (from, cells) => {
       const numbers = cells.map(([value]) => (value === null ? null : from + value));
       const table = tableOf([number(numbers), text(cells.map(([, value]) => value))]);
       const place = join(folder, `table-${files++}`);

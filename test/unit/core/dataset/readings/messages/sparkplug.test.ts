@@ -1,5 +1,5 @@
 /** Tests Sparkplug B with messages that protobufjs encodes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ChangeSink, Message } from '../../../../../../core/dataset/readings/machine-readings.ts';
 import { decoding, NOW } from '../../../../../kit/sources/decoded.ts';
@@ -147,7 +147,7 @@ test.each([{ alias: 9 }, { alias: 1, name: 'other' }, { alias: 1, datatype: type
   },
 );
 
-test('puts no value into the wrong series when births reassign aliases and messages are lost, swapped or repeated', () => {
+test('puts no value into the wrong series when births reassign aliases and messages are lost, swapped or repeated', async () => {
   const fault = fc.constantFrom('none', 'none', 'none', 'none', 'lose', 'swap', 'repeat');
   const kinds = ['NBIRTH', 'DBIRTH', 'NDATA', 'DDATA', 'DBIRTH', 'DDATA', 'NDATA', 'DDATA'];
   const property = fc.property(fc.array(fault, { minLength: 40, maxLength: 40 }), (faults) => {
@@ -171,7 +171,7 @@ test('puts no value into the wrong series when births reassign aliases and messa
     const lines = arriving.flatMap(({ send }) => send());
     expect(lines.filter((line) => !/^aside no-birth$|\.m(\d+) :?= \1\b/.test(line))).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test('takes a metric that describes itself without a birth, but no integer of unknown type', () => {

@@ -1,5 +1,5 @@
 /** Tests the rules for alarms, from tables and status messages to announcements. Each list of readings has one for every five minutes. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { alarmChanges, alarmNotice } from '../../../../../../core/features/alarms/messages.ts';
 import {
@@ -121,7 +121,7 @@ test('any order and repetition of statuses, hours and revisions gives one alarm 
   const steps = fc.array(fc.tuple(fc.constantFrom('status', 'status', 'hour', 'draft'), fc.nat(47)), { maxLength: 30, size: 'max' });
   const order = fc.shuffledSubarray([0, 1, 2, 3], { minLength: 4 });
   return fc.assert(
-    fc.asyncProperty(readingsOf(48), readingsOf(12), steps, order, async (readings, draft, messages, hours) => {
+    fc.property(readingsOf(48), readingsOf(12), steps, order, async (readings, draft, messages, hours) => {
       const machine = new Machine();
       const final = new Set<number>();
       const deliver = (hour: number) => machine.deliver(hour, readings.slice(12 * hour, 12 * hour + 12));
@@ -140,7 +140,7 @@ test('any order and repetition of statuses, hours and revisions gives one alarm 
 
 test('each excursion is announced once, although statuses and hours both tell of it', () =>
   fc.assert(
-    fc.asyncProperty(readingsOf(36), async (readings) => {
+    fc.property(readingsOf(36), async (readings) => {
       const machine = new Machine();
       for (const hour of [0, 1, 2]) {
         const rows = readings.slice(12 * hour, 12 * hour + 12);
@@ -177,7 +177,7 @@ test("while an alarm is open, the chat's last line is an alarm, and a notificati
   const kinds = fc.constantFrom('live', 'live', 'live', 'live', 'unreported', 'hour', 'draft', 'lost', 'found', 'acknowledge', 'limit');
   const steps = fc.array(fc.tuple(kinds, fc.nat(99)), { maxLength: 70, size: 'max' });
   return fc.assert(
-    fc.asyncProperty(readingsOf(72), readingsOf(12), steps, async (readings, draft, messages) => {
+    fc.property(readingsOf(72), readingsOf(12), steps, async (readings, draft, messages) => {
       const machine = new Machine();
       let clearedMs = 0;
       for (const [row, [kind, choice]] of messages.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Acknowledgement } from '../../../../../../core/features/channels/rules/acknowledgement.ts';
 import { planUploads, type SendingFacts } from '../../../../../../core/features/channels/rules/sender-rules.ts';
@@ -54,7 +54,7 @@ test('spreads a waiting message after ten minutes, and leaves it alone once all 
   expect(plan({ ...facts, nowMs: 100 * HOUR_MS, presenceOf: () => 'all' })).toMatchObject({ uploads: [], pauseMs: HOUR_MS });
 });
 
-test('losses and a maker that keeps forgetting cause a bounded number of uploads, and all periods arrive afterwards', () => {
+test('losses and a maker that keeps forgetting cause a bounded number of uploads, and all periods arrive afterwards', async () => {
   const step = fc.record({ pauseMs: fc.nat(HOUR_MS), isLost: fc.boolean(), forgets: fc.boolean() });
   const property = fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
     const sendable = periods(60);
@@ -81,5 +81,5 @@ test('losses and a maker that keeps forgetting cause a bounded number of uploads
     for (let hour = 0; hour < 32; hour++) run({ pauseMs: HOUR_MS, isLost: false, forgets: false });
     expect([held.size, state.pending]).toEqual([sendable.length, []]);
   });
-  fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: 10 });
 });

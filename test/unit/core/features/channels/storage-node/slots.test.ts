@@ -2,7 +2,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { type Hex, toHex } from '../../../../../../core/base/bytes.ts';
 import { PRICE_MIN_WEI } from '../../../../../../core/base/coins.ts';
@@ -188,7 +188,7 @@ test('lists no message that is unfinished, out of order, or malformed in any fie
     const code = await codeOf(putSlotPiece(client, { ...slot, bytes: 1, [field]: value }, 0, Uint8Array.of(1)));
     expect(code).toMatch(/^(REQUEST_MALFORMED|NOT_FOUND|PROXY_SLOT_REFUSED|PROXY_UPLOAD_)/);
   };
-  await fc.assert(fc.asyncProperty(fc.constantFrom(...Object.keys(slot)), values, refuses), { numRuns: 100 });
+  await fc.assert(fc.property(fc.constantFrom(...Object.keys(slot)), values, refuses), { numRuns: 100 });
   expect(await maker.list()).toEqual([]);
 });
 

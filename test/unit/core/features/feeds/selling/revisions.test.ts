@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import { type MadeTable, readableTable } from '../../../../../../core/dataset/readings/table-of-readings.ts';
@@ -225,8 +225,8 @@ test('an hour keeps its values if its series was reset', async () => {
   expect(await step()).toEqual([0, [50]]);
 });
 
-test('each period has the column of the latest correction that reaches it', () => {
-  fc.assert(
+test('each period has the column of the latest correction that reaches it', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(1), fc.nat(5))), fc.nat(5), (corrections, period) => {
       const expected = [0, 1].map((position) => ({ ...heat, title: String(position) }));
       let feed = { columns: [...expected] };

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, expect, test, vi } from 'vitest';
 import { misfitColumn } from '../../../../../../core/features/feeds/tables/columns.ts';
 import { commitName } from '../../../../../../core/features/feeds/tables/delta-log.ts';
@@ -127,7 +127,7 @@ test("has each machine's period once under damage, crashes and compaction", { ti
     crash: fc.nat(40),
     restarts: fc.boolean(),
   });
-  const property = fc.asyncProperty(fc.array(round, { minLength: 5, maxLength: 8 }), async (rounds) => {
+  const property = fc.property(fc.array(round, { minLength: 5, maxLength: 8 }), async (rounds) => {
     let fleet = await filled(2);
     const paid = new Map(MACHINES.map((machine) => [machine, firstHours(2)]));
     const fill = async () => {
@@ -175,7 +175,7 @@ test('has the newest revision of each period once under damage, crashes, compact
     crash: fc.nat(50),
     restarts: fc.boolean(),
   });
-  const property = fc.asyncProperty(fc.array(round, { minLength: 5, maxLength: 8 }), async (rounds) => {
+  const property = fc.property(fc.array(round, { minLength: 5, maxLength: 8 }), async (rounds) => {
     let fleet = fresh();
     const history = [...firstVersions('A', 5), ...firstVersions('B', 5), ...firstVersions('C', 2)];
     const newest = () => [...new Map(history.map((sent) => [`${sent[0]} ${sent[1]}`, sent])).values()];

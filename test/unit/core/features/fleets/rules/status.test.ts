@@ -1,7 +1,7 @@
 /** Tests the format of a status message, and when a customer sends one early. */
 import { sha256 } from 'ethers/crypto';
 import { hashMessage } from 'ethers/hash';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { concatBytes, fromHex, type Hex, toHex, utf8 } from '../../../../../../core/base/bytes.ts';
 import { pseudonymKeys, storedSeed } from '../../../../../../core/crypto/key-derivation.ts';
@@ -40,7 +40,7 @@ test('a status has the same size for any values', async () => {
     fc.double({ noNaN: true, noDefaultInfinity: true }).map((value) => numbers(value + 0)),
     fc.string({ unit: 'binary', maxLength: 80, size: 'max' }).map((text): ColumnStatus => [[text, atMs]]),
   );
-  const keepsSize = fc.asyncProperty(fc.array(column, { maxLength: 3 }), async (columns) => {
+  const keepsSize = fc.property(fc.array(column, { maxLength: 3 }), async (columns) => {
     const status = statusOf(machine(...columns));
     const message = await sealStatus(random, customer, invitation, status, 3);
     expect(message).toHaveLength(statusBytes(1, 3));
@@ -69,7 +69,7 @@ test('the largest status fits into a slot', async () => {
 
 test('refuses a status with another signature, and arbitrary bytes', async () => {
   expect(await open(await sealStatus(random, { ...newAccount(), address: customer.address }, invitation, statusOf(), 1))).toBeNull();
-  const isRefused = fc.asyncProperty(fc.uint8Array({ maxLength: 200, size: 'max' }), async (bytes) => {
+  const isRefused = fc.property(fc.uint8Array({ maxLength: 200, size: 'max' }), async (bytes) => {
     expect(await open(bytes)).toBeNull();
     expect(await open(await sealBox(random, fromHex(invitation.boxKey), label, bytes))).toBeNull();
   });
@@ -85,7 +85,7 @@ test('a customer that signs any JSON gets only a valid status through', async ()
   const valid = statusOf(machine(numbers(1)));
   expect(await openSigned(valid)).toEqual(valid);
 
-  const isValidOrRefused = fc.asyncProperty(fc.jsonValue(), async (junk) => {
+  const isValidOrRefused = fc.property(fc.jsonValue(), async (junk) => {
     const damaged = [junk, { ...valid, atMs: junk }, { ...valid, machines: [junk] }, statusOf(machine(numbers(junk as number)))];
     for (const status of damaged) expect(statusSchema.nullable().safeParse(await openSigned(status)).success).toBe(true);
   });

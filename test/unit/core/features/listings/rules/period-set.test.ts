@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PeriodSet } from '../../../../../../core/features/listings/rules/period-set.ts';
 
-test('behaves like a plain set, and joins all neighbouring periods', () => {
+test('behaves like a plain set, and joins all neighbouring periods', async () => {
   const period = fc.nat(15);
   const periods = fc.array(period, { maxLength: 25, size: 'max' });
   const property = fc.property(periods, fc.array(period), periods, period, period, (added, deleted, except, first, last) => {
@@ -21,5 +21,5 @@ test('behaves like a plain set, and joins all neighbouring periods', () => {
     const wanted = plain.filter((each) => each >= first && each <= last && !except.includes(each));
     expect(set.list([first, last], PeriodSet.of(except))).toEqual(wanted);
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FeedBooks, type FeedRequest } from '../../../../../../core/features/listings/rules/feed-books.ts';
 import { PeriodMap } from '../../../../../../core/platform/rules/archive/period-map.ts';
@@ -6,7 +6,7 @@ import { PeriodMap } from '../../../../../../core/platform/rules/archive/period-
 const periods = Array.from({ length: 20 }, (_, period) => period);
 const runs = fc.array(fc.record({ first: fc.nat(15), count: fc.integer({ min: 1, max: 4 }), revision: fc.nat(2) }));
 
-test('a map of runs behaves like a plain array, and joins equal neighbours', () => {
+test('a map of runs behaves like a plain array, and joins equal neighbours', async () => {
   const property = fc.property(runs, fc.nat(15), (changes, from) => {
     const map = new PeriodMap<{ revision: number }>();
     const plain = periods.map(() => 0);
@@ -20,10 +20,10 @@ test('a map of runs behaves like a plain array, and joins equal neighbours', () 
     const within = map.within(from, from + 4).flatMap(({ count, value }) => Array(count).fill(value.revision));
     expect(within).toEqual(plain.slice(from, from + 4).filter(Boolean));
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-test('the books count each period once, list its newest revision, and charge only sales', () => {
+test('the books count each period once, list its newest revision, and charge only sales', async () => {
   const subscriptionId = '0x01';
   const property = fc.property(fc.subarray(periods), runs, (sold, sent) => {
     const books = new FeedBooks();
@@ -44,5 +44,5 @@ test('the books count each period once, list its newest revision, and charge onl
     expect([books.paidCount(subscriptionId), books.paidWei(subscriptionId)]).toEqual([newest.size, BigInt(sold.length)]);
     expect(books.lastDelivered).toBe(Math.max(-1, ...newest.keys()));
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

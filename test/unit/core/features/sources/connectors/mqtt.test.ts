@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { deflateSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { describeServerCertificate, failedStep, machineFailed } from '../../../../../../core/features/sources/connectors/machine-errors.ts';
 import { brokerAddressOf } from '../../../../../../core/features/sources/connectors/mqtt/address.ts';
@@ -364,7 +364,7 @@ test.each([
   expect(seconds).toBe(expected);
 });
 
-test('cuts a huge packet and keeps its neighbours, wherever the stream is split', () => {
+test('cuts a huge packet and keeps its neighbours, wherever the stream is split', async () => {
   const small = Buffer.from([0xd0, 0, 0x30, 0x81, 1, ...Buffer.alloc(129, 0xff)]);
   const huge = (more: number) =>
     Buffer.concat([Buffer.from([0x30, 0x80 + more, 0x80, 0x80, 9]), Buffer.alloc(PACKET_BYTES_MAX + more, 0xff)]);
@@ -375,5 +375,5 @@ test('cuts a huge packet and keeps its neighbours, wherever the stream is split'
     const ends = [...splits.sort((left, right) => left - right), given.length];
     return Buffer.concat(ends.flatMap((end, at) => cutter.cut(given.subarray(ends[at - 1] ?? 0, end)))).equals(expected);
   });
-  expect(fc.check(property, { numRuns: 20 }).failed).toBe(false);
+  await expect(fc.assert(property, { numRuns: 20 })).resolves.toBeUndefined();
 });

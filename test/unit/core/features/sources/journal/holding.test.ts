@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { shortestFloat32 } from '../../../../../../core/dataset/readings/float32.ts';
 import { overlay } from '../../../../../../core/dataset/readings/held-values.ts';
@@ -144,7 +144,7 @@ test('produces the same rows as a reference model that stores one value per seco
   const event = fc.constantFrom(...([0, 1, 2, 7, 'alive', 'alive', 'alive', 'lose', 'disconnect', 'kill'] as const));
   const events = fc.array(fc.tuple(fc.integer({ min: 1, max: 40 }), event), { minLength: 10, maxLength: 40 });
   const takes = fc.constantFrom<Take>('mean', 'min', 'max', 'last');
-  const property = fc.asyncProperty(events, fc.constantFrom(1, 20, 90), takes, async (steps, every, take) => {
+  const property = fc.property(events, fc.constantFrom(1, 20, 90), takes, async (steps, every, take) => {
     const made = scene();
     const held = new Map<number, number>();
     const read = new Map<number, number>();
@@ -186,9 +186,9 @@ test('produces the same rows as a reference model that stores one value per seco
   await fc.assert(property, { numRuns: 40 });
 });
 
-test('lets later records replace earlier ones', () => {
+test('lets later records replace earlier ones', async () => {
   const record = fc.tuple(fc.nat(20), fc.integer({ min: 1, max: 10 }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       const list: Held[] = [];
       const model: Map<number, number> = new Map();
@@ -234,8 +234,8 @@ test('closes a period of held values after the last sign of life, and waits for 
   expect(await next(3010)).toEqual({ period: first + 2, atMs: msOf(3010) });
 });
 
-test('adds no spurious digits to a 32-bit float', () => {
+test('adds no spurious digits to a 32-bit float', async () => {
   const floats = [21.3, 0.1, -1e-45, 16_777_215, 3.4028235e38, Number.NaN, -Infinity];
   expect(floats.map((value) => shortestFloat32(Math.fround(value)))).toEqual(floats);
-  fc.assert(fc.property(fc.float({ noNaN: true }), (value) => Math.fround(shortestFloat32(value)) === value));
+  await fc.assert(fc.property(fc.float({ noNaN: true }), (value) => Math.fround(shortestFloat32(value)) === value));
 });

@@ -3,7 +3,7 @@ import { generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypt
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectPlain, createServer, type Socket } from 'node:net';
 import { type ConnectionOptions, connect, createServer as createSecureServer, type TLSSocket } from 'node:tls';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { isAppError } from '../../../../../../core/base/app-error.ts';
 import { concatBytes, type Hex } from '../../../../../../core/base/bytes.ts';
@@ -715,14 +715,14 @@ describe('a slow peer', () => {
 });
 
 describe('frames', () => {
-  it('are read back unchanged, however the stream is split into chunks', () => {
-    fc.assert(
+  it('are read back unchanged, however the stream is split into chunks', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), fc.nat(), (payloads, seed) => {
         const random = new Seeded(seed);
         const stream = concatBytes(...payloads.map(frameOf));
         const reader = new FrameReader();
         const frames: Uint8Array[] = [];
-        for (let offset = 0; offset < stream.length; ) {
+        for (let offset = 0; offset < stream.length;) {
           const length = 1 + random.below(40);
           reader.push(
             stream.slice(offset, offset + length),
@@ -774,8 +774,8 @@ describe('frames', () => {
     expect(Math.min(frames, refused)).toBeGreaterThan(10_000);
   });
 
-  it('wait in a queue that drops the oldest frames when it exceeds its byte limit', () => {
-    fc.assert(
+  it('wait in a queue that drops the oldest frames when it exceeds its byte limit', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.nat({ max: 400 }), { freq: 2 })), (acts) => {
         const queue = new FrameQueue(1_000);
         const model: Uint8Array[] = [];

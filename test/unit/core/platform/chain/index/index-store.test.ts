@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { toHex } from '../../../../../../core/base/bytes.ts';
 import { monthlyStatements, spanOfMonth } from '../../../../../../core/network/rules/settlement.ts';
@@ -59,7 +59,7 @@ it('stays usable after a batch that it could not store', () => {
   expect(other.tables.events({ about: [feedOwner] }).items.reverse()).toEqual(events.slice(0, 5));
 });
 
-it('decodes any row as it was', () => {
+it('decodes any row as it was', async () => {
   const texts = new SharedTexts(new IndexFile(null, 1, sharedTextsSchema));
   const leaf = fc.oneof(
     fc.constantFrom(null, true, false, '', '0x', '0xAB', '0x1', '\ufeff\0'),
@@ -73,7 +73,7 @@ it('decodes any row as it was', () => {
     { offerId: leaf, answer: leaf, summaries, grantHash: leaf, words: leaf, list: fc.array(fc.array(leaf)) },
     { requiredKeys: [] },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(row, (value) => {
       const bytes = encodeRow(value, texts);
       texts.clearCache();
@@ -95,7 +95,7 @@ it('pages and counts the events of several accounts while new ones arrive', () =
   expect(growing.tables.events({ about }).items.reverse()).toEqual(events.slice(0, 30));
 });
 
-it('sums and pages the prices of any span like the single payments', () => {
+it('sums and pages the prices of any span like the single payments', async () => {
   const seconds = fc.integer({ min: -800, max: 30 }).map((hours) => cursor.seconds + 3600 * hours);
   const isRight = (sinceSeconds: number, beforeSeconds: number) => {
     const within = [sinceSeconds, beforeSeconds] as const;
@@ -103,7 +103,7 @@ it('sums and pages the prices of any span like the single payments', () => {
     expect(tables.prices('to', feedOwner, within)).toEqual({ count: total, wei: BigInt(total) * 10n ** 17n });
     expect(tables.newestPaid('to', feedOwner, 2, within)).toMatchObject(items.map(({ offerId }) => ({ offerId })));
   };
-  fc.assert(fc.property(seconds, seconds, isRight), { seed: 1 });
+  await fc.assert(fc.property(seconds, seconds, isRight), { seed: 1 });
 });
 
 it('counts offers by partner and prices by request, also after the chain went back', () => {

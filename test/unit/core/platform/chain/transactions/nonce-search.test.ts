@@ -1,6 +1,6 @@
 /** Tests the search for a nonce on nodes that keep all, some or none of their old state. */
 import { type Block, makeError, Transaction, ZeroAddress } from 'ethers';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../../core/base/bytes.ts';
 import { transactionWithNonce } from '../../../../../../core/platform/chain/transactions/nonce-search.ts';
@@ -34,7 +34,7 @@ function nodeWith(heights: readonly number[], oldestState: number, transactions 
 test('finds exactly the transaction with the nonce, and reads no block twice', async () => {
   const heights = fc.array(fc.integer({ min: 1, max: 200 }), { maxLength: sent.length });
   await fc.assert(
-    fc.asyncProperty(heights, fc.nat(sent.length - 1), fc.nat(250), async (blocks, nonce, oldestState) => {
+    fc.property(heights, fc.nat(sent.length - 1), fc.nat(250), async (blocks, nonce, oldestState) => {
       const node = nodeWith(
         blocks.toSorted((left, right) => left - right),
         oldestState,

@@ -2,8 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { SchemaElement } from 'hyparquet';
-import { parquetWriteBuffer } from 'hyparquet-writer';
+import { parquetWriteBuffer, type SchemaElement } from 'hyparquet-writer';
 import { afterAll, describe, expect, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import type { ImportOptions } from '../../../../../../core/dataset/import/options.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { english } from '../../../../../../core/base/sentence.ts';
 import type { TableDestination } from '../../../../../../core/dataset/import/rows/filled-table.ts';
@@ -102,7 +102,7 @@ describe('periods', () => {
       const rows = times.slice(offset, offset + 400).map((at) => [new Date(at).toISOString(), String(valueAt(at))]);
       expect(await viewer.rows({ ...range, offset, count: 400 })).toEqual({ totalRows: times.length, rows, warnings: [] });
     };
-    await fc.assert(fc.asyncProperty(place, place, fc.integer({ min: 1, max: 1000 }), fc.nat(7000), check), { numRuns: 30 });
+    await fc.assert(fc.property(place, place, fc.integer({ min: 1, max: 1000 }), fc.nat(7000), check), { numRuns: 30 });
   });
 
   test('filters the rows of exactly the range, finds their extremes, and describes their distribution', async () => {
@@ -131,7 +131,7 @@ describe('periods', () => {
       expect(bars.map(({ count }) => count)).toEqual(bars.map(({ from, to }) => values.filter((each) => each >= from && each < to).length));
       expect(bars.reduce((sum, { count }) => sum + count, 0)).toBe(values.length);
     };
-    await fc.assert(fc.asyncProperty(place, place, bound, bound, fc.nat(1000), check), { numRuns: 20 });
+    await fc.assert(fc.property(place, place, bound, bound, fc.nat(1000), check), { numRuns: 20 });
   });
 
   test('caches the values of complete groups of periods, so a filter reads no period after a restart', async () => {
@@ -303,9 +303,7 @@ describe('a distribution', () => {
       expect(histogram.every(({ from, to }) => from < to)).toBe(true);
       expect(histogram.reduce((sum, { count }) => sum + count, 0)).toBe(values.length);
     };
-    await fc.assert(
-      fc.asyncProperty(fc.array(fc.double({ noNaN: true, min: -1.7e308, max: 1.7e308 }), { minLength: 1, maxLength: 3 }), check),
-    );
+    await fc.assert(fc.property(fc.array(fc.double({ noNaN: true, min: -1.7e308, max: 1.7e308 }), { minLength: 1, maxLength: 3 }), check));
   });
 
   test('takes a sample of very many values, which misses no phase of a periodic signal', async () => {

@@ -1,5 +1,5 @@
 /** Tests the dataset of a key trade, and the maker's rules for buying it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Hex, toHex } from '../../../../../../../core/base/bytes.ts';
 import { DAY_SECONDS } from '../../../../../../../core/base/durations.ts';
@@ -36,7 +36,7 @@ test('the traded table does not show the key, and opens only for its partner and
 test('any other cell gives no key, and no error', () => {
   const length = 32 + boxOverheadBytes;
   const cells = fc.oneof(fc.constant(null), fc.string(), fc.uint8Array({ minLength: length, maxLength: length }).map(toHex));
-  return fc.assert(fc.asyncProperty(cells, async (cell) => (await openKeyCell(partner, request, cell)) === null));
+  return fc.assert(fc.property(cells, async (cell) => (await openKeyCell(partner, request, cell)) === null));
 });
 
 test("a key's salt fits only its request and partner key, and names no period", () => {

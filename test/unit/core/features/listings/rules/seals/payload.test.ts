@@ -1,5 +1,5 @@
 /** A sealed payload opens only with its inner key and unchanged, and its length hides that of the payload. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { concatBytes } from '../../../../../../../core/base/bytes.ts';
 import { openPayload, sealedLength, sealPayload } from '../../../../../../../core/features/listings/rules/seals/payload.ts';
@@ -27,7 +27,7 @@ const open = async (sealed: Uint8Array, key = innerKey, size = 5000) =>
 
 test('opens what it has sealed, for any length and any size of the pieces', async () => {
   const length = fc.oneof(fc.nat(200_000), fc.constantFrom(0, 7160, 7161, 64_504, 64_505, 130_040));
-  const property = fc.asyncProperty(length, fc.integer({ min: 500, max: 100_000 }), async (bytes, size) => {
+  const property = fc.property(length, fc.integer({ min: 500, max: 100_000 }), async (bytes, size) => {
     const sealed = await seal(payloadOf(bytes), size);
     expect([beginsSealed(sealed), sealed.length]).toEqual([true, sealedLength(bytes)]);
     expect(Buffer.compare(await open(sealed, innerKey, size), payloadOf(bytes))).toBe(0);
@@ -35,10 +35,10 @@ test('opens what it has sealed, for any length and any size of the pieces', asyn
   await fc.assert(property, { numRuns: 40 });
 });
 
-test('gives all short payloads one length, and pads a long one by at most 6.25 %', () => {
+test('gives all short payloads one length, and pads a long one by at most 6.25 %', async () => {
   expect(sealedLength(0)).toBe(sealedLength(7160));
   expect(new Set(Array.from({ length: 1000 }, (_, more) => sealedLength(1_000_000 + more))).size).toBe(1);
-  fc.assert(fc.property(fc.integer({ min: 8192, max: 2 ** 39 }), (bytes) => sealedLength(bytes) <= 1.0628 * (bytes + 1032) + 66));
+  await fc.assert(fc.property(fc.integer({ min: 8192, max: 2 ** 39 }), (bytes) => sealedLength(bytes) <= 1.0628 * (bytes + 1032) + 66));
 });
 
 test('refuses another key, a changed byte, and a missing or repeated chunk', async () => {
