@@ -18,6 +18,8 @@ updates:
       - dependency-name: circom2
       - dependency-name: circomlib
       - dependency-name: solc
+      # Another version can change which blocks are valid (docs/releasing.md).
+      - dependency-name: "@ethereumjs/*"
 
   - package-ecosystem: github-actions
     directory: /

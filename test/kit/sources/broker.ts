@@ -16,6 +16,8 @@ export interface BrokerOptions {
   readonly fatal?: string;
 }
 
+/** The answer of a broker that lacks MQTT 5: a CONNACK with "unacceptable protocol version". */
+const versionRefusal = Buffer.from([0x20, 2, 0, 1]);
 const packetNames: Record<number, string> = { 1: 'connect', 3: 'publish', 4: 'puback', 8: 'subscribe', 12: 'pingreq', 14: 'disconnect' };
 
 export async function startBroker({ port = 0, login, tls, forbidden, fatal }: BrokerOptions = {}) {
@@ -24,8 +26,9 @@ export async function startBroker({ port = 0, login, tls, forbidden, fatal }: Br
   const logins: { clientId: string; isClean: boolean; hasWill: boolean }[] = [];
   const sockets = new Set<Socket>();
   const aedes = await Aedes.createBroker({
-    preConnect(_, { clientId, clean, will, protocolVersion }, done) {
-      if (protocolVersion !== 5) logins.push({ clientId, isClean: clean === true, hasWill: will !== undefined });
+    preConnect(client, { clientId, clean, will, protocolVersion }, done) {
+      if (protocolVersion === 5) return void client.conn.end(versionRefusal, () => done(null, false));
+      logins.push({ clientId, isClean: clean === true, hasWill: will !== undefined });
       done(null, true);
     },
     authenticate: (_, user, password, done) => done(null, !login || (user === login.user && String(password) === login.password)),
