@@ -97,10 +97,10 @@ export const stateless = findFiles([
   'test/unit/core/features/{alarms,feeds,periods,shares,subscriptions,version-1}/**/*.test.ts',
   'test/unit/core/features/{channels,fleets,listings,sources}/{*,buying/*,catalogue/*,journal/*,purchases/*,selling/*,status/*/*}.test.ts',
   'test/unit/core/program/{handlers,history,member,operator,recovery,watched-folder}/**/*.test.ts',
-]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|'mcl-wasm'|^import \* as /m.test(readSource(file)));
+]).filter((file) => !/\bvi\.|\bprocess\.|globalThis|shifted-clock|'mcl-wasm'|^import \* as (?!fc )/m.test(readSource(file)));
 
 /** These tests replace a module or its exports, which only Vite's loader allows. */
-export const replacingModules = testFiles.filter((file) => /\bvi\.mock\(|^import \* as /m.test(readSource(file)));
+export const replacingModules = testFiles.filter((file) => /\bvi\.mock\(|^import \* as (?!fc )/m.test(readSource(file)));
 
 /** Node's `globSync` misses files if several patterns overlap, and its `matchesGlob` compiles the pattern again for each file. */
 function findFiles(patterns: string[]): string[] {
