@@ -159,7 +159,8 @@ test('after a restore, the member and a new delegate ask before paying again for
       code: 'PERIODS_BOUGHT_BEFORE',
     });
   await delegate.call('subscription.add', { ...asked, fromMs: found.nextMs });
-  expect(await vault.call('subscription.found', {})).toEqual([]);
+  // A window's query may miss the newest blocks of another home.
+  await expect.poll(() => vault.call('subscription.found', {}), patiently).toEqual([]);
   await delegate.close();
   await vault.close();
 
