@@ -170,6 +170,8 @@ export const appView = z.strictObject({
   /** The decimal mark of the system's regional format, which spreadsheets follow. */
   decimalMark: z.enum(['.', ',']),
   hasSandbox: z.boolean(),
+  /** Null unless the app runs on a third party's build of Electron, with a profile of its own. */
+  trial: z.strictObject({ hasRealProfile: z.boolean(), trustVariable: line(100) }).nullable(),
   lock: z.enum(['unlocked', 'locked', 'first-start']),
   keychain: keychainView,
   profiles: z.array(profileView),

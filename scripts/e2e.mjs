@@ -313,6 +313,8 @@ export async function runOnDesktop(
     LANGUAGE: 'en_US',
     TMPDIR: temporary,
     VOUCHSAFE_E2E_KEYRINGS: keyrings,
+    // No real profile is within reach, so a third party's Electron needs no trial profile, and pictures show no mark of a trial.
+    VOUCHSAFE_TRUST_ELECTRON_FALLBACK: '1',
     XDG_CONFIG_HOME: undefined,
     XDG_DATA_HOME: undefined,
     XDG_RUNTIME_DIR: place,

@@ -10,6 +10,7 @@ import type { RunningApp } from './app.ts';
 import { handleWindowCalls } from './calls/router.ts';
 import { rendererFolder } from './folders.ts';
 import { argsWithoutLongLink, invitationAmong, linkAmong, linkScheme } from './links/link-scheme.ts';
+import { chooseProfile } from './trial.ts';
 import { declareAppScheme, serveApp } from './windows/app-protocol.ts';
 import { applyContentRules, applySessionRules } from './windows/content-rules.ts';
 import { openFrame } from './windows/window-frame.ts';
@@ -21,7 +22,7 @@ export const running = started.promise;
 /** The app waits at most this long for the page's first paint. A broken page, or a page without a display, may never paint. */
 const paintMsMax = 2_000;
 
-app.setName('Vouchsafe');
+chooseProfile();
 const shortenedArgs = argsWithoutLongLink(process.argv);
 if (isHeadless(process.argv)) await runHeadless(process.argv);
 else if (shortenedArgs !== null) relaunch(shortenedArgs);

@@ -19,6 +19,7 @@ import { Starting } from './starting.tsx';
 import { AppStateProvider } from './state.tsx';
 import { changeLanguage, useLanguage } from './texts.ts';
 import { useTheme } from './theme.ts';
+import { TrialMark } from './trial-mark.tsx';
 import { UnsealedQuestion } from './unsealed-question.tsx';
 
 const FirstStart = lazy(() => import('../features/first-start/index.tsx'));
@@ -43,7 +44,9 @@ export function App() {
               <NoApp error={app.error} onRetry={() => void app.refetch()} />
             ) : (
               <AppStateProvider value={app.data}>
-                <Content app={app.data} />
+                <TrialMark>
+                  <Content app={app.data} />
+                </TrialMark>
               </AppStateProvider>
             )}
           </Links>

@@ -44,7 +44,8 @@ async function measure([executable, ...args]: readonly string[], userData: strin
   const { ELECTRON_RUN_AS_NODE: _, ...env } = process.env;
   const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []; // Chromium's sandbox does not work for root.
   const begunMs = Date.now();
-  const child = spawn(executable as string, [...args, `--user-data-dir=${userData}`, '--remote-debugging-port=0', ...sandbox], {
+  const switches = [`--user-data-dir=${userData}`, '--password-store=basic', '--remote-debugging-port=0', ...sandbox];
+  const child = spawn(executable as string, [...args, ...switches], {
     env,
     stdio: 'ignore',
   });

@@ -122,7 +122,8 @@ function run(name: string, reported: string): Promise<void> {
   if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) command.unshift('xvfb-run', '-a');
   process.stdout.write(`\n${benches[name]?.title}\n`);
   const child = spawn(command[0] as string, command.slice(1), {
-    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', [FIGURES_VARIABLE]: reported },
+    // The benchmarks give the app temporary profiles, and no keychain.
+    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', VOUCHSAFE_TRUST_ELECTRON_FALLBACK: '1', [FIGURES_VARIABLE]: reported },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   return new Promise((resolve, reject) => {

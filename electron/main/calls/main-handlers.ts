@@ -53,6 +53,7 @@ import type { Collecting } from '../services/running-work.ts';
 import { formatLogLine, type ServiceLogs } from '../services/service-logs.ts';
 import { askOnce } from '../services/short-lived-service.ts';
 import type { Tasks } from '../services/tasks.ts';
+import { describeTrial } from '../trial.ts';
 import type { Dialogs } from '../windows/dialogs.ts';
 import { pdfOf } from '../windows/pdf.ts';
 import type { MainWindow } from '../windows/windows.ts';
@@ -401,6 +402,7 @@ async function buildAppView({ installation, lock, networks, collecting, updates,
     systemLanguage: chosenLanguage('system', app.getPreferredSystemLanguages()),
     decimalMark: decimalMarkOf(app.getSystemLocale()),
     hasSandbox: !app.commandLine.hasSwitch('no-sandbox'),
+    trial: describeTrial(),
     lock: lock.state,
     keychain: { mode: keychain.mode, backend, available },
     profiles: known.map(({ lastBackupAtMs: _, sampleMachine, ...profile }) => ({
