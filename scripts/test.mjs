@@ -12,7 +12,7 @@ import { countEndToEnd, ensureSession } from './e2e.mjs';
 import { SetUpError } from './setup/failure.mjs';
 import { buildFolder, projectRoot } from './setup/places.mjs';
 import { prepare } from './setup/prepare.mjs';
-import { runElectronNode } from './setup/processes.mjs';
+import { runElectronNode, runNode } from './setup/processes.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
 
 const vitest = 'node_modules/vitest/vitest.mjs';
@@ -23,7 +23,7 @@ export const projects = { quick: ['quick'], integration: ['expensive', 'integrat
 /** The window tests that `npm test` and `npm run test:integration` run. */
 export const windowFiles = {
   quick: ['test/e2e/app/window.test.ts'],
-  integration: ['test/e2e/app/newcomer.test.ts', 'test/e2e/security/released-profile.test.ts'],
+  integration: ['test/e2e/app/newcomer.test.ts', 'test/e2e/security/released-profile.test.ts', 'test/e2e/security/trial.test.ts'],
 };
 
 /** Runs the quick suite. With arguments, runs only vitest, which then also finds the integration tests. Resolves to the exit code. */
@@ -56,8 +56,8 @@ export async function runLongTests(args, runOnNode) {
 /** Runs Biome with `args`, and checks the imports between folders. Resolves to the exit code. */
 export async function lint(args) {
   const biome = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
-  const code = await runElectronNode([...biome, ...args]);
-  return code > 128 ? code : Math.max(code, await runElectronNode(['scripts/lint/folders.ts']));
+  const code = await runNode([...biome, ...args]);
+  return code > 128 ? code : Math.max(code, await runNode(['scripts/lint/folders.ts']));
 }
 
 /** Checks the types of the Node code, the renderer and the end-to-end tests. Resolves to the exit code. */
@@ -67,7 +67,7 @@ export async function checkTypes() {
   const env = { GOGC: '300', ...process.env };
   let worstCode = 0;
   for (const project of ['.', 'renderer', 'test/e2e']) {
-    worstCode = Math.max(worstCode, await runElectronNode([...compiler, '-p', project], { env }));
+    worstCode = Math.max(worstCode, await runNode([...compiler, '-p', project], { env }));
     if (worstCode > 128) break; // a signal, such as Ctrl+C
   }
   return worstCode;

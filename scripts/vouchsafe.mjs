@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The entry point that `npm install --global` installs. It works like `npm run vouchsafe`, from any folder. */
-import { existsSync, readFileSync } from 'node:fs';
-import module from 'node:module';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { runBundle } from './setup/command-line.mjs';
 import { SetUpError } from './setup/failure.mjs';
 import { readCached } from './setup/file-states.mjs';
 import { requireNode } from './setup/node-versions.mjs';
@@ -11,13 +11,6 @@ import { announceEntry, cacheFolder, projectRoot } from './setup/places.mjs';
 
 /** The archive of `npm pack` has this program, which needs no set-up. */
 const serverProgram = path.join(projectRoot, 'server', 'build', 'server-cli', 'main.js');
-
-async function runOnThisNode() {
-  // Child processes inherit the variable. If the cache cannot be written, Node runs without it.
-  process.env.NODE_COMPILE_CACHE ??= path.join(cacheFolder(), 'compiled');
-  module.enableCompileCache(process.env.NODE_COMPILE_CACHE);
-  await import(pathToFileURL(serverProgram).href);
-}
 
 /**
  * Returns the folder from which Vouchsafe runs. For a global installation, this is a copy in the cache.
@@ -32,18 +25,7 @@ async function runnableFolder() {
   return installedCopy(cacheFile);
 }
 
-/**
- * Tells the command which version the official Electron has. On another version, the command warns when it creates a home
- * (core/cli/homes/fallback-warning.ts). An Electron that the user supplies is not the fallback, so it causes no warning.
- */
-function announceOfficialElectron() {
-  if (process.env.ELECTRON_OVERRIDE_DIST_PATH) return;
-  const manifest = JSON.parse(readFileSync(path.join(projectRoot, 'package.json'), 'utf8'));
-  process.env.VOUCHSAFE_OFFICIAL_ELECTRON = manifest.devDependencies.electron;
-}
-
-async function runOnElectron() {
-  announceOfficialElectron();
+async function runFromSources() {
   // A script of another npm project may call this command. npm's variables then describe that other project, so delete them.
   delete process.env.INIT_CWD;
   delete process.env.npm_lifecycle_event;
@@ -54,8 +36,8 @@ async function runOnElectron() {
 announceEntry();
 try {
   requireNode();
-  if (existsSync(serverProgram)) await runOnThisNode();
-  else await runOnElectron();
+  if (existsSync(serverProgram)) await runBundle(serverProgram, process.argv.slice(2), path.join(cacheFolder(), 'compiled'));
+  else await runFromSources();
 } catch (error) {
   if (!(error instanceof SetUpError)) throw error;
   console.error(`\n${error.message}`);

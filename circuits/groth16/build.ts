@@ -77,9 +77,7 @@ if (import.meta.main) {
     const target = path.join(folder, `${name}.wasm`);
     if (!check) writeFileSync(target, made);
     else if (!readFileSync(target).equals(made)) {
-      process.stderr.write(
-        `${name}.wasm does not match its sources. Build it again: ELECTRON_RUN_AS_NODE=1 npx electron circuits/groth16/build.ts ${name}\n`,
-      );
+      process.stderr.write(`${name}.wasm does not match its sources. Build it again: node circuits/groth16/build.ts ${name}\n`);
       process.exitCode = 1;
     }
   }

@@ -28,7 +28,7 @@ const childPrograms = [
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
 const chunks = [
   chunkOf('definitions', 'cli/command-line.ts', 'platform/http/connection/slow-services.ts'),
-  chunkOf('before-action', 'platform/system/node-curves.ts', 'platform/home/new-homes.ts'),
+  chunkOf('before-action', 'platform/system/node-curves.ts'),
   chunkOf(
     'home',
     'cli/homes/unlock.ts',

@@ -18,7 +18,6 @@ import { fleetCommand } from './fleets/fleet-commands.ts';
 import { fullName, ownSubcommands } from './help/command-names.ts';
 import { completionCommand } from './help/completion.ts';
 import { addHelpPages } from './help/help.ts';
-import { warnAboutHomesOnFallback } from './homes/fallback-warning.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
 import { addServiceCommands } from './hosting/service-commands.ts';
 import { webhookCommand } from './hosting/webhook-commands.ts';
@@ -89,7 +88,6 @@ export function commandLine(): Command {
     onSlowService((notice) => warn(english(notice)));
     const { enableNativeCurves } = await import('../platform/system/node-curves.ts');
     enableNativeCurves();
-    await warnAboutHomesOnFallback();
     await reachOwnNodeLocally(command);
     await completeIds(command);
   });

@@ -37,7 +37,6 @@ interface Invocation {
   /** Maps the long flag of each typed option to its name in a warning. An option leaves the map when it gets that warning. */
   typedFlags?: Map<string, string>;
   sealedPercent?: number;
-  hasWarnedOfFallback?: boolean;
 }
 
 const invocations = new AsyncLocalStorage<Invocation>();

@@ -7,7 +7,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { SetUpError } from '../setup/failure.mjs';
 import { buildFolder, projectRoot } from '../setup/places.mjs';
-import { run, runElectronNode } from '../setup/processes.mjs';
+import { run, runNode } from '../setup/processes.mjs';
 import { step } from '../setup/progress.mjs';
 import { makeLinuxFiles } from './linux-files.mjs';
 
@@ -39,10 +39,10 @@ export async function buildApp(options) {
   await rm(outputFolder, { recursive: true, force: true });
   // With another NODE_ENV, Vite would bundle React's development build.
   const env = { ...process.env, NODE_ENV: 'production' };
-  await ended('building the desktop app', () => runElectronNode(['electron/build.ts', '--package'], { env }));
-  await ended("bundling the app's services", () => runElectronNode(['electron/build-services.ts', '--package'], { env }));
+  await ended('building the desktop app', () => runNode(['electron/build.ts', '--package'], { env }));
+  await ended("bundling the app's services", () => runNode(['electron/build-services.ts', '--package'], { env }));
   const keys = options.keys === undefined ? [] : [options.keys];
-  await ended('collecting circuits, keys and contracts', () => runElectronNode(['scripts/package/collect-artifacts.ts', ...keys]));
+  await ended('collecting circuits, keys and contracts', () => runNode(['scripts/package/collect-artifacts.ts', ...keys]));
   if (process.platform === 'linux') makeLinuxFiles();
   await ended(`packaging for ${process.platform}: ${options.targets.join(', ')}`, async () => {
     const args = ['node_modules/electron-builder/cli.js', ...builderArgs(options)];

@@ -2,8 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { buildFolder, electronExecutable, projectRoot } from '../setup/places.mjs';
-import { electronNodeEnvironment } from '../setup/processes.mjs';
+import { buildFolder, projectRoot } from '../setup/places.mjs';
 
 export function makeLinuxFiles() {
   const folder = path.join(buildFolder, 'linux');
@@ -14,10 +13,7 @@ export function makeLinuxFiles() {
     writeFileSync(path.join(folder, `${name}.sh`), parts.map((file) => readFileSync(path.join(projectRoot, file), 'utf8')).join('\n\n'));
   }
   for (const shell of ['bash', 'zsh', 'fish']) {
-    const script = execFileSync(electronExecutable(), ['core/cli/main.ts', 'completion', shell], {
-      cwd: projectRoot,
-      env: electronNodeEnvironment(),
-    });
+    const script = execFileSync(process.execPath, ['core/cli/main.ts', 'completion', shell], { cwd: projectRoot });
     writeFileSync(path.join(folder, `completion.${shell}`), script);
   }
 }

@@ -11,7 +11,7 @@ import { installElectron, installedVersion, namedVersion } from '../setup/electr
 import { SetUpError } from '../setup/failure.mjs';
 import { projectRoot } from '../setup/places.mjs';
 import { prepare } from '../setup/prepare.mjs';
-import { runElectronNode } from '../setup/processes.mjs';
+import { runNode } from '../setup/processes.mjs';
 import { whileAlone } from '../setup/set-up-lock.mjs';
 import { buildApp, ended, failed, localEnvironment, localTargets, outputFolder, packFolder } from './build-app.mjs';
 import { compareLibraries, findMissingImports } from './library-check.mjs';
@@ -47,9 +47,7 @@ export async function packageApp(args) {
   await requireArchive(app);
   checkLibraries(path.join(outputFolder, unpacked), check || asked !== undefined);
   if (signing.updateSigning !== undefined)
-    await ended('signing the update', () =>
-      runElectronNode(['scripts/package/sign-update.ts', outputFolder], { env: signing.updateSigning }),
-    );
+    await ended('signing the update', () => runNode(['scripts/package/sign-update.ts', outputFolder], { env: signing.updateSigning }));
   const name = `vouchsafe-${version}-${systemNames[process.platform]}-${process.arch}`;
   if (process.platform === 'linux' && asked === undefined) await packFolder(unpacked, version, `${name}.tar.gz`, ['-I', 'gzip -1']);
   const { writePackageList } = await import('./package-list.mjs');

@@ -8,7 +8,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync,
 import path from 'node:path';
 import { isForbidden, SetUpError } from './failure.mjs';
 import { cacheFolder, projectRoot, setUpFolder } from './places.mjs';
-import { runElectronNode } from './processes.mjs';
+import { runNode } from './processes.mjs';
 import { step } from './progress.mjs';
 
 /** @typedef {'contracts' | 'circuits' | 'quality' | 'commands' | 'services' | 'windows'} BuildStep */
@@ -102,7 +102,7 @@ export async function build(name, options) {
   const inputs = hashInputs(name);
   forgetBuild(name);
   const runProgram = async () => {
-    const code = await runElectronNode([program, ...args], options);
+    const code = await runNode([program, ...args], options);
     if (code === 0) return;
     throw new SetUpError(
       `${program} ended with code ${code}.`,

@@ -1,4 +1,4 @@
-/** The option `--node PROGRAM` runs the demo or the headless tests on a plain Node, as a server does. The set-up still runs on Electron. */
+/** The option `--node PROGRAM` runs the headless tests on a plain Node, as the command line runs their code. */
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { SetUpError } from './failure.mjs';

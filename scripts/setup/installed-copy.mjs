@@ -15,8 +15,8 @@ import { statesOf, writeCached } from './file-states.mjs';
 import { neededPackages } from './needed-packages.mjs';
 import { cacheFolder, projectRoot } from './places.mjs';
 
-/** The devDependencies that the copy keeps. Electron runs the command line, and the other packages build it, the contracts and the circuits. */
-const tools = ['electron', 'rolldown', 'solc', '@openzeppelin/contracts', 'circom2', 'circomlib'];
+/** The devDependencies that the copy keeps. They build the command line, the contracts and the circuits. */
+const tools = ['rolldown', 'solc', '@openzeppelin/contracts', 'circom2', 'circomlib'];
 
 const read = (file) => readFileSync(path.join(projectRoot, file));
 

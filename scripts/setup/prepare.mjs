@@ -1,29 +1,33 @@
 /**
- * The set-up of a command. It installs what is missing, in this order: npm packages, Electron, system libraries.
- * The set-up then runs the command's build steps in parallel. It takes the set-up lock (set-up-lock.mjs) only if something is missing.
+ * The set-up of a command. It installs what is missing, in this order: npm packages and, if the command needs them, Electron and its system
+ * libraries. The set-up then runs the command's build steps in parallel.
+ * It takes the set-up lock (set-up-lock.mjs) only if something is missing.
  */
 import { existsSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { build, filesOf, isBuilt } from './build-steps.mjs';
-import { electronFiles, installElectron, isElectronReady } from './electron-runtime.mjs';
+import { installElectron, isElectronReady } from './electron-runtime.mjs';
 import { SetUpError } from './failure.mjs';
 import { statesOf } from './file-states.mjs';
 import { arePackagesReady, installPackages, stampFile } from './packages.mjs';
 import { run } from './processes.mjs';
 import { commandLineSteps, isMarkedReady, markReady } from './ready-mark.mjs';
 import { whileAlone } from './set-up-lock.mjs';
-import { installLibraries, loaderCache, missingLibraries } from './system-libraries.mjs';
+import { installLibraries, missingLibraries } from './system-libraries.mjs';
+
+/** @typedef {'electron' | import('./build-steps.mjs').BuildStep} Step */
 
 /**
- * Runs the set-up, including the given build steps. A command can call this again if it needs more steps later.
- * @param {{steps: readonly import('./build-steps.mjs').BuildStep[]}} wanted
+ * Runs the set-up, including the given steps. A command can call this again if it needs more steps later.
+ * @param {{steps: readonly Step[]}} wanted
  */
 export async function prepare({ steps }) {
   checkWindowsProcessor();
   checkVisualCppRuntime();
-  checkElectronExists();
-  if (!(await isPrepared(steps))) await installMissing(steps);
+  const needs = { electron: steps.includes('electron'), builds: steps.filter((name) => name !== 'electron') };
+  if (needs.electron) checkElectronExists();
+  if (!(await isPrepared(needs))) await installMissing(needs);
   // The users of a read-only checkout cannot write the mark themselves.
   if (!isMarkedReady()) await checkAndMark();
 }
@@ -58,7 +62,7 @@ function checkElectronExists() {
   const { platform, arch } = process;
   if (!['linux', 'darwin', 'win32'].includes(platform) || !['x64', 'arm64'].includes(arch)) {
     throw new SetUpError(
-      `Vouchsafe needs Electron, which has no build for ${platform} on ${arch === 'arm' ? '32-bit ARM' : arch}.`,
+      `The app and its tests need Electron, which has no build for ${platform} on ${arch === 'arm' ? '32-bit ARM' : arch}.`,
       'Nothing was downloaded or run.',
       'Use Linux or macOS on x64 or arm64, or Windows on x64. Both the system and Node must be 64-bit versions.',
     );
@@ -66,7 +70,7 @@ function checkElectronExists() {
   // `os.release` gives the version of the kernel, which is 22 in macOS 13.
   if (platform === 'darwin' && Number.parseInt(os.release(), 10) < 22) {
     throw new SetUpError(
-      'Vouchsafe needs Electron, which needs macOS 13 (Ventura) or newer.',
+      'The app and its tests need Electron, which needs macOS 13 (Ventura) or newer.',
       'Nothing was downloaded or run.',
       'Update macOS, then run the same command again.',
     );
@@ -74,20 +78,22 @@ function checkElectronExists() {
   // Node's report is slow, so it is read only before Electron is installed.
   if (platform === 'linux' && !isElectronReady() && process.report.getReport().header.glibcVersionRuntime === undefined) {
     throw new SetUpError(
-      'Vouchsafe needs Electron, which has no build for a Linux without glibc, such as Alpine.',
+      'The app and its tests need Electron, which has no build for a Linux without glibc, such as Alpine.',
       'Nothing was downloaded or run.',
       'Use a distribution with glibc, such as Debian, Ubuntu or Fedora.',
     );
   }
 }
 
-async function installMissing(steps) {
+async function installMissing({ electron, builds }) {
   await whileAlone(async (lend) => {
     if (!arePackagesReady()) await installPackages(lend);
-    if (!isElectronReady()) await installElectron(lend);
-    const missing = await missingLibraries();
-    if (missing.length > 0) await installLibraries(missing);
-    await Promise.all(steps.filter((name) => !isBuilt(name)).map((name) => build(name, { onStart: lend })));
+    if (electron) {
+      if (!isElectronReady()) await installElectron(lend);
+      const missing = await missingLibraries();
+      if (missing.length > 0) await installLibraries(missing);
+    }
+    await Promise.all(builds.filter((name) => !isBuilt(name)).map((name) => build(name, { onStart: lend })));
   });
 }
 
@@ -102,12 +108,13 @@ export async function prepareCommandLine() {
 
 /** Returns whether the command line is set up, and marks it as ready if so. The mark lists every file that `isPrepared` depends on. */
 async function checkAndMark() {
-  const states = statesOf([stampFile, loaderCache, ...electronFiles(), ...commandLineSteps.flatMap(filesOf)]);
-  const isReady = await isPrepared(commandLineSteps);
+  const states = statesOf([stampFile, ...commandLineSteps.flatMap(filesOf)]);
+  const isReady = await isPrepared({ electron: false, builds: commandLineSteps });
   if (isReady) markReady(states);
   return isReady;
 }
 
-async function isPrepared(steps) {
-  return arePackagesReady() && isElectronReady() && (await missingLibraries()).length === 0 && steps.every(isBuilt);
+async function isPrepared({ electron, builds }) {
+  if (!arePackagesReady() || !builds.every(isBuilt)) return false;
+  return !electron || (isElectronReady() && (await missingLibraries()).length === 0);
 }

@@ -2,7 +2,7 @@
  * Runs child processes for the set-up and the commands. This code forwards signals to the children, so they stop when the command stops.
  */
 import { spawn } from 'node:child_process';
-import { accessSync, constants, fstatSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import path from 'node:path';
 import { buildFolder, cacheFolder, electronExecutable, projectRoot } from './places.mjs';
 
@@ -10,12 +10,21 @@ const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 /** On Windows, `kill` ends a child without its clean-up. The child gets Ctrl+C from the console, and this long to act on it. */
 const cleanUpMs = 10_000;
 
+const parentCheckMs = 300;
+
 /**
  * Under npm, the parent of this process is a shell. When that shell receives a signal, it exits without forwarding the signal.
- * `run` therefore watches the shell. When the shell exits, this process acts as if it had received SIGTERM, and forwards it.
+ * This function therefore watches the shell, and sends SIGTERM to this process when the shell has exited.
  */
-const parent = process.ppid;
-const parentCheckMs = 300;
+export function endWithNpm() {
+  if (process.env.npm_lifecycle_event === undefined) return;
+  const parent = process.ppid;
+  const check = setInterval(() => {
+    if (process.ppid === parent) return;
+    clearInterval(check);
+    process.kill(process.pid, 'SIGTERM');
+  }, parentCheckMs).unref();
+}
 
 /**
  * Runs a program until it exits. By default, the program inherits the terminal. The option `stdio` changes that.
@@ -37,14 +46,7 @@ export function run(
     };
     // Signals are not forwarded to a detached child. The caller must stop such a child.
     if (!detached) for (const signal of forwarded) process.on(signal, forward);
-    const isUnderNpm = process.env.npm_lifecycle_event !== undefined;
-    const parentCheck = setInterval(() => {
-      if (detached || !isUnderNpm || process.ppid === parent) return;
-      clearInterval(parentCheck);
-      process.emit('SIGTERM', 'SIGTERM');
-    }, parentCheckMs);
     const settle = (code) => {
-      clearInterval(parentCheck);
       for (const signal of forwarded) process.off(signal, forward);
       resolve({ code, output });
     };
@@ -58,46 +60,38 @@ export function run(
   });
 }
 
-/** Runs a JavaScript or TypeScript file on Electron's Node. Resolves to its exit code. */
+/** Runs a JavaScript or TypeScript file on the Node that runs this process. Resolves to its exit code. */
+export async function runNode(args, options = {}) {
+  const { code } = await run(process.execPath, args, { ...options, env: withCompileCache(options.env) });
+  return code;
+}
+
+/**
+ * Runs a file on Electron's Node, and resolves to its exit code. Only tests may use this, because the set-up may have installed a third
+ * party's Electron (electron-runtime.mjs).
+ */
 export async function runElectronNode(args, options = {}) {
   const { code } = await run(electronExecutable(), args, { ...options, env: electronNodeEnvironment(options.env) });
   return code;
 }
 
-/**
- * Returns the environment variables that make Electron and its child processes behave as Node.
- * The variables also turn on Node's compile cache, which halves the start time of these processes.
- */
-export function electronNodeEnvironment(env = process.env) {
-  return { NODE_COMPILE_CACHE: compileCache(), ...env, ELECTRON_RUN_AS_NODE: '1' };
+/** Returns the environment variables that make Electron and its child processes behave as Node. */
+export function electronNodeEnvironment(env) {
+  return { ...withCompileCache(env), ELECTRON_RUN_AS_NODE: '1' };
+}
+
+/** Adds the variable that turns on Node's compile cache, which halves the start time of a process. */
+export function withCompileCache(env = process.env) {
+  return { NODE_COMPILE_CACHE: compileCache(), ...env };
 }
 
 /** Node keeps a compile cache for each user, and uses it only if it can create it. */
-function compileCache() {
+export function compileCache() {
   try {
     accessSync(buildFolder, constants.W_OK);
     return path.join(buildFolder, 'compiled');
   } catch {
     return path.join(cacheFolder(), 'compiled'); // the checkout is read-only
-  }
-}
-
-/**
- * Returns a `stdio` option that lets a child process inherit extra file descriptors. By default, a child inherits only 0, 1 and 2.
- * The extra descriptors are those that appear in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`.
- */
-export function descriptorsFor(args) {
-  const named = [...args.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));
-  const passed = [0, 1, 2, ...named.filter(isOpen)];
-  return Array.from({ length: Math.max(...passed) + 1 }, (_, descriptor) => (passed.includes(descriptor) ? descriptor : 'ignore'));
-}
-
-function isOpen(descriptor) {
-  try {
-    fstatSync(descriptor);
-    return true;
-  } catch {
-    return false; // the command itself reports the closed descriptor
   }
 }
 

@@ -16,7 +16,7 @@ const lockRetryMs = 2000;
 const lockTries = 450;
 
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
-export const loaderCache = '/etc/ld.so.cache';
+const loaderCache = '/etc/ld.so.cache';
 /**
  * A successful check writes Electron's path and the loader's state to `completeFile`.
  * The loader's state is the modification time of its cache, and LD_LIBRARY_PATH.
@@ -56,7 +56,7 @@ export async function installLibraries(missing) {
   if (still.length === 0) return;
   throw new SetUpError(
     `Electron still lacks system libraries: ${still.join(', ')}.`,
-    'The npm packages are installed, but nothing can run without these libraries.',
+    'The npm packages are installed, but the app and its tests cannot run without these libraries.',
     "Install them with your system's package manager, then run the same command again.",
   );
 }

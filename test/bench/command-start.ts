@@ -37,8 +37,7 @@ async function packagedApp(): Promise<Program> {
 }
 
 async function outputOf([file, ...args]: Program, line: string): Promise<string> {
-  const env = { ...userEnvironment, ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath) };
-  const running = run(file, [...args, ...line.split(' '), '--json', '--passphrase-fd', '0'], { cwd: folder, env });
+  const running = run(file, [...args, ...line.split(' '), '--json', '--passphrase-fd', '0'], { cwd: folder, env: userEnvironment });
   running.child.stdin?.end(`${passphrase}\n`);
   return (await running).stdout;
 }

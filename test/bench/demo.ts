@@ -3,7 +3,6 @@
  * The figure is the mean of three runs. A first run fills the caches, and is not counted.
  */
 import { execFile } from 'node:child_process';
-import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from '../tidy/project.ts';
 import { figure } from './figures.ts';
@@ -28,7 +27,7 @@ async function measureDemo(): Promise<Cost> {
     }
   }, POLL_MS);
   const before = processorSeconds();
-  const env = { ...process.env, ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath), NODE_COMPILE_CACHE: undefined };
+  const env = { ...process.env, NODE_COMPILE_CACHE: undefined };
   await promisify(execFile)('npm', ['run', 'demo'], { cwd: projectRoot, env }).finally(() => clearInterval(polling));
   const total = processorSeconds() - before;
   return { total, outsideProver: total - provers.values().reduce((sum, seconds) => sum + seconds, 0) };

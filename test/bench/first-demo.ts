@@ -1,7 +1,7 @@
 /** Times the first and the second `npm run demo` of a checkout that has only its packages: nothing is built, and no keys are cached. */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { projectRoot } from '../tidy/project.ts';
 import { type Measured, measure } from './trade/meter.ts';
@@ -17,7 +17,6 @@ try {
   await run('cp', ['-al', join(projectRoot, 'node_modules'), folder]);
   const env = {
     ...process.env,
-    ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath),
     NODE_COMPILE_CACHE: undefined,
     XDG_CACHE_HOME: join(folder, 'cache'),
   };

@@ -25,7 +25,6 @@ import { DataNotFitting } from '../../demo/sale.ts';
 import { ready, spawnService, stopService } from '../../demo/service-processes.ts';
 import { playStory } from '../../demo/story.ts';
 import type { StoryListener, StoryPlan } from '../../demo/story-parts.ts';
-import { notifyNewHome } from '../../platform/home/new-homes.ts';
 import { networkFolders, smallestGroups } from '../../platform/network-file/folders.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../../program/operator/founding/creation.ts';
@@ -76,10 +75,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const passphrase = randomBytes(18).toString('base64url');
   const lock = { passphrase, cost: leastCost };
   const report = new Report();
-  // Trigger any warning about new homes here, because some demos create all their homes in child processes, whose warnings the user does
-  // not see.
-  notifyNewHome();
-  // Those child processes found networks that need no key for quality tests, and making that key takes time.
+  // Some demos found their networks in child processes. Those networks need no key for quality tests, and making that key takes time.
   process.env.VOUCHSAFE_QUALITY_KEY = 'off';
 
   const services: ChildProcess[] = [];

@@ -5,15 +5,8 @@ type Variables = Record<string, string>;
 
 /** A proxy's address can hold a password, so only the service's private folder stores these. */
 const proxyVariables = ['HTTPS_PROXY', 'NO_PROXY'];
-const pathVariables = [
-  'NODE_EXTRA_CA_CERTS',
-  'SSL_CERT_FILE',
-  'AWS_CONFIG_FILE',
-  'AWS_SHARED_CREDENTIALS_FILE',
-  'XDG_CACHE_HOME',
-  'ELECTRON_OVERRIDE_DIST_PATH',
-];
-const publicVariables = [...pathVariables, 'VOUCHSAFE_FEE_LIMIT', 'VOUCHSAFE_BOOT_DATE', 'VOUCHSAFE_NO_ELECTRON_FALLBACK'];
+const pathVariables = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE', 'AWS_CONFIG_FILE', 'AWS_SHARED_CREDENTIALS_FILE', 'XDG_CACHE_HOME'];
+const publicVariables = [...pathVariables, 'VOUCHSAFE_FEE_LIMIT', 'VOUCHSAFE_BOOT_DATE'];
 
 /** A variable that is not set keeps its `earlier` value, so installing again from another terminal loses nothing. An empty one removes it. */
 export function serviceVariables(current: NodeJS.ProcessEnv, earlier: Variables): Variables {

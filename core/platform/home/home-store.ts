@@ -43,7 +43,6 @@ import { systemSealing } from './argon2id.ts';
 import { clearStaging } from './backup-staging.ts';
 import { DocumentMemory } from './document-memory.ts';
 import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
-import { notifyNewHome } from './new-homes.ts';
 
 const homeKeyName = 'home-key';
 /** During a change of passphrase, this file holds the home key under the new passphrase. No document can have this name. */
@@ -353,7 +352,6 @@ export async function sealedHomeKey(folder: string): Promise<Uint8Array> {
 export async function shareHomeKey(source: string, folder: string): Promise<void> {
   if (await HomeStore.exists(folder)) return;
   await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
-  notifyNewHome();
   await writeFileAtomically(pathOf(folder, homeKeyName), await sealedHomeKey(source));
 }
 
@@ -487,7 +485,6 @@ function readOrNull(folder: string, name: string): Uint8Array | null {
 }
 
 async function writeHomeKey(folder: string, ports: SealingPorts, lock: DocumentLock, key: Uint8Array): Promise<void> {
-  notifyNewHome();
   await writeFileAtomically(pathOf(folder, homeKeyName), await sealDocument(ports, homeKeyName, lock, { version: 1, key: toHex(key) }));
 }
 

@@ -23,7 +23,7 @@ function newUser() {
   const prefix = join(folder, 'prefix');
   for (const empty of [cwd, home]) mkdirSync(empty);
   const reach = Object.entries(process.env).filter(([name]) =>
-    /_proxy$|_CERTS?(?:_FILE)?$|_MIRROR$|_NO_ELECTRON_FALLBACK$|^npm_config_(?:registry|globalconfig)$/i.test(name),
+    /_proxy$|_CERTS?(?:_FILE)?$|^npm_config_(?:registry|globalconfig)$/i.test(name),
   );
   const programs = (process.env.PATH ?? '').split(delimiter).filter((place) => !place.includes('node_modules'));
   const env = {
@@ -70,7 +70,7 @@ test('the packed file takes at most 200 MB, and trades without a download', asyn
   await shell('for name in $1; do node "../prefix/lib/node_modules/vouchsafe/server/core/$name.js" || exit; done', modules);
 });
 
-test('after an installation from git, the command runs the demo in an empty folder', async () => {
+test('after an installation from git, the command runs the demo in an empty folder, without Electron', async () => {
   const { cwd, shell } = newUser();
   await shell('npm install --global --allow-git=root "$1"', `git+${pathToFileURL(projectRoot).href}`);
   // The first `vouchsafe` command triggers the set-up. The set-up must not read standard input or write to standard output.
@@ -84,5 +84,6 @@ test('after an installation from git, the command runs the demo in an empty fold
   );
   // The demo imports a file and sells a part of it.
   expect(JSON.parse(listed)).toMatchObject([{ state: 'imported' }, { state: 'ready', partOf: expect.any(String) }]);
+  expect(await shell('find ../home ../prefix -name electron -o -name "electron-gt-*"')).toBe('');
   await expect(shell('vouchsafe mistyped')).rejects.toMatchObject({ code: 1 });
 });

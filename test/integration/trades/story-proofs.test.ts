@@ -1,27 +1,33 @@
-/** Runs a whole trade with real proofs and validators, through `vouchsafe demo`. story-short.test.ts trades the full sample. */
+/** Runs a whole trade with real proofs and validators, through `npm run demo`. story-short.test.ts trades on Electron's Node. */
 
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, expect, test } from 'vitest';
-import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
 import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
+import { plainNode } from '../../kit/runner/runtime.ts';
+import { projectRoot } from '../../tidy/project.ts';
 
 disableQuickProofs();
 
 const folder = mkdtempSync(join(tmpdir(), 'story-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Each process of the demo appends the path of its script to this file. */
+/** Each process of the demo appends its runtime and the path of its script to this file. */
 const scriptsFile = join(folder, 'scripts');
 const noteScript = `data:text/javascript,${encodeURIComponent(`
   import { appendFileSync } from 'node:fs';
   import { isMainThread } from 'node:worker_threads';
-  if (isMainThread) appendFileSync(${JSON.stringify(scriptsFile)}, process.argv[1] + '\\n');`)}`;
+  if (isMainThread) appendFileSync(${JSON.stringify(scriptsFile)}, (process.versions.electron ? 'Electron ' : 'Node ') + process.argv[1] + '\\n');`)}`;
 
 test('the demo passes every stage and check', async () => {
-  const { code, output, errors } = await vouchsafe(['demo', '--rows', '600'], { environment: { NODE_OPTIONS: `--import=${noteScript}` } });
+  const env = { ...process.env, NODE_OPTIONS: `--import=${noteScript}` };
+  const demo = ['scripts/run.mjs', 'demo', '--rows', '600'];
+  // The call rejects unless the exit code is 0.
+  const { stdout: output, stderr: errors } = await promisify(execFile)(plainNode, demo, { cwd: projectRoot, env });
   expect(errors).toBe('');
   expect(output.match(/(?<=^Step )\d+: .*/gm)).toEqual(stepsInReadme().map((title, index) => `${index + 1}: ${title}`));
   expect(output).toContain('9 services run');
@@ -33,10 +39,10 @@ test('the demo passes every stage and check', async () => {
   // The number in the demo's summary line must equal the number of checks that the demo printed.
   const [, announced] = /^All (\d+) checks passed\./m.exec(output) ?? [];
   expect(output.match(/^ {2}checked: /gm)).toHaveLength(Number(announced));
-  expect(code).toBe(0);
 });
 
-test('every process of the demo has started from the bundle', () => {
+test('every process of the demo has run on plain Node, and each child has started from the bundle', () => {
   const scripts = readFileSync(scriptsFile, 'utf8').trim().split('\n');
-  expect(new Set(scripts.map((script) => basename(script)))).toEqual(new Set(['main.js', 'keeper-process.js', 'prover-process.js']));
+  expect(scripts.filter((line) => !line.startsWith('Node '))).toEqual([]);
+  expect(new Set(scripts.map((line) => basename(line)))).toEqual(new Set(['run.mjs', 'main.js', 'keeper-process.js', 'prover-process.js']));
 });

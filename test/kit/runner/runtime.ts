@@ -9,6 +9,9 @@ export const givenNode = process.env.VOUCHSAFE_TEST_NODE;
 /** Electron's program, for tests of the app itself. */
 export const electronProgram: string = process.versions.electron ? process.execPath : createRequire(import.meta.url)('electron');
 
+/** The Node on which a user runs commands. */
+export const plainNode = process.versions.electron ? 'node' : process.execPath;
+
 /** Returns the folder of the newest Node from conda-forge. */
 export function newestNodeFolder(): string {
   const folder = join(import.meta.dirname, '../../../build/node-newest');

@@ -73,7 +73,7 @@ const expensive = [
   'test/unit/core/features/version-1/workflows.test.ts',
   'test/unit/core/{bucket-credentials,dataset/typed,templates}.test.ts',
   'test/unit/core/cli/{command-line,json,released-commands,trust-text}.test.ts',
-  'test/unit/core/cli/{homes/fallback-warning,input/home-folder,input/ignored-options,input/shared-options}.test.ts',
+  'test/unit/core/cli/{input/home-folder,input/ignored-options,input/shared-options}.test.ts',
   'test/unit/core/ledger/{budgets,chain-verifier,cost,ledger-copy,mempool,ordering,system-transactions}.test.ts',
   'test/unit/scripts/{build-steps,check-all-linux,check-installer-linux,electron-runtime,package-app,platforms,precompiled}.test.ts',
   'test/unit/scripts/{run,set-up-lock,test-report}.test.ts',

@@ -6,7 +6,7 @@ import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { projectFiles } from '../../tidy/project.ts';
 
 interface BuildSteps {
@@ -62,13 +62,11 @@ mkdirSync('build/contracts', { recursive: true });
 writeFileSync('build/contracts/Market.json', content);
 `,
     );
-    vi.stubEnv('ELECTRON_OVERRIDE_DIST_PATH', process.env.ELECTRON_OVERRIDE_DIST_PATH || path.join(project, 'node_modules/electron/dist'));
     steps = await stepsOf(folder);
     await steps.build('contracts');
   });
 
   afterEach(() => {
-    vi.unstubAllEnvs();
     rmSync(folder, { recursive: true });
   });
 

@@ -72,7 +72,7 @@ test.each([
   const code = `${importPrepare}
     Object.defineProperties(process, { platform: { value: '${platform}' }, arch: { value: '${arch}' } });
     process.report.getReport = () => ({ header: {} });
-    await prepare({ steps: [] }).catch((error) => console.error(error.message));`;
+    await prepare({ steps: ['electron'] }).catch((error) => console.error(error.message));`;
   const errors = errorsOf(code, { ELECTRON_OVERRIDE_DIST_PATH: '' });
   expect(errors).toContain(`Electron, which has no build for ${name}`);
   expect(errors).not.toMatch(/github|network|connection/i);
@@ -83,7 +83,7 @@ test('the set-up refuses macOS 12', () => {
   const code = `${newCheckout().importPrepare}
     Object.defineProperty(process, 'platform', { value: 'darwin' });
     process.getBuiltinModule('os').release = () => '21.6.0';
-    await prepare({ steps: [] });`;
+    await prepare({ steps: ['electron'] });`;
   expect(errorsOf(code, { ELECTRON_OVERRIDE_DIST_PATH: '' })).toContain('needs macOS 13');
 });
 

@@ -1,4 +1,4 @@
-/** Runs commands as the owner of a checkout, and as a user who may only read it. The checkout has the real scripts, and a tiny command line. */
+/** Runs commands as the owner of a checkout, and as a user who may only read it. The checkout has the real scripts, a tiny command line, and no Electron. */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,6 +19,7 @@ function run(user: 'owner' | 'reader', ...commandArgs: string[]) {
   if (user === 'reader') spawnSync('chmod', ['-R', 'a-w', folder]);
   const environment = {
     ...process.env,
+    // The set-up stops if a command needs Electron and this folder lacks it.
     ELECTRON_OVERRIDE_DIST_PATH: path.join(folder, 'electron'),
     INIT_CWD: folder,
     NODE_COMPILE_CACHE: undefined,
@@ -29,13 +30,16 @@ function run(user: 'owner' | 'reader', ...commandArgs: string[]) {
   return spawnSync(program, args, { cwd: folder, env: environment, encoding: 'utf8' });
 }
 
+function writeProgram(file: string, script: string): void {
+  write(file, `#!/bin/sh\n${script}\n`);
+  chmodSync(path.join(folder, file), 0o755);
+}
+
 beforeEach(() => {
   folder = mkdtempSync(path.join(tmpdir(), 'vouchsafe-read-only-'));
   cpSync(path.join(projectRoot, 'scripts'), path.join(folder, 'scripts'), { recursive: true });
   write('package-lock.json', '{}');
   write('node_modules/.vouchsafe-packages', `${createHash('sha256').update('{}').digest('hex')} ${process.platform} ${process.arch}\n`);
-  write('electron/electron', `#!/bin/sh\nexec "${process.execPath}" "$@"\n`);
-  chmodSync(path.join(folder, 'electron/electron'), 0o755);
   write('contracts/build.ts', '');
   write('core/cli/build.ts', `require('node:fs').cpSync('core/cli/main.ts', 'build/cli/main.js');`);
   write('core/cli/main.ts', `console.log('the command ran');\n`);
@@ -46,9 +50,8 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test('a checkout that is set up runs the command line, even after the system libraries have changed', () => {
+test('a checkout that is set up runs the command line for a user who may only read it', () => {
   expect(run('owner', 'setup', 'contracts', 'commands').status).toBe(0);
-  write('build/setup/libraries', 'an earlier state');
   expect(run('reader', 'vouchsafe')).toMatchObject({ status: 0, stdout: 'the command ran\n', stderr: '' });
 });
 
@@ -79,24 +82,38 @@ test('a command repeats the set-up only after a source was edited or added, or a
   expect(setsUp()).toBe(true);
 });
 
-test('on the fallback, the installed command names the official Electron, and stops as soon as the fallback is forbidden', () => {
-  write('package.json', '{ "devDependencies": { "electron": "99.0.0" } }');
-  write('node_modules/electron/package.json', '{ "version": "99.0.0" }');
-  write('node_modules/electron/install.js', 'throw new Error("github.com cannot be reached: no route");');
-  write('electron/version', '42.0.0');
-  cpSync(path.join(folder, 'electron'), path.join(folder, 'cache/vouchsafe/electron/42.0.0-linux-x64'), { recursive: true });
-  write('core/cli/main.ts', 'process.stdout.write(process.env.VOUCHSAFE_OFFICIAL_ELECTRON);');
-  const runInstalled = (noFallback: string) => {
-    const env = {
-      ...process.env,
-      ELECTRON_OVERRIDE_DIST_PATH: '',
-      VOUCHSAFE_NO_ELECTRON_FALLBACK: noFallback,
-      XDG_CACHE_HOME: path.join(folder, 'cache'),
-    };
-    return spawnSync(process.execPath, ['scripts/vouchsafe.mjs'], { cwd: folder, env, encoding: 'utf8' });
-  };
-  expect(runInstalled('')).toMatchObject({ status: 0, stdout: '99.0.0', stderr: expect.stringContaining("a third party's build") });
-  expect(runInstalled('1')).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining('forbids the fallback') });
+test.each([
+  ['demo', []],
+  ['vouchsafe', []],
+  ['example', ['examples/scheme.ts']],
+  ['lint', ['node_modules/@biomejs/biome/bin/biome', 'scripts/lint/folders.ts']],
+  ['typecheck', ['node_modules/typescript/bin/tsc']],
+])('%s and its build steps run on the Node that started them, without Electron', (command, programs) => {
+  for (const file of ['core/cli/main.ts', ...programs]) write(file, `console.log('runs on', process.execPath);`);
+  const { status, stdout } = run('owner', command);
+  expect(new Set(stdout.trim().split('\n'))).toEqual(new Set([`runs on ${process.execPath}`]));
+  expect(status).toBe(0);
+});
+
+test('the tests need Electron', () => {
+  expect(run('owner', 'simulate')).toMatchObject({ status: 1, stderr: expect.stringContaining('does not contain electron') });
+});
+
+test('a command gets its arguments, and sets the exit code', () => {
+  write('core/cli/main.ts', `console.log(process.argv.slice(2).join()); process.exitCode = 3;`);
+  expect(run('owner', 'demo', '--rows', '5')).toMatchObject({ status: 3, stdout: 'demo,--rows,5\n' });
+});
+
+test("a command gets SIGTERM when npm's shell has ended", () => {
+  write(
+    'core/cli/main.ts',
+    `const timer = setInterval(() => {}, 1000);
+    process.on('SIGTERM', () => { console.log('stopped'); clearInterval(timer); });
+    process.kill(process.ppid);`,
+  );
+  const env = { ...process.env, INIT_CWD: folder, npm_lifecycle_event: 'demo', XDG_CACHE_HOME: path.join(folder, 'cache') };
+  const { stdout } = spawnSync('sh', ['-c', '"$0" scripts/run.mjs demo; exit', process.execPath], { cwd: folder, env, encoding: 'utf8' });
+  expect(stdout).toBe('stopped\n');
 });
 
 test.each([
@@ -127,7 +144,7 @@ test("the compile cache of a read-only checkout is in the user's cache", () => {
 
 test.each([
   ['the checkout is not set up', [], ['vouchsafe']],
-  ['the command writes to the checkout', ['setup', 'contracts', 'commands'], ['test', 'unit']],
+  ['the command writes to the checkout', ['setup', 'contracts', 'commands'], ['precompile']],
 ])('says what to do if %s', (_, before, command) => {
   if (before.length > 0) expect(run('owner', ...before).status).toBe(0);
   const { status, stderr } = run('reader', ...command);
@@ -135,15 +152,13 @@ test.each([
   expect(status).toBe(1);
 });
 
-test('--node runs the demo on that program, with its folder first in PATH', () => {
+test('--node runs a test program on that Node, with its folder first in PATH', () => {
   const answer = JSON.stringify({ node: '99.1.0', execPath: path.join(folder, 'other/node') });
-  write(
-    'other/node',
-    `#!/bin/sh\nif [ "$1" = -p ]; then echo '${answer}'; else echo "$VOUCHSAFE_TEST_NODE $(command -v node) $2 $3"; fi\n`,
-  );
-  chmodSync(path.join(folder, 'other/node'), 0o755);
-  const { stdout, stderr } = run('owner', 'demo', '--node', 'other/node', '--feed');
-  expect(stdout).toBe(`99.1.0 ${path.join(folder, 'other/node')} demo --feed\n`);
+  writeProgram('other/node', `if [ "$1" = -p ]; then echo '${answer}'; else echo "$VOUCHSAFE_TEST_NODE $(command -v node) $2"; fi`);
+  writeProgram('electron/electron', 'exit 1');
+  write('test/simulator/main.ts', '');
+  const { stdout, stderr } = run('owner', 'simulate', '--node', 'other/node', '--regroup');
+  expect(stdout).toBe(`99.1.0 ${path.join(folder, 'other/node')} --regroup\n`);
   expect(stderr).toContain('running on Node 99.1.0');
 });
 
@@ -152,7 +167,6 @@ test.each([
   ['{"node":"24.15.0","electron":"42.0.0"}', 'is not a Node program'],
   ['something else', 'is not a Node program'],
 ])('--node refuses a program that answers %s', (answer, refusal) => {
-  write('other/node', `#!/bin/sh\necho '${answer}'\n`);
-  chmodSync(path.join(folder, 'other/node'), 0o755);
-  expect(run('owner', 'demo', '--node=other/node')).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining(refusal) });
+  writeProgram('other/node', `echo '${answer}'`);
+  expect(run('owner', 'simulate', '--node=other/node')).toMatchObject({ status: 1, stdout: '', stderr: expect.stringContaining(refusal) });
 });
