@@ -4,7 +4,7 @@ import { commandLine } from '../../core/cli/command-line.ts';
 import { mentionedCommands } from '../kit/commands/manual-commands.ts';
 import { projectFiles, readProjectFile } from './project.ts';
 
-const pages = projectFiles().filter((file) => /^docs\/(?:manual|operate)\//.test(file));
+const pages = [...projectFiles().filter((file) => /^docs\/(?:manual|operate)\//.test(file)), 'CHANGELOG.md'];
 const program = commandLine();
 
 /** Returns the words that name no command or option. */
@@ -43,5 +43,5 @@ test('every screen and button that the page on the paper names is a text of the 
 test("the app's help has the title of every page, and of no other", () => {
   const texts: Record<string, string> = JSON.parse(readProjectFile('renderer/texts/en/help.json'));
   const titles = [...pages, 'docs/errors.md'].map((page) => [page, /^# (.+)/.exec(readProjectFile(page))?.[1]]);
-  expect(Object.fromEntries(Object.entries(texts).filter(([key]) => key.startsWith('docs/')))).toEqual(Object.fromEntries(titles));
+  expect(Object.fromEntries(Object.entries(texts).filter(([key]) => key.endsWith('.md')))).toEqual(Object.fromEntries(titles));
 });

@@ -694,7 +694,7 @@ const declarations = {
       archived: flag.optional(),
       sealed: flag.optional(),
     },
-    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](operate/upgrade.md#from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
+    'A part is listed after the dataset from which it was cut, whose id is `partOf`. A dataset with [several versions](manual/import.md#add-or-correct-readings) has one entry for each, with its number and the id of the first. `overallState` is as in `dataset show`. `misreadUnits` appears if [a unit may be wrong](../CHANGELOG.md#upgrade-from-the-second-preview). Unfinished deletions follow, as `dataset delete` prints them.',
   ),
   'dataset show': object(
     {

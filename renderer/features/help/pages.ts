@@ -11,17 +11,24 @@ export interface HelpLocation {
 const byName = (files: Record<string, string>) =>
   new Map(Object.entries(files).map(([path, file]) => [path.replace('../../../', ''), file]));
 const sources = byName(
-  import.meta.glob<string>(['../../../docs/**/*.md', '../../../{README,SECURITY}.md'], { query: '?raw', import: 'default', eager: true }),
+  import.meta.glob<string>(['../../../docs/**/*.md', '../../../{CHANGELOG,README,SECURITY}.md'], {
+    query: '?raw',
+    import: 'default',
+    eager: true,
+  }),
 );
 const pictures = byName(import.meta.glob<string>('../../../docs/pictures/*.{png,svg}', { query: '?url', import: 'default', eager: true }));
 
-/** The pages in one folder of docs, in the order in which docs/README.md links to them. The error reference counts as part of the manual. */
+/**
+ * The pages in one folder of docs, in the order in which docs/README.md links to them.
+ * The error reference counts as part of the manual, and the changelog as part of the operator's guide.
+ */
 export function pagesIn(folder: 'manual' | 'operate'): string[] {
   const position = (page: string) => sources.get('docs/README.md')?.indexOf(`(${page.slice('docs/'.length)})`) ?? 0;
   const pages = [...sources.keys()]
     .filter((page) => page.startsWith(`docs/${folder}/`))
     .sort((left, right) => position(left) - position(right));
-  return folder === 'manual' ? [...pages, errorReference] : pages;
+  return [...pages, folder === 'manual' ? errorReference : 'CHANGELOG.md'];
 }
 
 export function tokensOf(page: string): Token[] {

@@ -45,6 +45,17 @@ test('the manual opens on the first screen, with its pictures and links', async 
   expect(await page.innerText()).toContain('vouchsafe dataset import <files...> --home <folder>');
 });
 
+test('the page on upgrades leads to the changelog, whose links lead back into the manual', async () => {
+  const screen = await show('/');
+  await screen.emit('app.help', { page: 'docs/operate/upgrade.md' });
+  await article(screen).getByRole('link', { name: 'the changelog' }).click();
+  await at(screen, 'Changelog');
+  await article(screen).getByRole('link', { name: 'Upgrade from 0.6.0' }).click();
+  await at(screen, 'Upgrade from 0.6.0');
+  await article(screen).getByRole('link', { name: 'a listing', exact: true }).click();
+  await at(screen, 'Promise healthy sensors');
+});
+
 test('the help shows the chart on the page about the paper', async () => {
   const screen = await show('/');
   await screen.emit('app.help', { page: 'docs/paper.md' });
