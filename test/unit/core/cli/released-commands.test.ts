@@ -1,94 +1,102 @@
 /**
- * The parser must accept every released command, spelling, argument and flag, and each command must declare its released JSON fields.
- * Each released-commands-COMMIT.json was generated from that program's definitions. Never remove anything from them.
+ * A command, spelling, argument, flag, JSON field or export of the last release may vanish only if the changelog names it.
+ * The released program made the snapshot with test/kit/released/public-interface.ts. Never edit it.
  */
-import { readFileSync } from 'node:fs';
-import type { Command } from 'commander';
+import { Argument, Command, Option } from 'commander';
 import { describe, expect, test } from 'vitest';
-import { z } from 'zod';
-import { commandLine } from '../../../../core/cli/command-line.ts';
-import { fullName } from '../../../../core/cli/help/command-names.ts';
-import { schemaOf } from '../../../kit/commands/json-fields.ts';
-import { fieldsOf, spellings, unwrapped } from './command-reference.ts';
+import { describeInterface, findRemovals, missingRows, type PublicInterface } from '../../../kit/released/public-interface.ts';
+import { readProjectFile } from '../../../tidy/project.ts';
 
-/** Words are separated by spaces. `1` stands for any value, and `1 2` for several. */
-interface ReleasedCommand {
-  /** The fields of the printed object, or of each entry of the printed list. */
-  readonly fields?: string;
-  readonly list?: string;
-  /** The ways to give the arguments. The first has only the required ones. */
-  readonly arguments: readonly string[];
-  readonly required: string;
-  /** Options that replace the required ones, and conflict with them. */
-  readonly instead?: string;
-  /** The other options, once for each of their choices. */
-  readonly options: string;
+const released: PublicInterface = JSON.parse(readProjectFile('test/vectors/released-commands-fa00929.json'));
+
+test('the changelog names everything that has vanished since the last release', () => {
+  const rows = missingRows(findRemovals(released, describeInterface()), readProjectFile('CHANGELOG.md'), released.version);
+  expect(rows, 'Restore these, or add the rows to the table "| removed | from | instead |" in CHANGELOG.md').toEqual([]);
+});
+
+const changelogWith = (newer: string, older = '') => `# Changelog\n\n## 0.8.0\n\n${newer}\n\n## 0.7.0\n\n${older}\n`;
+const table = (...rows: string[]) => ['| removed | from | instead |', '| --- | --- | --- |', ...rows].join('\n');
+
+/** Checks that the guard demands exactly these rows, and is content with them. */
+function expectDemanded(before: PublicInterface, now: PublicInterface, rows: readonly string[]): void {
+  const removals = findRemovals(before, now);
+  expect(missingRows(removals, changelogWith(''), '0.7.0')).toEqual(rows);
+  expect(missingRows(removals, changelogWith(table(...rows)), '0.7.0')).toEqual([]);
 }
 
-/** Each parse begins with the default values, so the tests share the parser. */
-const program = commandLine();
+describe('the guard', () => {
+  type Definition = (command: Command) => void;
 
-function commandsOf(release: string): Record<string, ReleasedCommand> {
-  return JSON.parse(readFileSync(new URL(`../../../vectors/released-commands-${release}.json`, import.meta.url), 'utf8'));
-}
-
-function commandSpelled(name: string): Command {
-  const found = spellings(program).find(({ spelling }) => spelling === name);
-  if (found === undefined) throw new Error(`The command "${name}" has vanished.`);
-  return found.command;
-}
-
-/** Turns `a b(c)` into `a`, `b` and `b.c`. */
-function fieldPaths(declaration = ''): string[] {
-  const paths: string[] = [];
-  const prefixes = [''];
-  for (const [token] of declaration.matchAll(/\w+|[()]/g)) {
-    if (token === '(') prefixes.push(`${paths.at(-1)}.`);
-    else if (token === ')') prefixes.pop();
-    else paths.push(`${prefixes.at(-1)}${token}`);
+  function withCommand(define: Definition): PublicInterface {
+    const program = new Command('vouchsafe');
+    define(program.command('pump'));
+    return describeInterface(program);
   }
-  return paths;
-}
 
-function schemaPaths(schema: z.ZodType): string[] {
-  const inner = unwrapped(schema);
-  if (inner instanceof z.ZodUnion) return inner.options.flatMap((option) => schemaPaths(option as z.ZodType));
-  if (inner instanceof z.ZodRecord) return schemaPaths(inner.valueType as z.ZodType);
-  return fieldsOf(inner).flatMap(([name, field]) => [name, ...schemaPaths(field).map((path) => `${name}.${path}`)]);
-}
-
-async function expectKept(name: string, promised: ReleasedCommand): Promise<void> {
-  const command = commandSpelled(name);
-  // The command is only parsed.
-  command.action(() => undefined);
-  const expectAccepted = async (args = '', option = '', required = promised.required) => {
-    const commandArgs = `${name} ${args} ${required} ${option}`.trim().split(/ +/);
-    await expect(program.parseAsync(commandArgs, { from: 'user' }), commandArgs.join(' ')).resolves.toBe(program);
-    // If a flag took no value, its value could pass as an argument.
-    expect(command.args.join(' '), commandArgs.join(' ')).toBe(args);
+  const nothing: Definition = () => undefined;
+  const flag = (flags: string, choices?: string[]): Definition => {
+    const option = new Option(flags);
+    return (command) => command.addOption(choices === undefined ? option : option.choices(choices));
   };
-  for (const args of promised.arguments) await expectAccepted(args);
-  for (const option of promised.options.split(/ (?=-)/)) await expectAccepted(promised.arguments[0], option);
-  if (promised.instead !== undefined) await expectAccepted(promised.arguments[0], '', promised.instead);
+  const argument = (usage: string, choices?: string[]): Definition => {
+    const each = new Argument(usage);
+    return (command) => command.addArgument(choices === undefined ? each : each.choices(choices));
+  };
 
-  for (const kind of ['fields', 'list'] as const) {
-    const schema = schemaOf(fullName(command), kind === 'list');
-    const declaredKind = schema instanceof z.ZodArray ? 'list' : 'fields';
-    const kept = declaredKind === kind ? schemaPaths(schema) : [];
-    const vanished = fieldPaths(promised[kind]).filter((field) => !kept.includes(field));
-    expect(vanished).toEqual([]);
-  }
-}
+  test.for<[string, Definition, Definition, string]>([
+    ['a command', (pump) => pump.command('stop').option('--now'), nothing, '| `pump stop` | `vouchsafe` |'],
+    ['a spelling of a group', (pump) => pump.alias('motor').command('stop'), (pump) => pump.command('stop'), '| `motor` | `vouchsafe` |'],
+    ['a flag', flag('--mode <mode>', ['on', 'off']), nothing, '| `--mode` | `pump` |'],
+    ['a short flag', flag('-n, --now'), flag('--now'), '| `-n` | `pump` |'],
+    ['a choice', flag('--mode <mode>', ['on', 'off']), flag('--mode <mode>', ['on']), '| `--mode off` | `pump` |'],
+    ["a flag's value", flag('--at <time>'), flag('--at'), '| `--at` | `pump` |'],
+    ["a flag's further values", flag('--at <times...>'), flag('--at <time>'), '| `--at` | `pump` |'],
+    ['the way without a flag', flag('--at <time>'), (pump) => pump.requiredOption('--at <time>'), '| `--at` | `pump` |'],
+    ['an argument', argument('[name]'), nothing, '| `<name>` | `pump` |'],
+    ['further arguments', argument('<names...>'), argument('<name>'), '| `<names>` | `pump` |'],
+    ["an argument's choice", argument('<mode>', ['on', 'off']), argument('<mode>', ['on']), '| `<mode>` | `pump` |'],
+    ['the way without an optional argument', argument('[name]'), argument('<name>'), '| `<name>` | `pump` |'],
+    ['the way without any argument', nothing, argument('<name>'), '| `<name>` | `pump` |'],
+  ])('demands a row for %s', ([, before, now, row]) => expectDemanded(withCommand(before), withCommand(now), [row]));
 
-describe.each([
-  ['0.1.0', 'c9ea441'],
-  ['0.2.0', '61c4464'],
-  ['0.3.0', '91ee2ac'],
-  ['0.4.0', '502106e'],
-  ['0.5.0', 'f609027'],
-  ['0.6.0', 'b475e34'],
-])('since %s', (_, release) => {
-  test.for(Object.entries(commandsOf(release)))('%s keeps its arguments, flags and JSON fields', ([name, promised]) =>
-    expectKept(name, promised),
-  );
+  test.for<[string, Definition, Definition]>([
+    ['a new flag', nothing, flag('--now')],
+    ['a flag that takes any value instead of its choices', flag('--mode <mode>', ['on']), flag('--mode <mode>')],
+    ['an argument that is renamed and optional', argument('<name>'), argument('[pumps...]')],
+    ['a renamed command that keeps its spelling', (pump) => pump.command('stop'), (pump) => pump.command('halt').alias('stop')],
+  ])('accepts %s', ([, before, now]) => expectDemanded(withCommand(before), withCommand(now), []));
+
+  test.for(['fields', 'listFields'])('demands a row for each of the JSON %s, but none for the parts of a removed one', (kind) => {
+    const plain = withCommand(nothing);
+    const withFields = (paths: string) => ({ ...plain, commands: { pump: { ...plain.commands.pump, [kind]: paths } } }) as PublicInterface;
+    const rows = ['| `flow` | `pump` |', '| `motor.heat` | `pump` |'];
+    expectDemanded(withFields('flow flow.unit motor motor.heat motor.speed'), withFields('motor motor.speed colour'), rows);
+  });
+
+  test('demands a row for an exported type or function, and for a module', () => {
+    const scheme = released.exports['vouchsafe/scheme']?.replace(/\b(?:Grant|prove)\b/g, '') ?? '';
+    expectDemanded(released, { ...released, exports: { 'vouchsafe/scheme': scheme } }, [
+      '| `Grant` | `vouchsafe/scheme` |',
+      '| `prove` | `vouchsafe/scheme` |',
+      '| `vouchsafe/*` | `vouchsafe` |',
+    ]);
+  });
+
+  const removals = [{ name: '--now', owner: 'pump stop' }];
+
+  test('accepts a row with several names and commands', () => {
+    const changelog = changelogWith(table('| `--at`, `--now` | `pump start`, `pump stop` | nothing |'));
+    expect(missingRows(removals, changelog, '0.7.0')).toEqual([]);
+  });
+
+  test.for([
+    ['in a sentence', changelogWith('Use `--now` with `pump stop`.')],
+    ['in another table', changelogWith('| new | in |\n| --- | --- |\n| `--now` | `pump stop` |')],
+    ['as the replacement', changelogWith(table('| `--at` | `pump stop` | `--now` |'))],
+    ['for another command', changelogWith(table('| `--now` | `pump` | |', '| `--at` | `pump stop` | |'))],
+    ['as a part of another name', changelogWith(table('| `--now-or-never` | `pump stop` | |'))],
+    ['under the released version', changelogWith('', table('| `--now` | `pump stop` | |'))],
+  ])('does not count a name %s', ([, changelog = '']) => {
+    expect(missingRows(removals, changelog, '0.7.0')).toEqual(['| `--now` | `pump stop` |']);
+  });
 });
