@@ -199,3 +199,20 @@ test('the app unlocks a profile without a network from 0.6.0, and shows its read
   await window.getByRole('img', { name: /^outlet.* lies between 2\.5.*3\.5/ }).waitFor();
   expect(await ask(window, 'preset.list', {})).toMatchObject([{ name: 'Boiler' }]);
 });
+
+test('the app unlocks a profile from 0.7.0, and shows its corrected dataset, its preset and its listing with a test', async () => {
+  const folder = newFolder();
+  await openArchive('homes-fa00929.tar.zst', folder);
+  const { app, window } = await unlocked(folder);
+  expect(await ask(window, 'preset.list', {})).toMatchObject([{ name: 'Kiln' }]);
+  const { items } = await ask(window, 'listing.mine', {});
+  expect(items).toMatchObject([{ title: 'Healthy kiln' }]);
+  expect(items[0]?.priced.testedConditions?.slots[1]).toMatchObject({ tests: [{ test: 'healthy' }] });
+
+  const { open, choose } = handsAt(window);
+  await open('My data');
+  await choose(/Kiln/);
+  await window.getByRole('tab', { name: /^Versions\s*2/ }).click();
+  await window.getByText('What changed from version 1 to version 2').waitFor();
+  await picture(app, 'released-correction');
+});

@@ -4,7 +4,6 @@
  * The network has the proving keys of test/kit/runner/quick-proofs.ts. The tests build on each other.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, assert, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { release } from '../../../core/base/release.ts';
 import { DeltaLog } from '../../../core/features/feeds/tables/delta-log.ts';
@@ -12,15 +11,8 @@ import { folderStore } from '../../../core/features/feeds/tables/folder-store.ts
 import { requireAgreedPlan } from '../../../core/features/shares/queue/agreement.ts';
 import { ServiceFolder } from '../../../core/program/system-service/service-folder.ts';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
-import { begin, type Service } from '../../kit/commands/command-line.ts';
-import { startTestNode } from '../../kit/nodes/nodes.ts';
-import {
-  addCircuitPrograms,
-  passphrase,
-  type ReleasedHomes,
-  type ShownCommand,
-  startReleasedHomes,
-} from '../../kit/released/released-homes.ts';
+import { begin } from '../../kit/commands/command-line.ts';
+import { type ReleasedHomes, type ShownCommand, startNodeNamed, startReleasedHomes } from '../../kit/released/released-homes.ts';
 import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
 
 interface Contents {
@@ -41,19 +33,13 @@ const readText = (name: string) => readFileSync(homes.at(name), 'utf8');
 const timeAt = (hour: number, minute = 0) => new Date((homes.contents.firstSeconds + hour * 3600 + minute * 60) * 1000);
 const readLog = () => DeltaLog.read(folderStore(homes.at('table')));
 
-function startServer(folder: string): Promise<Service> {
-  const home = join(folder, 'server');
-  addCircuitPrograms(join(home, 'artifacts'));
-  return startTestNode(folder, 'Maker', { home, lock: { passphrase } });
-}
-
 async function expectSameExport(home: string): Promise<void> {
   await homes.run(home, 'fleet', 'export', 'presses', homes.at(`${home}.csv`), '--until', timeAt(3).toISOString());
   expect(readText(`${home}.csv`)).toBe(readText('export.csv'));
 }
 
 beforeAll(async () => {
-  homes = await startReleasedHomes<Contents>('homes-f609027.tar.zst', startServer);
+  homes = await startReleasedHomes<Contents>('homes-f609027.tar.zst', startNodeNamed('Maker'));
   // The homes and the service remember where their folders were made.
   await homes.run('maker', 'fleet', 'change', 'presses', '--into', homes.at('table'));
   await homes.run('maker', 'fleet', 'change', 'Ovens', '--into', homes.at('ovens'));

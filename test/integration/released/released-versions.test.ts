@@ -4,18 +4,9 @@
  * The network has the proving keys of test/kit/runner/quick-proofs.ts. The tests build on each other.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { jsonCli } from '../../kit/commands/cli-member.ts';
-import type { Service } from '../../kit/commands/command-line.ts';
-import { startTestNode } from '../../kit/nodes/nodes.ts';
-import {
-  addCircuitPrograms,
-  passphrase,
-  type ReleasedHomes,
-  type ShownCommand,
-  startReleasedHomes,
-} from '../../kit/released/released-homes.ts';
+import { type ReleasedHomes, type ShownCommand, startNodeNamed, startReleasedHomes } from '../../kit/released/released-homes.ts';
 
 interface Contents {
   readonly datasets: { readonly third: string; readonly solo: string };
@@ -27,19 +18,13 @@ let homes: ReleasedHomes<Contents>;
 
 const readText = (name: string) => readFileSync(homes.at(name), 'utf8');
 
-function startServer(folder: string): Promise<Service> {
-  const home = join(folder, 'server');
-  addCircuitPrograms(join(home, 'artifacts'));
-  return startTestNode(folder, 'Valley', { home, lock: { passphrase } });
-}
-
 async function expectSameExport(home: string): Promise<void> {
   await homes.run(home, 'purchase', 'export', homes.contents.offers.paid, homes.at(`${home}.csv`));
   expect(readText(`${home}.csv`)).toBe(readText('paid.csv'));
 }
 
 beforeAll(async () => {
-  homes = await startReleasedHomes<Contents>('homes-b475e34.tar.zst', startServer);
+  homes = await startReleasedHomes<Contents>('homes-b475e34.tar.zst', startNodeNamed('Valley'));
 });
 afterAll(() => homes.end());
 

@@ -19,6 +19,7 @@ import { type MemberProgram, openProgram } from '../../../core/program/member/pr
 import { delegateHome, delegateKey } from '../../../electron/main/profiles/delegate-key.ts';
 import { type Service, serve, vouchsafe } from '../commands/command-line.ts';
 import { storyServices } from '../networks/story-network.ts';
+import { startTestNode } from '../nodes/nodes.ts';
 import { cheapCost, makeOpeningCheap } from '../runner/cheap-passphrase.ts';
 import { setClock } from '../runner/shifted-clock.ts';
 import { unpack } from './archive.ts';
@@ -54,6 +55,15 @@ export function addCircuitPrograms(artifactFolder: string): void {
 
 export function startOperator(folder: string): Promise<Service> {
   return serve(['network', 'start', '--home', join(folder, 'net')], storyServices, { passphrase });
+}
+
+/** Returns the function that starts the node in an archive's folder `server`. */
+export function startNodeNamed(name: string): (folder: string) => Promise<Service> {
+  return (folder) => {
+    const home = join(folder, 'server');
+    addCircuitPrograms(join(home, 'artifacts'));
+    return startTestNode(folder, name, { home, lock: { passphrase } });
+  };
 }
 
 /** Unpacks an archive and starts its network. The ports are fixed, because the homes contain them. */

@@ -15,6 +15,7 @@ const lockPorts = {
   'homes-502106e.tar.zst': 19_995,
   'homes-f609027.tar.zst': 19_996,
   'homes-b475e34.tar.zst': 19_997,
+  'homes-fa00929.tar.zst': 19_998,
 };
 export type HomesArchive = keyof typeof lockPorts;
 

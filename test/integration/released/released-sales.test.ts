@@ -1,0 +1,103 @@
+/**
+ * Opens what the release fa00929 made on a network of one company, with a sale in every stage. Carl asks for healthy sensors. He has paid
+ * for one of Ada's offers, has locked the price of another, and can buy a third. Ada also has an uploaded dataset, a listing with quality
+ * tests, and a feed. The network has the proving keys of test/kit/runner/quick-proofs.ts. The tests build on each other.
+ */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { jsonCli } from '../../kit/commands/cli-member.ts';
+import { type ReleasedHomes, type ShownCommand, startNodeNamed, startReleasedHomes } from '../../kit/released/released-homes.ts';
+import { type InfluxSource, sendLines } from '../../kit/sources/line-protocol.ts';
+import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
+
+interface Contents {
+  readonly request: string;
+  readonly offers: Readonly<Record<'paid' | 'bought' | 'open', string>>;
+  /** The dataset that is uploaded, and was never offered. */
+  readonly unsold: string;
+  readonly listing: string;
+  readonly subscription: string;
+  readonly source: InfluxSource;
+  /** The start of the feed's hour 0. The hours 0, 1 and 3 are delivered, and the frozen hour 2 is withheld. */
+  readonly firstSeconds: number;
+  readonly commands: readonly ShownCommand[];
+}
+
+const patiently = { timeout: 300_000, interval: 500 };
+let homes: ReleasedHomes<Contents>;
+
+const readText = (name: string) => readFileSync(homes.at(name), 'utf8');
+
+async function expectSameExports(home: string): Promise<void> {
+  await homes.run(home, 'purchase', 'export', homes.contents.offers.paid, homes.at(`${home}-paid.csv`));
+  expect(readText(`${home}-paid.csv`)).toBe(readText('paid.csv'));
+  await homes.run(home, 'subscription', 'export', homes.contents.subscription, homes.at(`${home}-hours.csv`));
+  expect(readText(`${home}-hours.csv`)).toBe(readText('hours.csv'));
+}
+
+async function expectOriginal(offerId: string, file: string): Promise<void> {
+  await homes.run('carl', 'purchase', 'save', offerId, homes.at(`saved-${file}`));
+  expect(readText(`saved-${file}`)).toBe(readText(file));
+}
+
+async function confirm(offerId: string, file: string): Promise<void> {
+  expect(await homes.json('carl', 'purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
+  await expectOriginal(offerId, file);
+}
+
+beforeAll(async () => {
+  homes = await startReleasedHomes<Contents>('homes-fa00929.tar.zst', startNodeNamed('Valley'));
+});
+afterAll(() => homes.end());
+
+test('the commands show the same data as in 0.7.0', () => homes.expectSameResults(homes.contents.commands));
+
+test('the evidence of version 3 verifies with its quality tests, and the exports stay the same', async () => {
+  const verified = await jsonCli({})('evidence', 'verify', homes.at('trade.zip'), '--network', homes.at('server/network.json'));
+  const tests = [{ holds: true }, { holds: true }];
+  expect(verified).toMatchObject({ verdict: 'verified', offerId: homes.contents.offers.paid, outcome: 'paid', rows: 1200, tests });
+  await expectSameExports('carl');
+});
+
+test('the backups restore the corrected dataset, the preset, the request, the purchases and the deliveries', async () => {
+  await Promise.all(['ada', 'carl'].map(homes.restore));
+  await homes.expectSameResults(homes.contents.commands.map((shown) => ({ ...shown, home: `restored-${shown.home}` })));
+  await expectSameExports('restored-carl');
+});
+
+test('the purchase whose price is locked ends', () => confirm(homes.contents.offers.bought, 'bought.csv'));
+
+test('the open offer is bought', async () => {
+  await homes.run('carl', 'purchase', 'accept', homes.contents.offers.open);
+  await confirm(homes.contents.offers.open, 'offered.csv');
+});
+
+test('the uploaded dataset is offered and sold', async () => {
+  const { offerId } = await homes.json('ada', 'offer', 'make', homes.contents.request, homes.contents.unsold);
+  await homes.run('carl', 'purchase', 'accept', offerId);
+  await confirm(offerId, 'unsold.csv');
+});
+
+test('the preset reads a file', async () => {
+  expect(await homes.json('ada', 'dataset', 'import', homes.at('corrected.csv'), '--preset', 'boiler')).toMatchObject({ rows: 600 });
+});
+
+test('the listing is sold, and the feed delivers its next hour into the same table', async () => {
+  const { listing, subscription, source, firstSeconds } = homes.contents;
+  // The home remembers where its table was made.
+  await homes.run('carl', 'subscription', 'change', subscription, '--into', homes.at('table'));
+  const archivedRows = await rowsInTable(homes.at('table'));
+  expect(archivedRows).toHaveLength(180);
+  await Promise.all(['ada', 'carl'].map(homes.keepRunning));
+
+  const order = await homes.json('carl', 'catalogue', 'buy', listing, '--price', '2', '--wait', '300');
+  expect(order).toMatchObject({ order: 'paid' });
+  await expectOriginal(order.offerId, 'listed.csv');
+
+  const newRows = Array.from({ length: 60 }, (_, minute) => ({
+    time: new Date((firstSeconds + 4 * 3600 + minute * 60) * 1000),
+    pressure: 3 + (minute % 2),
+  }));
+  await sendLines(source, newRows.map(({ time, pressure }) => `pump pressure=${pressure} ${time.getTime() / 1000}`).join('\n'));
+  await expect.poll(() => rowsInTable(homes.at('table')), patiently).toMatchObject([...archivedRows, ...newRows]);
+});
