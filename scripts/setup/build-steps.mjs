@@ -71,6 +71,7 @@ const buildSteps = {
       'resources/icons',
       'tsconfig.json',
       'docs',
+      'CHANGELOG.md',
       'README.md',
       'SECURITY.md',
     ],
