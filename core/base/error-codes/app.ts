@@ -9,7 +9,7 @@ export const appCodes = {
   FILE_TOKEN_UNKNOWN: 'The file is no longer selected, so you must choose it again.',
   INSTALLATION_DAMAGED: "One of the app's own data files is damaged, or was written by a newer version.",
   INSTALLATION_NOT_EMPTY: 'The app cannot return to your old data, because you have set it up again since you started over.',
-  KEYCHAIN_RESET: "The system's keychain was reset, and cannot unlock the key to your data.",
+  KEYCHAIN_RESET: "The system's keychain was reset, or belongs to another desktop, and cannot unlock the key to your data.",
   KEYCHAIN_UNAVAILABLE: 'The system has no keychain, or its keychain cannot be reached.',
   KEY_NOT_LOST: 'A new key is not needed, because the key to your data still exists.',
   LINK_INVALID: 'Vouchsafe does not recognise this link.',

@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { AppError, isAppError } from '../../../core/base/app-error.ts';
 import { fromHex, isHex, toHex } from '../../../core/base/bytes.ts';
-import { say } from '../../../core/base/sentence.ts';
+import { type Sentence, say } from '../../../core/base/sentence.ts';
 import type { KeychainRecord } from '../installation/installation.ts';
 
 /** The operating system's keychain, which the app accesses through Electron's `safeStorage`. */
@@ -94,7 +94,7 @@ async function decryptWithKeychain(system: SystemKeychain, sealed: Uint8Array): 
     return await system.open(sealed);
   } catch (cause) {
     // Electron's errors have no codes. Only the message tells a locked keychain from a wrong key.
-    throw String(cause).includes('temporarily unavailable') ? keychainUnavailable(system) : keychainReset(cause);
+    throw String(cause).includes('temporarily unavailable') ? keychainUnavailable(system) : keychainReset(cause, system);
   }
 }
 
@@ -104,22 +104,34 @@ function keychainUnavailable({ backend }: SystemKeychain): AppError {
     {
       what: say`The system's keychain, which holds the key to your data, cannot be reached (${backend}).`,
       consequence: 'Your data is intact and stays locked.',
-      remedy: "Unlock the system's keychain and start Vouchsafe again. Or restore your profile from your recovery phrase or a backup.",
+      remedy: withDesktopAdvice(
+        say`Unlock the system's keychain and start Vouchsafe again. Or restore your profile from your recovery phrase or a backup.`,
+        backend,
+      ),
     },
     { data: { backend } },
   );
 }
 
-function keychainReset(cause?: unknown): AppError {
+function keychainReset(cause?: unknown, system?: SystemKeychain): AppError {
   return new AppError(
     'KEYCHAIN_RESET',
     {
-      what: "The system's keychain was reset and cannot unlock the key to your data.",
+      what: "The system's keychain was reset or replaced, and cannot unlock the key to your data.",
       consequence: 'The data on this machine is intact, but nothing can open it without that key. Nothing was changed.',
-      remedy: "Restore the system's old keychain. Or restore your profile from your 24 words or a backup.",
+      remedy: withDesktopAdvice(
+        say`Restore the system's old keychain. Or restore your profile from your 24 words or a backup.`,
+        system?.backend,
+      ),
     },
     cause === undefined ? {} : { cause },
   );
+}
+
+/** On Linux, Electron chooses the keychain by the desktop: KWallet on KDE, and the Secret Service on most others. */
+function withDesktopAdvice(remedy: Sentence, backend = ''): Sentence {
+  if (!/^(?:gnome_libsecret|kwallet\d?|basic_text)$/.test(backend)) return remedy;
+  return say`If you have changed your desktop, for example from GNOME to KDE, the key is still in the old desktop's keychain. Log in to that desktop again. Or quit Vouchsafe, and start it with \`--password-store=kwallet6\` if the old desktop was KDE Plasma 6, \`--password-store=kwallet5\` for Plasma 5, or \`--password-store=gnome-libsecret\` for any other. If you have not changed it: ${remedy}`;
 }
 
 function parseKey(text: string): Uint8Array {

@@ -129,6 +129,21 @@ test('closing the prompt changes nothing', async () => {
   expect(lock.state).toBe('locked');
 });
 
+test.each([
+  ['KEYCHAIN_RESET', 'kwallet6', true, true],
+  ['KEYCHAIN_UNAVAILABLE', 'basic_text', false, true],
+  ['KEYCHAIN_RESET', 'dpapi', true, false],
+  ['KEYCHAIN_UNAVAILABLE', 'keychain', false, false],
+])('%s names a change of desktop only on Linux: %s', async (code, backend, available, isNamed) => {
+  const { lock, replace } = installation(keychain('gnome'));
+  await lock.begin(false);
+  await lock.lock();
+  replace({ ...keychain('other', available), backend });
+  const advice = /changed your desktop.*--password-store=gnome-libsecret.*or a backup/;
+  const remedy = isNamed ? expect.stringMatching(advice) : expect.not.stringContaining('desktop');
+  await expect(lock.unlock()).rejects.toMatchObject({ code, text: { remedy } });
+});
+
 test('a reset keychain is reported before any passphrase prompt, and the stored key is not replaced', async () => {
   const { lock, texts, asked, state, replace } = installation(keychain('mine'));
   texts.push('correct horse');
