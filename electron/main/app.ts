@@ -27,6 +27,7 @@ import { openInstallationFile } from './installation/installation-file.ts';
 import { clearUnfinished } from './installation/unfinished-folders.ts';
 import { endWithServices, quitIfConfirmed } from './lifecycle/quit.ts';
 import { consequencesOfQuitting, type Running } from './lifecycle/quit-consequences.ts';
+import { updateLoginEntry } from './lifecycle/start-at-login.ts';
 import { Updates } from './lifecycle/updates.ts';
 import { readLink } from './links/deep-links.ts';
 import { Invitations } from './links/invitations.ts';
@@ -110,6 +111,8 @@ export function startApp(frame: WindowFrame): RunningApp {
   parts.updates.watch(() => installation.state.settings.updates, log);
   app.on('activate', () => window.show());
   clearInterruptedWork(parts);
+  if (installation.state.settings.startAtLogin)
+    updateLoginEntry().catch((error: unknown) => log(`updating the start at login failed: ${english(viewOfError(error).what)}`));
   continueUnattended(parts);
   const notices = {
     translate,

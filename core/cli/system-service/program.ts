@@ -1,9 +1,8 @@
 /** Finds a command that starts this installation of Vouchsafe, and still does so after a reboot and after an update. */
 import { closeSync, openSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { release } from '../../base/release.ts';
-import { headlessSwitch } from '../../platform/system/own-process.ts';
+import { appImageOf, headlessSwitch, isInTemporaryPlace } from '../../platform/system/own-process.ts';
 import type { CommandLine } from '../../program/system-service/service-manager.ts';
 import { refusal } from './refusal.ts';
 
@@ -17,13 +16,10 @@ export interface Program {
 /** Electron adds `type` and `defaultApp` to `process`. */
 type Runtime = Pick<NodeJS.Process, 'execPath' | 'env'> & { readonly type?: string; readonly defaultApp?: boolean };
 
-/** Folders that the system empties, the cache of npx, and a macOS app that was not moved to Applications. */
-const temporaryPlace = /^(?:\/private)?\/(?:tmp|var\/tmp|run)\/|[\\/](?:_npx|AppTranslocation)[\\/]|^\/Volumes\/Vouchsafe/;
-
 /** @throws AppError `SYSTEM_SERVICE_PROGRAM` */
 export function findProgram(runtime: Runtime = process): Program {
   const program = runtime.type === 'browser' && !runtime.defaultApp ? packagedProgram(runtime) : npmProgram(runtime);
-  const temporary = program.command.find((path) => temporaryPlace.test(path) || path.startsWith(tmpdir() + sep));
+  const temporary = program.command.find(isInTemporaryPlace);
   if (temporary !== undefined)
     throw refusal(
       'SYSTEM_SERVICE_PROGRAM',
@@ -39,10 +35,9 @@ export function findProgram(runtime: Runtime = process): Program {
   return program;
 }
 
-function packagedProgram({ execPath, env }: Runtime): Program {
-  // An AppImage is mounted at a new path each time. The variables can also come from another AppImage, such as a terminal.
-  const appImage = env.APPDIR && execPath.startsWith(env.APPDIR) ? env.APPIMAGE : undefined;
-  const file = appImage ?? execPath;
+function packagedProgram(runtime: Runtime): Program {
+  const appImage = appImageOf(runtime);
+  const file = appImage ?? runtime.execPath;
   // Chromium's sandbox would need privileges, and a service loads no page.
   return { command: [file, '--no-sandbox', '--log-level=3', headlessSwitch, '--'], file, isAppImage: appImage !== undefined };
 }

@@ -8,7 +8,8 @@
  */
 import { type ChildProcess, type SerializationType, type StdioOptions, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { basename, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const programs = {
@@ -38,6 +39,18 @@ export const programArguments = {
  * A service cannot use its own `execPath`, because on macOS that path points to a different program.
  */
 export const executableVariable = 'VOUCHSAFE_EXECUTABLE';
+
+/** Folders that the system empties, the cache of npx, and a macOS app that was not moved to Applications. */
+const temporaryPlace = /^(?:\/private)?\/(?:tmp|var\/tmp|run)\/|[\\/](?:_npx|AppTranslocation)[\\/]|^\/Volumes\/Vouchsafe/;
+
+/** Whether a program at this path may be gone after a restart. */
+export const isInTemporaryPlace = (path: string): boolean => temporaryPlace.test(path) || path.startsWith(tmpdir() + sep);
+
+/** Returns the AppImage file from which the app runs, if any. Its `execPath` must not be stored, because it changes with each start. */
+export function appImageOf({ execPath, env }: Pick<NodeJS.Process, 'execPath' | 'env'>): string | undefined {
+  // The variables can also come from another AppImage, such as a terminal.
+  return env.APPDIR && execPath.startsWith(env.APPDIR) ? env.APPIMAGE : undefined;
+}
 
 /** Electron's additions to Node's `process`. */
 interface ElectronProcess {
