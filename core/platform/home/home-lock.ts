@@ -64,7 +64,8 @@ function inUse(folder: string, fileName: string, cause: unknown): AppError {
           ? say`Another Vouchsafe process uses the home directory ${folder}.`
           : say`Process ${String(holder.id)} uses the home directory ${folder}: ${holder.command}.`,
       consequence: 'Nothing in the home directory was read or changed.',
-      remedy: 'Close the other process, or choose another home directory.',
+      remedy:
+        'Wait until the other process has finished, and try again. If it is a node, a service or the app, which keep running, stop it first.',
     },
     { data: { folder, ...(holder && { process: holder.id }) }, cause },
   );

@@ -74,7 +74,10 @@ describe('a home', () => {
     await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({ code: 'HOME_MISSING' });
     await expect(HomeStore.create(folder, { passphrase: 'short' })).rejects.toMatchObject({ code: 'PASSPHRASE_TOO_SHORT' });
     const store = await HomeStore.create(folder, lock);
-    await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({ code: 'HOME_IN_USE' });
+    await expect(HomeStore.open(folder, lock)).rejects.toMatchObject({
+      code: 'HOME_IN_USE',
+      text: { remedy: expect.stringMatching(/^Wait /) },
+    });
     await expect(HomeStore.create(folder, lock)).rejects.toMatchObject({ code: 'HOME_IN_USE' });
     await store.close();
     await expect(HomeStore.create(folder, lock)).rejects.toMatchObject({ code: 'HOME_EXISTS' });
