@@ -36,12 +36,15 @@ interface Invocation {
   passphrase?: Promise<string>;
   /** Maps the long flag of each typed option to its name in a warning. An option leaves the map when it gets that warning. */
   typedFlags?: Map<string, string>;
+  /** The notices of long waits that the command has printed. */
+  readonly waitNotices: Set<string>;
   sealedPercent?: number;
 }
 
 const invocations = new AsyncLocalStorage<Invocation>();
-const ofProcess: Invocation = { terminal: process, results: [] };
+const ofProcess: Invocation = { terminal: process, results: [], waitNotices: new Set() };
 
 export const invocation = (): Invocation => invocations.getStore() ?? ofProcess;
 
-export const withTerminal = <Result>(terminal: Terminal, work: () => Result): Result => invocations.run({ terminal, results: [] }, work);
+export const withTerminal = <Result>(terminal: Terminal, work: () => Result): Result =>
+  invocations.run({ terminal, results: [], waitNotices: new Set() }, work);

@@ -10,12 +10,14 @@ import type { Call } from '../../platform/member/work/member-context.ts';
 import type { Documents } from '../../platform/rules/documents/documents.ts';
 import type { FolderKeys } from '../../platform/tables/home-folders.ts';
 import type { RunningHome } from '../../program/member/run/client.ts';
+import type { Warning } from '../../program/member/run/messages.ts';
 import { argumentInvalid } from '../input/arguments.ts';
 import { passphraseFileVariable } from '../input/shared-options.ts';
 import { invocation } from '../invocation.ts';
 import { printError, warn } from '../output/output.ts';
 import { withTransferLines } from '../output/progress.ts';
 import { withStaleWarning } from '../output/stale-index.ts';
+import { printWait } from '../output/wait-notices.ts';
 import { showSealing } from './sealing-progress.ts';
 import { withStoppableExports } from './stoppable-exports.ts';
 
@@ -72,7 +74,8 @@ export async function servedOrAlone<Result>(
 ): Promise<Result> {
   const lock = await lockOf(options);
   const { reachRunning } = await import('../../program/member/run/client.ts');
-  const running = await reachRunning(options.home, lock, (warning) => (typeof warning === 'string' ? warn(warning) : printError(warning)));
+  const onWarning = (warning: Warning) => (typeof warning === 'string' ? warn(warning) : printError(warning));
+  const running = await reachRunning(options.home, lock, onWarning, printWait);
   return running === null ? alone(lock) : served(running).finally(running.close);
 }
 

@@ -69,7 +69,8 @@ export async function accept(file: string, options: AcceptOptions): Promise<void
       view = await call('invitation.consent', { shareId: view.shareId, ...consent });
       return isPending(view) ? undefined : true;
     };
-    if (forMs > 0 && isPending(view)) await poll(attempt, { everyMs: 500, mostMs: 3000, forMs });
+    if (forMs > 0 && isPending(view))
+      await poll(attempt, { everyMs: 500, mostMs: 3000, forMs, awaited: 'your membership, or for the shared data' });
 
     addResult('share accept', { ...view, side: 'partner' });
     printInvitation(view, home);

@@ -79,7 +79,8 @@ async function stop(name: string, account: Account, folder: ServiceFolder): Prom
   await runSteps(manager.stop(name));
   if (folder.isLink()) return;
   await asAccount(account, async () => {
-    const hasStopped = await poll(async () => !folder.isLocked() || undefined, { everyMs: POLL_MS, forMs: STOP_SECONDS * 1000 });
+    const isUnlocked = async () => !folder.isLocked() || undefined;
+    const hasStopped = await poll(isUnlocked, { everyMs: POLL_MS, forMs: STOP_SECONDS * 1000, awaited: 'the service to stop' });
     if (!hasStopped) throw stepFailed(`The service has not stopped within ${STOP_SECONDS} seconds.`);
     await folder.clearState();
   });
@@ -90,7 +91,7 @@ async function waitUntilReady(folder: ServiceFolder): Promise<void> {
     const state = await folder.readState();
     return state?.isReady || state?.failure ? state : undefined;
   };
-  const outcome = await poll(readOutcome, { everyMs: POLL_MS, forMs: START_MS });
+  const outcome = await poll(readOutcome, { everyMs: POLL_MS, forMs: START_MS, awaited: 'the service to start' });
   if (outcome?.isReady) return;
   throw new AppError('SYSTEM_SERVICE_NOT_STARTED', {
     what: `The service is installed, but has not started. ${outcome?.failure?.what ?? `It was not ready after ${START_MS / 1000} seconds.`}`,

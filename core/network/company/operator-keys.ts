@@ -43,7 +43,11 @@ export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> 
 /** Opens and locks the operator's home in the folder `home`. @throws AppError `HOME_*`, `SEALED_*` */
 export function openOperatorHome(home: string, lock: DocumentLock): Promise<HomeStore> {
   const open = () => HomeStore.open(join(home, 'operator'), lock);
-  return retry(open, (error) => isAppError(error, 'HOME_IN_USE'), { everyMs: 100, forMs: HOME_WAIT_MS });
+  return retry(open, (error) => isAppError(error, 'HOME_IN_USE'), {
+    everyMs: 100,
+    forMs: HOME_WAIT_MS,
+    awaited: `another command to finish with ${home}`,
+  });
 }
 
 export async function inOperatorHome<Result>(home: string, lock: DocumentLock, work: (operator: HomeStore) => Promise<Result>) {

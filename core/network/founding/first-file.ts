@@ -72,7 +72,7 @@ export async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal |
       return undefined;
     }
   };
-  await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS });
+  await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS, awaited: `the authority of ${card.name} to join the network` });
 }
 
 /** Returns the contract call that records the hash of the first network file. */

@@ -124,7 +124,7 @@ export async function waitUntilFounded(node: OwnNode & { readonly onProgress?: (
     last = progress;
     return undefined;
   };
-  await poll(attempt, { everyMs: POLL_MS, signal });
+  await poll(attempt, { everyMs: POLL_MS, signal, awaited: 'the nodes of all founders, including yours, to found the network' });
   const { network } = await networkIn(home);
   await waitForServices(network, signal);
   return network;
@@ -135,7 +135,7 @@ async function waitForServices(network: Network, signal: AbortSignal | undefined
   const authorities = (network.authorities?.members ?? []).map((card) => waitUntilJoined(card, signal));
   const storage = proxyClients(network, network.proxies).map((client) => {
     const ask = () => client.info(signal).catch((error: unknown) => (isAppError(error) ? undefined : Promise.reject(error)));
-    return poll(ask, { everyMs: POLL_MS, forMs: STORAGE_START_MS, signal });
+    return poll(ask, { everyMs: POLL_MS, forMs: STORAGE_START_MS, signal, awaited: 'the storage nodes to start' });
   });
   await Promise.all([...authorities, ...storage]);
 }

@@ -3,6 +3,7 @@
  * process can write only to its own folder. So for each connection to its local socket, it makes a copy in that folder and sends the copy's
  * name. The copy is deleted when the connection closes.
  */
+
 import { randomUUID } from 'node:crypto';
 import { cp, mkdir, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
@@ -12,6 +13,7 @@ import { connectToHome, listenInHome } from '../../platform/home/home-socket.ts'
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
 import { failureLog } from '../../platform/scheduler/service-scheduler.ts';
 import { writing } from '../../platform/system/atomic-file.ts';
+import { beginWait } from '../../platform/system/waits.ts';
 import { copyLongestLedger, type LedgerSource } from './longest-ledger.ts';
 
 const NO_VALIDATOR = 'none';
@@ -42,6 +44,7 @@ export async function serveLedgerCopies(home: string, running: () => readonly Le
 export async function copyNodeLedger(home: string, target: string): Promise<boolean> {
   const socket = await connectToHome(join(home, 'validators'));
   if (socket === null) return false;
+  using _wait = beginWait("the node's validators to copy the chain");
   try {
     const name = String(await new Promise((resolve) => socket.once('data', resolve).once('close', resolve)));
     if (name === NO_VALIDATOR) return false;

@@ -12,6 +12,7 @@ import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { AuthorityOperatorClient } from '../../platform/clients/authority.ts';
 import { companyNetwork } from '../../platform/network-file/renewal.ts';
 import { poll, retry } from '../../platform/system/polling.ts';
+import { beginWait } from '../../platform/system/waits.ts';
 import { hasJoined } from '../authority/home.ts';
 import { nodeCardAt } from '../company/node-cards.ts';
 import { isFounded, ownNodeCard } from '../company/node-folder.ts';
@@ -74,7 +75,7 @@ export async function proposePlan(change: NodeChange): Promise<PlanProgress | nu
     if (content.nodes === undefined) await handOver(home, keys, signal);
     return (await connection.requestJson(request, planResponseSchema)).progress;
   };
-  return retry(send, isRestarting, { everyMs: POLL_MS, forMs: START_MS, signal });
+  return retry(send, isRestarting, { everyMs: POLL_MS, forMs: START_MS, signal, awaited: 'your node to take the proposal' });
 }
 
 /**
@@ -85,7 +86,7 @@ export async function proposeMove(move: ProposalOptions & Parameters<typeof prep
   const { home, locksOutOlderMembers = false, signal } = move;
   await joinedNode(home);
   const { card, apply, undo } = await prepareMove(move);
-  const retryOptions = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal };
+  const retryOptions = { everyMs: 2 * POLL_MS, forMs: RESTART_MS, signal, awaited: 'your node to restart' };
   await retry(() => checkPlanRequest(home, { version: 3, cards: [card], remove: [], locksOutOlderMembers }), isRestarting, retryOptions);
   try {
     // Apply the move before proposing it, because only trying shows whether the node responds at the new address.
@@ -103,14 +104,19 @@ export async function plansAt({ connection, signer }: AuthorityOperatorClient, s
 }
 
 /** Waits until a plan is done. @throws AppError `PLAN_ENDED`, `SERVICE_*` */
-export function waitForPlan(
+export async function waitForPlan(
   own: AuthorityOperatorClient,
   id: Hex,
   { onProgress, signal }: { onProgress?(progress: PlanProgress): void; signal?: AbortSignal | undefined } = {},
 ): Promise<PlanProgress> {
   const retryOptions = { everyMs: POLL_MS, signal };
-  return poll(async () => {
-    const plans = await retry(() => plansAt(own, signal), isRestarting, { ...retryOptions, forMs: RESTART_MS });
+  using _wait = beginWait('the companies to approve the change, and for their nodes to make it');
+  return await poll(async () => {
+    const plans = await retry(() => plansAt(own, signal), isRestarting, {
+      ...retryOptions,
+      forMs: RESTART_MS,
+      awaited: 'your node to restart',
+    });
     const progress = plans.find((plan) => plan.id === id);
     if (progress === undefined || progress.state === 'dropped')
       throw new AppError('PLAN_ENDED', {

@@ -80,7 +80,11 @@ export async function stopWaiting(folders: readonly string[], ids: readonly stri
   const decisions = (await recordsIn(folders)).filter(({ id }) => ids.includes(id)).map(({ home, id }) => decisionIn(home, id));
   try {
     for (const decision of decisions) await putJson(decision, {});
-    await poll(async () => (decisions.some(existsSync) ? undefined : true), { everyMs: 100, forMs: ANSWER_MS });
+    await poll(async () => (decisions.some(existsSync) ? undefined : true), {
+      everyMs: 100,
+      forMs: ANSWER_MS,
+      awaited: 'the validators to receive the decision',
+    });
     const received = decisions.filter((decision) => !existsSync(decision)).length;
     if (received > 0) return received;
   } finally {

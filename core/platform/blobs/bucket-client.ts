@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { S3Client, S3ServiceException } from '@aws-sdk/client-s3';
 import { newAgent } from '../http/connection/outgoing.ts';
+import { beginWait } from '../system/waits.ts';
 import { keysOfProfile } from './aws-profile.ts';
 import { bucketKeys, NO_PROFILE_KEYS, type ServiceSettings } from './bucket-settings.ts';
 
@@ -47,6 +48,13 @@ export function newBucketClient(settings: ServiceSettings, socketTimeout = 60_00
   });
   // A bucket with Object Lock refuses an upload without a checksum. Content-MD5 is the checksum that S3 has always had.
   client.middlewareStack.add((next) => (args) => next({ ...args, input: withChecksum(args.input) }), { step: 'initialize' });
+  client.middlewareStack.add(
+    (next) => async (args) => {
+      using _wait = beginWait(`the bucket at ${URL.parse(endpoint)?.host}`);
+      return await next(args);
+    },
+    { step: 'initialize' },
+  );
   return client;
 }
 

@@ -121,7 +121,11 @@ export class AuthorityOperatorClient {
    */
   async admit(admission: NewAdmission) {
     const send = () => this.#post('/v3/admissions', admission, admissionReceiptSchema).catch(explainIfAbsent(admissionsUnsupported));
-    return retry(send, (error) => isAppError(error, 'REQUEST_RATE_LIMITED'), { everyMs: POLL_MS, forMs: RATE_WAIT_MS });
+    return retry(send, (error) => isAppError(error, 'REQUEST_RATE_LIMITED'), {
+      everyMs: POLL_MS,
+      forMs: RATE_WAIT_MS,
+      awaited: 'the authority to accept more requests',
+    });
   }
 
   /** Returns the admissions, newest first. The list is empty if the authority's software is too old to support them. */
@@ -186,6 +190,6 @@ export class AuthorityOperatorClient {
    */
   async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {
     const ask = async () => (await this.#post('/v3/proposals', { call, support }, proposalResponseSchema, signal)).progress ?? undefined;
-    return poll(ask, { everyMs: POLL_MS });
+    return poll(ask, { everyMs: POLL_MS, awaited: 'the authorities to answer the proposal, and for the chain to record it' });
   }
 }

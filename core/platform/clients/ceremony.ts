@@ -28,7 +28,11 @@ const BUSY_PACE = { everyMs: POLL_MS, mostMs: 10_000, forMs: 120_000 };
 
 /** The ceremony's own checks can overload its host. One refusal must not waste a contribution that took minutes. */
 function despiteBusyHost<Result>(request: () => Promise<Result>, signal: AbortSignal | undefined): Promise<Result> {
-  return retry(request, (error) => isAppError(error, 'SERVICE_BUSY'), { ...BUSY_PACE, signal });
+  return retry(request, (error) => isAppError(error, 'SERVICE_BUSY'), {
+    ...BUSY_PACE,
+    signal,
+    awaited: "the ceremony's host, which is busy",
+  });
 }
 
 export class CeremonyClient implements ArtifactSource {

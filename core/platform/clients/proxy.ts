@@ -344,7 +344,7 @@ export class ProxyClient implements SignedRequests {
       const limitMs = isNeeded() ? downloadTimeoutMs(copied) : SPARE_COPY_MS;
       return performance.now() - begunMs > limitMs ? 'too slow' : undefined;
     };
-    await poll(ask, { everyMs: COPY_POLL_MS, signal });
+    await poll(ask, { everyMs: COPY_POLL_MS, signal, awaited: 'a storage node to copy the data from another one' });
   }
 
   /**

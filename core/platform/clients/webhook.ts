@@ -10,6 +10,7 @@ import { send } from '../http/connection/outgoing.ts';
 import { parseRetryAfter } from '../http/connection/time-headers.ts';
 import { isAllowedUrl } from '../rules/network/network-file.ts';
 import { responseTimeout } from '../system/timeout.ts';
+import { beginWait } from '../system/waits.ts';
 
 const TIMEOUT_MS = 15_000;
 /** A service that asks for a longer pause is tried again after this time, because an alarm may be waiting. */
@@ -28,6 +29,7 @@ export async function postToWebhook(url: string, value: object, stopped?: AbortS
   const { host } = new URL(url);
   const signal = AbortSignal.any([responseTimeout(TIMEOUT_MS), ...(stopped ? [stopped] : [])]);
   const headers = { 'content-type': 'application/json', 'user-agent': 'Vouchsafe' };
+  using _wait = beginWait(`an answer from the webhook at ${host}`);
   const response = await send({ url }, { method: 'POST', headers, body: utf8(JSON.stringify(value)), signal }).catch((error: unknown) => {
     stopped?.throwIfAborted();
     const reason = connectionFault(error)?.reason;

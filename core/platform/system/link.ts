@@ -4,6 +4,7 @@
  */
 import { setDefaultAutoSelectFamilyAttemptTimeout } from 'node:net';
 import { sleep } from './polling.ts';
+import { beginWait } from './waits.ts';
 
 // If a name has several addresses, Node.js abandons each but the last after 250 ms, which is less than one round trip by satellite.
 setDefaultAutoSelectFamilyAttemptTimeout(3_000);
@@ -108,6 +109,7 @@ export async function despiteCut<Result>(host: string, request: () => Promise<Re
   const entry = { host };
   if (!isSlow && isAnswering(host) && !isAnswerOwed()) silentSinceMs = begunMs;
   if (!isSlow) waiting.add(entry);
+  let wait: Disposable | undefined;
   try {
     for (;;) {
       try {
@@ -115,12 +117,14 @@ export async function despiteCut<Result>(host: string, request: () => Promise<Re
       } catch (error) {
         const isLinkDown = linkDownCodes.includes((error as NodeJS.ErrnoException | null)?.code);
         if (!isLinkDown || !isAnswering(host) || performance.now() > begunMs + cutWaitMs()) throw error;
+        wait ??= beginWait(`the connection to ${host} to come back`);
         await sleep(RECONNECT_MS, { signal });
         if (signal?.aborted) throw error;
       }
     }
   } finally {
     waiting.delete(entry);
+    wait?.[Symbol.dispose]();
     // Otherwise each further request to a host that is off would wait as long. A request that was given up early proves nothing.
     const known = hosts.get(host);
     if (known?.state === 'answering' && !isSlow && cutForMs() > 0 && performance.now() - silentSinceMs >= cutWaitMs())

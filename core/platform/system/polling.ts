@@ -4,6 +4,7 @@
  */
 import type { Timers } from '../../base/ports.ts';
 import { systemTimers } from './system-clock.ts';
+import { beginWait } from './waits.ts';
 
 export interface Pace {
   /** The first pause. */
@@ -15,6 +16,8 @@ export interface Pace {
   /** Cancels the polling, even during a pause. The call then throws the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   readonly timers?: Timers | undefined;
+  /** A command prints "Waiting for …" with this text if the polling lasts (waits.ts). */
+  readonly awaited?: string;
 }
 
 /** Resolves after `ms`, or as soon as the signal aborts. */
@@ -44,7 +47,8 @@ export function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal
 export function poll<Found>(attempt: () => Promise<Found | undefined>, pace: Pace & { readonly forMs?: never }): Promise<Found>;
 export function poll<Found>(attempt: () => Promise<Found | undefined>, pace: Pace): Promise<Found | undefined>;
 export async function poll<Found>(attempt: () => Promise<Found | undefined>, pace: Pace): Promise<Found | undefined> {
-  const { everyMs, mostMs = everyMs, forMs = Number.POSITIVE_INFINITY, signal } = pace;
+  const { everyMs, mostMs = everyMs, forMs = Number.POSITIVE_INFINITY, signal, awaited } = pace;
+  using _wait = awaited === undefined ? undefined : beginWait(awaited);
   const untilMs = performance.now() + forMs;
   for (let pauseMs = everyMs; ; pauseMs = Math.min(2 * pauseMs, mostMs)) {
     signal?.throwIfAborted();

@@ -240,5 +240,5 @@ function isAlreadyApplied(present: ValidatorList, change: ValidatorChange): bool
 
 /** Polls until the answer is not null. */
 function pollForResult<Result>(ask: () => Promise<Result | null>): Promise<Result> {
-  return poll(async () => (await ask()) ?? undefined, { everyMs: JUDGEMENT_POLL_MS });
+  return poll(async () => (await ask()) ?? undefined, { everyMs: JUDGEMENT_POLL_MS, awaited: 'the key service to check the data' });
 }

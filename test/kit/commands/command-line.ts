@@ -36,6 +36,7 @@ interface Ended {
 /** Removes the notices that a busy computer can add to any step, although all services are healthy. */
 export function withoutSlowNotices(text: string): string {
   return text
+    .replace(/^(?:Waiting for .*|You can stop with Ctrl\+C\..*)$\n?/gm, '')
     .replace(/^The .* (?:has not answered for \d+ seconds|did not answer in time\. Trying another validator)\.$\n?/gm, '')
     .replace(/^(?: {2}(?:Up|Down)loaded [\d.]+ of .*|.* did not answer in time, and lacks your new pseudonyms\..*)$\n?/gm, '');
 }

@@ -8,6 +8,7 @@ import type { ChainIndex } from '../../../platform/chain/index/chain-index.ts';
 import { finalStateTag } from '../../../platform/chain/readers/finality.ts';
 import { receiptPace } from '../../../platform/chain/transactions/transaction-delivery.ts';
 import { poll } from '../../../platform/system/polling.ts';
+import { beginWait } from '../../../platform/system/waits.ts';
 
 /**
  * Returns the account's next nonce, once the index holds every transaction with a lower one.
@@ -25,6 +26,7 @@ export async function finalNonce(index: ChainIndex, account: Hex, signal?: Abort
     const block = await provider.getBlockNumber();
     return nonce === (await provider.getTransactionCount(account, tag)) ? { nonce, block } : undefined;
   });
+  using _wait = beginWait('the chain to confirm your latest transactions');
   const { nonce, block } = await poll(read, { ...receiptPace, signal });
-  return poll(async () => ((await index.catchUp()).number >= block ? nonce : undefined), { ...receiptPace, signal });
+  return await poll(async () => ((await index.catchUp()).number >= block ? nonce : undefined), { ...receiptPace, signal });
 }

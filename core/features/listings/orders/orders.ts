@@ -201,8 +201,9 @@ async function placeOrder(order: Order, waitSeconds: number, caller: Caller): Pr
     const isOver = (await task.mutex(() => order.round(caller))) === null;
     return isOver || (await order.view()).reason === failedCheckMessage(order.record.listing) ? true : undefined;
   };
+  const awaited = `the owner to offer and deliver the data, for up to ${waitSeconds} seconds`;
   if (waitSeconds > 0)
-    await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal }).catch(async (error: unknown) => {
+    await poll(attempt, { ...waitingPace, forMs: 1000 * waitSeconds, signal: caller.signal, awaited }).catch(async (error: unknown) => {
       // On the command line, an error cancels the order. In the app, the background task retries instead, and the order shows the error.
       if (caller.isCommand) await giveUp(error);
     });

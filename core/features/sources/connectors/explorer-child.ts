@@ -7,6 +7,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { say } from '../../../base/sentence.ts';
 import { startOwnProcess } from '../../../platform/system/own-process.ts';
 import { setResponseTimeout } from '../../../platform/system/timeout.ts';
+import { beginWait } from '../../../platform/system/waits.ts';
 import type { ExploringRequest, ExploringSteps, Reply } from './exploring.ts';
 import { errorOf } from './source-fault.ts';
 
@@ -51,6 +52,7 @@ export class ExplorerChild {
   ): Promise<Awaited<ReturnType<ExploringSteps[Step]>>> {
     if (this.#hasEnded) throw failed(String(this.#endedBy));
     const request: ExploringRequest = { id: this.#next++, step, values };
+    using _wait = beginWait('an answer from the machine');
     const timer = setResponseTimeout(() => this.#kill('timeout'), RESPONSE_TIMEOUT_MS);
     const reply = await new Promise<Reply>((resolve) => {
       this.#waiting.set(request.id, resolve);

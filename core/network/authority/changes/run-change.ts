@@ -12,6 +12,7 @@ import { encodeCall } from '../../../platform/chain/contracts/contract-calls.ts'
 import { sendAndWait } from '../../../platform/chain/transactions/ethers-transaction-sender.ts';
 import { approvalsMissing } from '../../../platform/rules/authorities/approvals.ts';
 import { systemRandom } from '../../../platform/system/system-random.ts';
+import { beginWait } from '../../../platform/system/waits.ts';
 import { ownAuthority } from '../../company/own-authority.ts';
 import { type Proposal, proposalCode, termsId, termsOf } from '../../rules/changes/document.ts';
 import { type ChangeProgress, changeProgressSchema } from '../../rules/changes/progress.ts';
@@ -52,6 +53,7 @@ export async function completeChange(
   senderKey: Hex,
 ): Promise<FinalChange> {
   const { network, contract } = termsOf(proposal);
+  using _wait = beginWait('the authorities to complete the change');
   for (;;) {
     const progress = await propose(proposal);
     if (progress.kind === 'final') return { parameters: progress.parameters, faulty: progress.faulty };

@@ -155,7 +155,9 @@ async function probe(
     }
     return selectBlocking(reports).length === 0 || reports.every(({ hasBlock }) => hasBlock) || undefined;
   };
-  await poll(ask, { everyMs: 50, mostMs: pollMs, forMs: WAIT_MS }).finally(() => transport.close());
+  await poll(ask, { everyMs: 50, mostMs: pollMs, forMs: WAIT_MS, awaited: 'the new validators to catch up' }).finally(() =>
+    transport.close(),
+  );
   return selectBlocking(reports);
 }
 

@@ -18,6 +18,7 @@ import { tryParseJson } from '../../../base/json.ts';
 import { type Destination, sharedAgent } from '../../http/connection/outgoing.ts';
 import { challengeTimeMs, tokenNeeded } from '../../rules/chain/chain-access.ts';
 import { despiteCut } from '../../system/link.ts';
+import { beginWait } from '../../system/waits.ts';
 import { boundedRequest, errorBytesMax } from './bounded-request.ts';
 import { askedPauseMs, isBusyResponse, NodeBusyError } from './busy-responses.ts';
 import { accessFailure, type ChainAccess, type NodeAccess } from './chain-access.ts';
@@ -77,6 +78,7 @@ export class ChainNode {
    * @throws NodeBusyError
    */
   async ask(payload: Payload, timeoutMs: number, signal: AbortSignal, isAbandoned = () => false): Promise<JsonRpcResult[]> {
+    using _wait = beginWait(`an answer from the chain at ${URL.parse(this.url)?.host}`);
     const responses: JsonRpcResult[] = [];
     let unanswered = payload;
     let resets = 0;

@@ -244,7 +244,8 @@ export async function signWith(wallet: Wallet, request: TransactionRequest): Pro
  * {@link finalReceipt} explains why polling is needed.
  */
 export async function waitUntilIncluded(provider: ChainProvider, hash: string): Promise<void> {
-  await poll(async () => (await provider.getTransactionReceipt(hash)) ?? undefined, receiptPace);
+  const receipt = async () => (await provider.getTransactionReceipt(hash)) ?? undefined;
+  await poll(receipt, { ...receiptPace, awaited: 'the chain to record a transaction' });
 }
 
 function rejected(method: string, reason: string, cause: unknown): AppError {

@@ -113,7 +113,7 @@ export async function finalReceipt(
     misses = 0;
     return undefined;
   };
-  return poll(attempt, { ...receiptPace, signal });
+  return poll(attempt, { ...receiptPace, signal, awaited: 'the chain to record a transaction' });
 }
 
 /**

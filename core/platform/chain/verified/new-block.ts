@@ -51,5 +51,10 @@ async function deliver(node: BlockNode, raw: string, hash: Hex, signal: AbortSig
     // A node refuses a transfer that it already has from a peer.
     if (!isRefusal(error) && !isError(error, 'NONCE_EXPIRED')) throw error;
   });
-  return poll(async () => (await receiptHeight(node, hash)) ?? undefined, { everyMs: 20, mostMs: 200, signal });
+  return poll(async () => (await receiptHeight(node, hash)) ?? undefined, {
+    everyMs: 20,
+    mostMs: 200,
+    signal,
+    awaited: 'the chain to make a block',
+  });
 }

@@ -13,6 +13,7 @@ import type { Clock } from '../../../base/ports.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { visibleLine } from '../../../base/visible-text.ts';
 import { responseTimeout } from '../../system/timeout.ts';
+import { beginWait } from '../../system/waits.ts';
 import { authorityName } from '../certificates/certificate-authority.ts';
 import { signatureWindowMs } from '../request-signature.ts';
 import { type ConnectionFault, connectionFault, firewallRemedy, isUnknownIssuer, nameLookupFault } from './connection-reason.ts';
@@ -56,6 +57,7 @@ export async function probeConnection(host: ProbedHost, options: ProbeOptions): 
 
 /** Sends the probe over a new connection, because a firewall may block new connections while existing ones still work. */
 async function sendProbe(destination: Destination, { signal, timeoutMs }: ProbeOptions): Promise<ProbeResponse | Error> {
+  using _wait = beginWait(`${URL.parse(destination.url)?.host} to answer the connection test`);
   const agent = newAgent(destination);
   try {
     const limited = AbortSignal.any([signal, responseTimeout(timeoutMs)]);

@@ -58,7 +58,7 @@ export async function lockFolder(folder: string, signal: AbortSignal | undefined
       return undefined;
     }
   };
-  return poll(tryLock, { everyMs: lockRetryMs, signal });
+  return poll(tryLock, { everyMs: lockRetryMs, signal, awaited: `another process to finish its download in ${folder}` });
 }
 
 async function downloadWhileLocked(connection: ServiceConnection, download: FileDownload): Promise<void> {

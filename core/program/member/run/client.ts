@@ -12,6 +12,7 @@ import { HomeStore } from '../../../platform/home/home-store.ts';
 import { openChannel } from '../../../platform/home/sealed-channel.ts';
 import type { Call } from '../../../platform/member/work/member-context.ts';
 import type { Documents } from '../../../platform/rules/documents/documents.ts';
+import { beginWait } from '../../../platform/system/waits.ts';
 import type { RestoreProgress } from '../../recovery/restore/restore.ts';
 import type { Restored } from '../reopening-program.ts';
 import { linkOver, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
@@ -35,9 +36,15 @@ export interface RunningHome {
  * Connects to the `vouchsafe run` that holds the home, or returns null if there is none.
  * @throws AppError `RUN_NOT_TRUSTED`, `RUN_ENDED`, `RUN_SOCKET_FAILED`, `SEALED_WRONG_PASSPHRASE`
  */
-export async function reachRunning(home: string, lock: DocumentLock, onWarning: (warning: Warning) => void): Promise<RunningHome | null> {
+export async function reachRunning(
+  home: string,
+  lock: DocumentLock,
+  onWarning: (warning: Warning) => void,
+  onWait: (notice: string) => void = onWarning,
+): Promise<RunningHome | null> {
   const socket = await connectToHome(home);
   if (socket === null) return null;
+  using _wait = beginWait('an answer from `vouchsafe run`, which has this home open');
   const store = await HomeStore.openToRead(home, lock).catch((error: unknown) => {
     socket.destroy();
     throw error;
@@ -50,6 +57,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
 
   const link = linkOver(channel, {}, (error) => onWarning(String(error)));
   link.listen('warning', (sent) => onWarning(typeof sent === 'string' ? sent : (receivedError(sent as SentError) as AppError)));
+  link.listen('wait', (notice) => onWait(String(notice)));
   const ask = async <Value, Progress>(method: string, value?: unknown, { signal, onProgress }: Watch<Progress> = {}): Promise<Value> => {
     const reply = await link.call<Reply>(method, value, { signal, onProgress: (progress) => onProgress?.(progress as Progress) });
     if ('value' in reply) return reply.value as Value;

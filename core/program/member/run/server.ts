@@ -17,6 +17,7 @@ import { onSlowService } from '../../../platform/http/connection/slow-services.t
 import { sealingTask } from '../../../platform/member/work/conversion-task.ts';
 import type { Call, MemberContext } from '../../../platform/member/work/member-context.ts';
 import type { OperationName } from '../../../platform/operations/table.ts';
+import { watchWaits } from '../../../platform/system/waits.ts';
 import { warnOfAuthority } from '../../handlers/network.ts';
 import { operations } from '../../operations/table.ts';
 import { prepareForCommand } from '../program.ts';
@@ -25,6 +26,15 @@ import { type Log, loggingHost } from './log.ts';
 import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
 
 type Warn = (warning: Warning) => void;
+
+/** The command that has started the current work. */
+interface Caller {
+  /** Undefined once the call has ended. */
+  notify: ((event: 'warning' | 'wait', warning: Warning) => void) | undefined;
+}
+
+/** A call without progress for this long may be queued behind background work. */
+const QUEUED_AFTER_MS = 2000;
 
 /**
  * Starts the program and its socket. `lock` says how to decrypt the home. `onFailure` is called if the program cannot continue.
@@ -40,17 +50,22 @@ export async function runMember(
    * Tracks which command started the current work, so warnings reach that command.
    * If the work outlives the call, its warnings go to the log instead.
    */
-  const callers = new AsyncLocalStorage<{ warn: Warn | undefined }>();
+  const callers = new AsyncLocalStorage<Caller>();
   const logWarning: Warn = (warning) =>
     log('warning', { text: typeof warning === 'string' ? warning : `${warning.code} ${warning.text.what}` });
-  const warn: Warn = (warning) => (callers.getStore()?.warn ?? logWarning)(warning);
+  const notifyOrLog = (event: 'warning' | 'wait', warning: Warning) => {
+    const notify = callers.getStore()?.notify;
+    if (notify === undefined) logWarning(warning);
+    else notify(event, warning);
+  };
+  const warn: Warn = (warning) => notifyOrLog('warning', warning);
   const host = loggingHost(log, warn);
   const warnings: MemberContext['warnings'] = new Map();
   const onFaultyAuthority = (company: string, warning: Sentence) => {
     warnOfAuthority(warnings, host)(company, warning);
     warn(english(warning));
   };
-  onSlowService((notice) => warn(english(notice)));
+  onSlowService((notice) => notifyOrLog('wait', english(notice)));
 
   // The program is closed and reopened when the network's configuration changes.
   // The home's store stays open meanwhile, so no other process can take the home in between.
@@ -64,11 +79,12 @@ export async function runMember(
     if (channel === 'stranger') log('connection-refused', {});
     if (typeof channel === 'string') return;
     const replying = (method: Method) => async (value: never, context: CallContext) => {
-      const caller: { warn: Warn | undefined } = {
-        warn: (warning) => link.notify('warning', typeof warning === 'string' ? warning : sentError(warning)),
+      const caller: Caller = {
+        notify: (event, warning) => link.notify(event, typeof warning === 'string' ? warning : sentError(warning)),
       };
-      const reply = await callers.run(caller, () => replyOf(() => method(value, context), onFault));
-      caller.warn = undefined;
+      const onWait = (notice: string) => link.notify('wait', notice);
+      const reply = await callers.run(caller, () => replyOf(() => runWatched(method, value, context, onWait), onFault));
+      caller.notify = undefined;
       return reply;
     };
     const methods = Object.entries(socketMethods(holder, store, warn, log));
@@ -85,6 +101,17 @@ export async function runMember(
 }
 
 type Method = (value: never, context: CallContext) => Promise<unknown>;
+
+/** Runs a command's call, and reports its long waits. */
+function runWatched(method: Method, value: never, context: CallContext, onWait: (notice: string) => void): Promise<unknown> {
+  let progressAtMs = performance.now();
+  const onProgress: CallContext['onProgress'] = (progress) => {
+    progressAtMs = performance.now();
+    context.onProgress(progress);
+  };
+  const mayBeQueued = () => performance.now() - progressAtMs > QUEUED_AFTER_MS;
+  return watchWaits(onWait, () => method(value, { ...context, onProgress }), mayBeQueued);
+}
 
 /** Returns the methods that a command can call over the socket. */
 function socketMethods(holder: ReopeningProgram, store: HomeStore, warn: Warn, log: Log): Record<string, Method> {

@@ -195,5 +195,5 @@ const fundAuthorities = withChainErrors(async (provider: ChainProvider, treasury
 
 async function waitUntilAllRespond(home: string, signal: AbortSignal | undefined): Promise<void> {
   const allRespond = async () => (await surveyAuthorities(home)).members.every(({ answers }) => answers) || undefined;
-  await poll(allRespond, { everyMs: POLL_MS, forMs: JOIN_MS, signal });
+  await poll(allRespond, { everyMs: POLL_MS, forMs: JOIN_MS, signal, awaited: 'all authorities to answer' });
 }

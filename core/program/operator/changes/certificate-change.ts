@@ -153,7 +153,7 @@ async function publishIssuer(home: string, operator: HomeStore, known: HeldNetwo
 async function waitForSwitch(urls: readonly string[], authority: NetworkAuthority): Promise<string[]> {
   const waits = urls.map(async (url) => {
     const probe = async () => ((await probeCertificate({ url, authority })) === 'untrusted' ? undefined : []);
-    return (await poll(probe, { everyMs: 1000, forMs: SWITCH_MS })) ?? [url];
+    return (await poll(probe, { everyMs: 1000, forMs: SWITCH_MS, awaited: 'the services to use the new certificate' })) ?? [url];
   });
   return (await Promise.all(waits)).flat();
 }

@@ -133,7 +133,7 @@ async function untilPkgServes(network: Network, signal: AbortSignal | undefined)
   const forMs = 2 * FOLLOW_MS;
   const late = AbortSignal.timeout(forMs);
   const served = async () => (await networkAt(network.pkg, network, late))?.network.authorities;
-  if ((await poll(served, { everyMs: POLL_MS, forMs, signal })) !== undefined) return;
+  if ((await poll(served, { everyMs: POLL_MS, forMs, signal, awaited: 'the key service to restart' })) !== undefined) return;
   throw new AppError('SPLIT_PKG_BEHIND', {
     what: 'The key service (PKG) does not serve the new network file.',
     consequence: "The split is not complete. The contracts are ready, but the key service (PKG) still holds the network's whole secret.",

@@ -114,7 +114,7 @@ export async function waitForServiceUpdates(network: Network): Promise<string[]>
       if (served === null) return [service.url];
       return served.network.serial >= network.serial ? [] : undefined;
     };
-    return poll(ask, { everyMs: 1000 });
+    return poll(ask, { everyMs: 1000, awaited: `${service.url} to load the new network file` });
   });
   return (await Promise.all(behind)).flat();
 }

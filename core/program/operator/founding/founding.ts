@@ -150,7 +150,7 @@ async function createSharedSecret(
       return undefined;
     }
   };
-  return poll(attempt, { everyMs: APPROVAL_POLL_MS, signal });
+  return poll(attempt, { everyMs: APPROVAL_POLL_MS, signal, awaited: 'all founders to approve the network' });
 }
 
 /** Deploys a network whose only authority runs at `url`. Returns the network file. */

@@ -5,11 +5,11 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../../../base/app-error.ts';
 import { NewsClient } from '../../../clients/news.ts';
-import { runUnattended } from '../../../http/connection/slow-services.ts';
 import type { Network } from '../../../rules/network/network-file.ts';
 import type { News } from '../../../rules/nodes/news.ts';
 import { nodeUrls } from '../../../rules/nodes/urls.ts';
 import { SLOW_RETRY_MS } from '../../../scheduler/retry-policy.ts';
+import { runUnattended } from '../../../system/waits.ts';
 import { VALID_MS } from '../../home/connection-rules.ts';
 import { NEWS_PSEUDONYM } from '../../home/node-news.ts';
 import type { MemberContext } from '../../work/member-context.ts';
