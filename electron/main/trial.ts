@@ -13,20 +13,21 @@ const fallbackVersion = '42.0.0';
 /** The value 1 lets the third party's build open the user's real data. */
 export const trustVariable = 'VOUCHSAFE_TRUST_ELECTRON_FALLBACK';
 
-export const isTrial = process.versions.electron === fallbackVersion && process.env[trustVariable] !== '1';
+export const trustsFallback = () => process.env[trustVariable] === '1';
+export const isTrial = () => process.versions.electron === fallbackVersion && !trustsFallback();
 
-/** Does not ask Electron for this path, because Electron would create the folder. */
-function realFolder(): string {
+/** Returns the data folder outside a trial. It does not ask Electron for this path, because Electron would create the folder. */
+export function realFolder(): string {
   return resolve(app.commandLine.getSwitchValue('user-data-dir') || join(app.getPath('appData'), 'Vouchsafe'));
 }
 
 /** Call this before anything uses the data folder or the keychain. */
 export function chooseProfile(): void {
   // Electron names the keychain entry after the app.
-  app.setName(isTrial ? 'Vouchsafe Trial' : 'Vouchsafe');
-  if (isTrial) app.setPath('userData', `${realFolder()}-trial`);
+  app.setName(isTrial() ? 'Vouchsafe Trial' : 'Vouchsafe');
+  if (isTrial()) app.setPath('userData', `${realFolder()}-trial`);
 }
 
 export function describeTrial(): AppView['trial'] {
-  return isTrial ? { hasRealProfile: existsSync(join(realFolder(), 'installation.json')), trustVariable } : null;
+  return isTrial() ? { hasRealProfile: existsSync(join(realFolder(), 'installation.json')), trustVariable } : null;
 }

@@ -6,6 +6,7 @@ import { app } from 'electron';
 import { utf8 } from '../../../core/base/bytes.ts';
 import { writeFileAtomically, writing } from '../../../core/platform/system/atomic-file.ts';
 import { appImageOf, isInTemporaryPlace } from '../../../core/platform/system/own-process.ts';
+import { isTrial, realFolder, trustsFallback, trustVariable } from '../trial.ts';
 
 /** The next start needs these switches of the present one, to open a window and to find the same keychain. */
 const keptSwitches = /^--(?:no-sandbox$|password-store=)/;
@@ -19,9 +20,10 @@ const readEntry = (file: string) => readFile(file, 'utf8').catch(() => null); //
 // Electron reads the path as a command line. Without quotes, it would end at the first space, and match no entry or another program's.
 const windowsSettings = () => app.getLoginItemSettings({ path: `"${process.execPath}"`, args: appArgs() });
 
-/** Returns the path of this app's entry. A checkout gets an entry of its own if the usual one starts an installed app. */
+/** Returns the path of this app's entry. A trial has its own, and so has a checkout if the usual entry starts an installed app. */
 async function autostartFile(): Promise<string> {
   const usual = join(app.getPath('appData'), 'autostart', 'vouchsafe.desktop');
+  if (isTrial()) return join(dirname(usual), 'vouchsafe-trial.desktop');
   if (app.isPackaged) return usual;
   const ofCheckout = join(dirname(usual), 'vouchsafe-checkout.desktop');
   const entry = await readEntry(usual);
@@ -52,8 +54,9 @@ export async function setStartAtLogin(isWanted: boolean): Promise<void> {
   if (process.platform !== 'linux') return app.setLoginItemSettings({ openAtLogin: isWanted, args });
   const file = await autostartFile();
   if (!isWanted) return writing(file, () => rm(file, { force: true }));
-  if (app.commandLine.hasSwitch('user-data-dir')) args.push(`--user-data-dir=${app.getPath('userData')}`);
-  const command = [program(), ...args, ...process.argv.filter((arg) => keptSwitches.test(arg))].map(quoted).join(' ');
+  if (app.commandLine.hasSwitch('user-data-dir')) args.push(`--user-data-dir=${realFolder()}`);
+  const environment = trustsFallback() && !app.isPackaged ? ['env', `${trustVariable}=1`] : [];
+  const command = [...environment, program(), ...args, ...process.argv.filter((arg) => keptSwitches.test(arg))].map(quoted).join(' ');
   await writing(file, () => mkdir(dirname(file), { recursive: true }));
   await writeFileAtomically(file, utf8(`[Desktop Entry]\nType=Application\nName=Vouchsafe\nExec=${command}\n`), 0o644);
 }

@@ -33,7 +33,7 @@ afterEach(() => {
 function start(isPackaged: boolean, runtime: Partial<NodeJS.Process>): void {
   Object.assign(app, { isPackaged });
   vi.unstubAllGlobals();
-  vi.stubGlobal('process', { ...process, argv: [], ...runtime });
+  vi.stubGlobal('process', { ...process, argv: [], env: {}, versions: { electron: '46.0.0' }, ...runtime });
 }
 
 describe('on Windows', () => {
@@ -66,6 +66,17 @@ describe('on Linux', () => {
   beforeEach(async () => {
     startAppImage('/apps/old one.AppImage', ['--password-store=kwallet6']);
     await setStartAtLogin(true);
+  });
+
+  test("on a third party's Electron, the entry opens the same profile as the present start", async () => {
+    const versions = { ...process.versions, electron: '42.0.0' };
+    const command = (name: string) => /^Exec=(.*)/m.exec(readFileSync(join(folder, 'autostart', name), 'utf8'))?.[1];
+    for (const env of [{}, { VOUCHSAFE_TRUST_ELECTRON_FALLBACK: '1' }]) {
+      start(false, { platform: 'linux', execPath: '/src/electron', versions, env });
+      await setStartAtLogin(true);
+    }
+    expect(command('vouchsafe-trial.desktop')).toBe('"/src/electron" "/src/vouchsafe"');
+    expect(command('vouchsafe-checkout.desktop')).toBe('"env" "VOUCHSAFE_TRUST_ELECTRON_FALLBACK=1" "/src/electron" "/src/vouchsafe"');
   });
 
   test('a new AppImage replaces the path, and keeps the switches', async () => {
