@@ -4,6 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { SetUpError } from '../setup/failure.mjs';
+import { run } from '../setup/processes.mjs';
 import { checkedCommitVariable, readCheckoutState, readResults } from '../test-results.mjs';
 import { readValidResults } from './carry-over.mjs';
 import { runChecks, runsFileOf } from './run.mjs';
@@ -11,11 +12,21 @@ import { ciSelection, isTestPath, selectSuites, suiteNames } from './suites.mjs'
 import { printSummary, summarise } from './summary.mjs';
 import { saveTimes } from './times.mjs';
 
-/** Resolves to the exit code, which is 0 only if every chosen check has passed on this commit. */
+/**
+ * Resolves to the exit code, which is 0 only if every chosen check has passed on this commit.
+ * Ctrl+C reaches a whole process group, so a check or git could end before the runner knows why. The runner therefore gets a group of its
+ * own (`setsid`), and this process forwards signals to the runner alone. If this process is killed, the runner gets SIGTERM (`setpriv`).
+ */
 export async function checkAll(args) {
-  const { selection, shard, shards, onlyStatus, savesTimes } = parseArguments(args);
   if (process.platform !== 'linux')
     throw new SetUpError('Several checks of a release need Linux.', 'No check was run.', 'Run the command on Linux, or `npm test` here.');
+  const { code, output } = await run('setpriv', ['--pdeathsig', 'TERM', 'setsid', process.execPath, import.meta.filename, ...args]);
+  if (output !== '') throw new SetUpError(`The runner did not start: ${output}.`, 'No check was run.', 'Install the package util-linux.');
+  return code;
+}
+
+async function runAndSummarise(args) {
+  const { selection, shard, shards, onlyStatus, savesTimes } = parseArguments(args);
   const state = requireCleanCheckout();
   const { commit } = state;
   process.env[checkedCommitVariable] = JSON.stringify(state);
@@ -104,4 +115,14 @@ function parseArguments(args) {
 function usageError(message) {
   const usage = 'usage: npm run check:all -- [SUITE | ci | test/PATH ...] [--shard PART/PARTS] [--status] [--save-times]';
   return new SetUpError(message, 'No check was run.', `${usage}\nsuites: ${suiteNames.join(', ')}`);
+}
+
+if (import.meta.main) {
+  try {
+    process.exitCode = await runAndSummarise(process.argv.slice(2));
+  } catch (error) {
+    if (!(error instanceof SetUpError)) throw error;
+    console.error(`\n${error.message}`);
+    process.exitCode = 1;
+  }
 }

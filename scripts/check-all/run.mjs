@@ -27,7 +27,7 @@ export async function runChecks(suites, commit) {
     append(runsFileOf(commit), { run: start.run, seconds: elapsedSeconds(), processorSeconds: readBusySeconds() - start.busy });
   const print = (text) => console.log(`${(elapsedSeconds() / 60).toFixed(1).padStart(6)} min  ${text}`);
 
-  // The running programs stop too. This process waits for them, and then prints the summary.
+  // A signal reaches only this process (main.mjs). It stops the running programs, waits for them, and then prints the summary.
   const interruption = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interruption.abort());
   const logFolder = path.join(checksFolder, 'logs', start.run.replaceAll(':', '-'));

@@ -1,11 +1,11 @@
 /** Runs `npm run check:all` with the real scripts and vitest, in a small repository whose checks the tests steer through files in build/. */
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { projectFiles, projectRoot, readProjectFile } from '../../tidy/project.ts';
 
 const { reads } = (await import(path.join(projectRoot, 'scripts/check-all/carry-over.mjs'))) as {
@@ -58,7 +58,8 @@ function commit(file: string, content: string): void {
 }
 
 function start(...args: string[]) {
-  const child = spawn(process.execPath, ['main.mjs', ...args], { cwd: folder, detached: true });
+  const env = { ...process.env, PATH: `${at('build/bin')}:${process.env.PATH}` };
+  const child = spawn(process.execPath, ['main.mjs', ...args], { cwd: folder, env, detached: true });
   const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   return { group: -Number(child.pid), ended: ended.then(([output, errors, [code]]) => ({ code, output: output + errors })) };
 }
@@ -91,6 +92,34 @@ test.each(['SIGINT', 'SIGKILL'])('resumes after %s, even if the last line of the
 
   writeFileSync(at('build/typecheck'), 'true');
   expect(await checkAll('static')).toEqual({ code: 0, output: expect.stringContaining('static: running 1 of 2 checks') });
+});
+
+test.each([0, 1])('counts a check as missing if it exits with %i on a Ctrl+C that reaches the command last', async (code) => {
+  writeFileSync(at('build/typecheck'), `trap 'exit ${code}' INT TERM; touch build/waits-${code}; while true; do sleep 0.1; done`);
+  const { group, ended } = start('static');
+  await expect.poll(() => existsSync(at(`build/waits-${code}`)) && existsSync(resultsFile())).toBe(true);
+  const listOthers = () => {
+    const ids = execFileSync('ps', ['-e', '-o', 'pgid=,pid='], { encoding: 'utf8' }).matchAll(new RegExp(`^ *${-group} +(\\d+)`, 'gm'));
+    return [...ids].flatMap(([, id = '']) => (Number(id) === -group ? [] : [id]));
+  };
+  // Unlike `process.kill`, the command accepts a process that has just ended.
+  const interrupt = (ids: string[]) => spawnSync('sh', ['-c', `kill -INT ${ids.join(' ')}`]);
+  interrupt(listOthers());
+  await expect.poll(listOthers).toEqual([]);
+  interrupt([String(-group)]);
+  expect(await ended).toEqual({ code: 1, output: expect.stringContaining('1 passed, 0 failed, 1 missing') });
+});
+
+test('prints the summary after a Ctrl+C during a call of git', async () => {
+  // Once the type check has run, the next call of this git presses Ctrl+C.
+  const shim = '#!/bin/sh\nrm build/checked 2>/dev/null && kill -INT $(cat build/group)\nPATH=$(echo "$PATH" | sed "s|[^:]*/build/bin:||") exec git "$@"';
+  mkdirSync(at('build/bin'));
+  onTestFinished(() => rmSync(at('build/bin'), { recursive: true }));
+  writeFileSync(at('build/bin/git'), shim, { mode: 0o755 });
+  writeFileSync(at('build/typecheck'), 'touch build/checked');
+  const { group, ended } = start('static', '--shard', '2/2');
+  writeFileSync(at('build/group'), String(group));
+  expect((await ended).output).toContain('1 passed, 0 failed, 0 missing');
 });
 
 test('counts no result from a checkout that differs from its commit', async () => {
