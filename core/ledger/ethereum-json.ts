@@ -67,6 +67,7 @@ export function transactionJson(
     type: quantity(transaction.type),
     blockHash: position?.final.hash ?? null,
     blockNumber: position === null ? null : quantity(position.final.block.header.height),
+    blockTimestamp: position === null ? null : quantity(position.final.block.header.timestampSeconds),
     transactionIndex: position === null ? null : quantity(position.index),
     from: transaction.sender,
     to: transaction.to,

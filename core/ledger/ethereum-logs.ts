@@ -12,11 +12,19 @@ import type { Ledger } from './ledger.ts';
 import { filterIdleMsMax, filtersMax, subscriptionsMax } from './limits.ts';
 import { type LogFilter, matchesLog } from './log-filter.ts';
 
+interface BlockRange {
+  from: number;
+  readonly to: number;
+}
+
+/** A filter or a subscription follows the chain for ever, unless its query names blocks. */
+const allBlocks: Readonly<BlockRange> = { from: 0, to: Number.POSITIVE_INFINITY };
+
 interface Filter {
   /** Null if the filter reports new blocks instead of logs. */
   readonly query: LogQuery | null;
-  /** The height up to which the client has already fetched the changes. */
-  height: number;
+  /** The blocks whose changes the client has not fetched yet. */
+  readonly unread: BlockRange;
   polledMs: number;
 }
 
@@ -34,18 +42,15 @@ export class LogQueries {
     this.#random = random;
   }
 
-  /** Returns all logs that match a query, for eth_getLogs. */
+  /**
+   * Returns all logs that match a query, for eth_getLogs. It refuses blocks that the node lacks, because a shorter result would look complete.
+   * Members' programs recognise the words "range" and "beyond ... head" in that refusal.
+   */
   async all(query: LogQuery, client: RpcClient): Promise<unknown[]> {
-    if (query.blockHash !== undefined) {
-      if (query.fromBlock !== undefined || query.toBlock !== undefined)
-        throw invalidParams('blockHash cannot be combined with fromBlock or toBlock');
-      const height = this.#ledger.blocks.heightOf(query.blockHash);
-      if (height === undefined) throw new RpcError(rpcErrorCodes.server, 'unknown block');
-      return this.#between(query, height, height, client);
-    }
-    const from = heightOfTag(this.#ledger, query.fromBlock ?? 'latest') ?? this.#headHeight + 1;
-    const to = heightOfTag(this.#ledger, query.toBlock ?? 'latest') ?? this.#headHeight;
-    return from > to ? [] : this.#between(query, from, to, client);
+    const head = this.#headHeight;
+    const { from, to } = this.#rangeOf(query, { from: head, to: head });
+    if (to > head) throw invalidParams(`block range extends beyond the head block (${head})`);
+    return this.#between(query, from, to, client);
   }
 
   /** Creates a filter and returns its id. If `query` is null, the filter reports new blocks. */
@@ -56,7 +61,8 @@ export class LogQueries {
     if (this.#filters.size >= filtersMax)
       throw new RpcError(rpcErrorCodes.limit, `more than ${filtersMax} filters: uninstall some or use eth_getLogs`);
     const id = this.#newId();
-    this.#filters.set(id, { query, height: this.#headHeight, polledMs: nowMs });
+    const { from, to } = this.#rangeOf(query ?? {}, allBlocks);
+    this.#filters.set(id, { query, unread: { from: Math.max(from, this.#headHeight + 1), to }, polledMs: nowMs });
     return id;
   }
 
@@ -66,11 +72,13 @@ export class LogQueries {
 
   /** Returns the logs or block hashes that are new since the client last polled this filter. */
   async filterChanges(id: string, client: RpcClient): Promise<unknown[]> {
-    const filter = this.#filterAt(id);
-    const from = filter.height + 1;
-    filter.height = this.#headHeight;
-    if (filter.query !== null) return filter.height < from ? [] : this.#between(filter.query, from, filter.height, client);
-    return Array.from({ length: filter.height - from + 1 }, (_, index) => this.#ledger.blocks.at(from + index)?.hash);
+    const { query, unread } = this.#filterAt(id);
+    const { from } = unread;
+    const to = Math.min(unread.to, this.#headHeight);
+    if (from > to) return [];
+    unread.from = to + 1;
+    if (query !== null) return this.#between(query, from, to, client);
+    return Array.from({ length: to - from + 1 }, (_, index) => this.#ledger.blocks.at(from + index)?.hash);
   }
 
   async filterLogs(id: string, client: RpcClient): Promise<unknown[]> {
@@ -88,7 +96,10 @@ export class LogQueries {
     const notify = (result: unknown): void =>
       session.notify(JSON.stringify({ jsonrpc: '2.0', method: 'eth_subscription', params: { subscription: id, result } }));
     const filter = filterOf(query);
+    const { from, to } = this.#rangeOf(query, allBlocks);
     const onBlock = (final: FinalBlock): void => {
+      const { height } = final.block.header;
+      if (height < from || height > to) return;
       if (kind === 'newHeads') notify(headerJson(final));
       else for (const positioned of positionedLogs(final)) if (matchesLog(filter, positioned.log)) notify(logJson(positioned));
     };
@@ -110,6 +121,18 @@ export class LogQueries {
       subscriptions.clear();
     });
     return subscriptions;
+  }
+
+  /** Returns the blocks that a query names. `latest` gives the ends that the query omits, or names with a tag for the newest block. */
+  #rangeOf({ blockHash, fromBlock, toBlock }: LogQuery, latest: BlockRange): BlockRange {
+    const resolve = (tag: BlockTag = 'latest'): number | undefined => {
+      if (typeof tag === 'bigint') return Number(tag);
+      return typeof tag === 'object' || tag === 'earliest' ? requireHeight(this.#ledger, tag) : undefined;
+    };
+    const from = resolve(blockHash === undefined ? fromBlock : { blockHash }) ?? latest.from;
+    const to = resolve(blockHash === undefined ? toBlock : { blockHash }) ?? latest.to;
+    if (from > to) throw invalidParams('invalid block range: fromBlock is after toBlock');
+    return { from, to };
   }
 
   async #between(query: LogQuery, from: number, to: number, { guest }: RpcClient): Promise<unknown[]> {
@@ -142,6 +165,13 @@ export function heightOfTag(ledger: Ledger, tag: BlockTag): number | undefined {
   if (typeof tag === 'object') return ledger.blocks.heightOf(tag.blockHash);
   if (typeof tag === 'bigint') return tag <= BigInt(headHeight) ? Number(tag) : undefined;
   return tag === 'earliest' ? 0 : headHeight;
+}
+
+/** Like {@link heightOfTag}, but throws an RpcError if there is no such block. */
+export function requireHeight(ledger: Ledger, tag: BlockTag, code: number = rpcErrorCodes.server): number {
+  const height = heightOfTag(ledger, tag);
+  if (height === undefined) throw new RpcError(code, 'unknown block');
+  return height;
 }
 
 function filterOf(query: LogQuery): LogFilter {

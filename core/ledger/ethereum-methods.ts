@@ -10,7 +10,7 @@ import type { Clock, Random, Timers } from '../base/ports.ts';
 import { BlockWaits } from './block-waits.ts';
 import { callContract, estimateGas, proveCall } from './ethereum-calls.ts';
 import { blockJson, quantity, receiptJson, transactionJson } from './ethereum-json.ts';
-import { heightOfTag, LogQueries } from './ethereum-logs.ts';
+import { heightOfTag, LogQueries, requireHeight } from './ethereum-logs.ts';
 import {
   address,
   amount,
@@ -22,6 +22,7 @@ import {
   logQuery,
   method,
   methodWithClient,
+  percentiles,
   slot,
 } from './ethereum-params.ts';
 import { type FinalBlock, positionedLogs } from './final-blocks.ts';
@@ -61,14 +62,14 @@ export function ethereumMethods(options: EthereumMethodsOptions): ReadonlyMap<st
       eth_blockNumber: () => quantity(ledger.head().header.height),
       eth_gasPrice: () => '0x0',
       eth_maxPriorityFeePerGas: () => '0x0',
-      eth_feeHistory: method([amount, blockTag, z.array(z.number()).max(100).nullish()], (count, tag, percentiles) => {
-        const newest = heightOfTag(ledger, tag);
-        if (newest === undefined) throw new RpcError(rpcErrorCodes.server, 'unknown block');
+      eth_feeHistory: method([amount, blockTag, percentiles.nullish()], (count, tag, wanted) => {
+        const newest = requireHeight(ledger, tag);
         const length = Math.min(Number(count), feeHistoryBlocksMax, newest + 1);
-        const zeroRewards = percentiles?.map(() => '0x0');
+        const zeroRewards = wanted?.map(() => '0x0');
         return {
           oldestBlock: quantity(newest - length + 1),
           baseFeePerGas: new Array<string>(length + 1).fill('0x0'),
+          // Gas is free, so no client needs the true ratios. They would cost a read of every block.
           gasUsedRatio: new Array<number>(length).fill(0),
           ...(zeroRewards === undefined ? {} : { reward: new Array<string[]>(length).fill(zeroRewards) }),
         };
@@ -134,9 +135,9 @@ function blockMethods(ledger: Ledger, waits: BlockWaits, keccak256: Keccak256): 
 /** Returns the methods that read account state or run read-only calls. */
 function stateMethods(ledger: Ledger): Record<string, RpcMethod> {
   const requireLatest = (tag: BlockTag): void => {
-    const height = heightOfTag(ledger, tag);
+    // EIP-1898 gives an unknown hash a code of its own.
+    const height = requireHeight(ledger, tag, typeof tag === 'object' ? rpcErrorCodes.notFound : rpcErrorCodes.server);
     const latest = ledger.head().header.height;
-    if (height === undefined) throw new RpcError(rpcErrorCodes.server, 'unknown block');
     if (height !== latest) {
       throw new RpcError(
         rpcErrorCodes.server,

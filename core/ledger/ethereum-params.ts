@@ -16,12 +16,15 @@ export const amount = z
   .string()
   .regex(/^0x[0-9a-fA-F]{1,64}$/, 'quantity in hexadecimal with prefix 0x')
   .transform((text) => BigInt(text));
-export const slot = amount.transform((value) => fromHex(`0x${value.toString(16).padStart(64, '0')}`));
+export const slot = hexText.max(66, 'at most 32 bytes').transform((text) => fromHex(`0x${lowerCase(text).slice(2).padStart(64, '0')}`));
+/** The objects are those of EIP-1898. Every block is canonical, so `requireCanonical` changes nothing. */
 export const blockTag = z.union([
   z.enum(['latest', 'safe', 'finalized', 'pending', 'earliest']),
+  // A hash would also pass as a number, so it comes first.
+  hash.transform((blockHash) => ({ blockHash })),
   amount,
-  z.object({ blockNumber: amount }).transform(({ blockNumber }) => blockNumber),
-  z.object({ blockHash: hash }),
+  z.strictObject({ blockNumber: amount }).transform(({ blockNumber }) => blockNumber),
+  z.strictObject({ blockHash: hash, requireCanonical: z.boolean().optional() }),
 ]);
 export type BlockTag = z.output<typeof blockTag>;
 const accessList = z.array(z.object({ address, storageKeys: z.array(hash).max(1_024) })).max(1_024);
@@ -36,14 +39,27 @@ export const call = z.object({
 });
 const alternatives = <Item extends z.ZodType>(item: Item) =>
   z.union([item.transform((one) => [one]), z.array(item).max(logAlternativesMax)]);
-export const logQuery = z.object({
-  fromBlock: blockTag.optional(),
-  toBlock: blockTag.optional(),
-  blockHash: hash.optional(),
-  address: alternatives(address).nullish(),
-  topics: z.array(alternatives(hash).nullable()).max(4).nullish(),
-});
+/** The topics that one position may have. Null, an empty list and a list with null allow every topic, and all become null. */
+const topicChoice = alternatives(hash.nullable()).transform((topics) =>
+  topics.length > 0 && topics.every((topic) => topic !== null) ? topics : null,
+);
+export const logQuery = z
+  .object({
+    fromBlock: blockTag.optional(),
+    toBlock: blockTag.optional(),
+    blockHash: hash.optional(),
+    address: alternatives(address).nullish(),
+    topics: z.array(topicChoice).max(4).nullish(),
+  })
+  .refine(
+    ({ blockHash, fromBlock, toBlock }) => blockHash === undefined || (fromBlock === undefined && toBlock === undefined),
+    'blockHash cannot be combined with fromBlock or toBlock',
+  );
 export type LogQuery = z.output<typeof logQuery>;
+export const percentiles = z
+  .array(z.number().min(0).max(100))
+  .max(100)
+  .refine((values) => values.every((value, index) => value >= (values[index - 1] ?? 0)), 'percentiles must ascend');
 
 type Schemas = readonly z.ZodType[];
 type Parsed<Items extends Schemas> = { [Index in keyof Items]: z.output<Items[Index]> };

@@ -26,6 +26,7 @@ export const rpcErrorCodes = {
   params: -32_602,
   internal: -32_603,
   server: -32_000,
+  notFound: -32_001,
   limit: -32_005,
   reverted: 3,
 } as const;

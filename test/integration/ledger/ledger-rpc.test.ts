@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { batchCallsMax, filtersMax, requestBytesMax, subscriptionsMax, unfundedTransactionGasMax } from '../../../core/ledger/limits.ts';
 import { start, type Validator } from '../../../core/network/validator/validator.ts';
+import { isTooWide } from '../../../core/platform/chain/contracts/contract-events.ts';
 import { compileContract, testGenesis, testWallet, withFolder } from '../../kit/ledger/ledger-network.ts';
 import { alone } from '../../kit/ledger/local-proposer.ts';
 import { foundryProgram } from '../../kit/runner/platform.ts';
@@ -138,6 +139,67 @@ describe('methods', () => {
   });
 });
 
+describe('logs and blocks', () => {
+  const word = (value: number) => `0x${value.toString(16).padStart(64, '0')}`;
+  const after = (height: string, blocks: number) => `0x${(Number(height) + blocks).toString(16)}`;
+  /** Makes a block with one log, whose topics are 1 and 2. The bytecode is PUSH1 2, PUSH1 1, PUSH0, PUSH0, LOG2. */
+  const emit = async (): Promise<{ blockHash: string; blockNumber: string; transactionHash: string }> =>
+    JSON.parse(await cast('send', '--json', '--private-key', testWallet(2).privateKey, '--create', '0x600260015f5fa2'));
+  let emitted: Awaited<ReturnType<typeof emit>>;
+  beforeAll(async () => {
+    emitted = await emit();
+  });
+
+  it.each([
+    [{ topics: [[], word(2)] }, 1],
+    [{ topics: [[word(3), null], [word(2)]] }, 1],
+    [{ topics: [[], word(3)] }, 0],
+    [{ topics: [word(1), null, []] }, 0],
+    [{ address: [], topics: [] }, 1],
+  ])('the query %j finds %i logs', async (query, count) => {
+    expect((await rpc('eth_getLogs', { ...query, blockHash: emitted.blockHash })).result).toHaveLength(count);
+  });
+
+  it('a plain hash names a block', async () => {
+    const { blockHash, transactionHash } = emitted;
+    const { address } = testWallet(2);
+    expect(await rpc('eth_getBlockReceipts', blockHash)).toMatchObject({ result: [{ transactionHash }] });
+    expect(await rpc('eth_getBlockReceipts', word(1))).toMatchObject({ result: null });
+    for (const block of [blockHash, { blockHash, requireCanonical: true }])
+      expect(await rpc('eth_getTransactionCount', address, block)).toMatchObject({ result: '0x1' });
+    expect(await rpc('eth_getTransactionCount', address, word(1))).toMatchObject({ error: { code: -32_001 } });
+  });
+
+  it("a transaction has its block's time", async () => {
+    const { timestamp } = (await rpc('eth_getBlockByHash', emitted.blockHash)).result as { timestamp: string };
+    expect(await rpc('eth_getTransactionByHash', emitted.transactionHash)).toMatchObject({ result: { blockTimestamp: timestamp } });
+  });
+
+  it('a range beyond the head is refused in words that make a member ask for fewer blocks', async () => {
+    const refusal = await rpc('eth_getLogs', { fromBlock: '0x0', toBlock: after(emitted.blockNumber, 1) });
+    expect(refusal).toMatchObject({ error: { code: -32_602 } });
+    expect(isTooWide(refusal)).toBe(true);
+  });
+
+  it('a filter and a subscription report only the blocks of their range', async () => {
+    const wanted = after(emitted.blockNumber, 2);
+    const query = { fromBlock: wanted, toBlock: wanted, topics: [[]] };
+    const { result: id } = await rpc('eth_newFilter', query);
+    const socket = new WebSocket(validator.webSocketUrl);
+    await once(socket, 'open');
+    socket.send(JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'eth_subscribe', params: ['logs', query] }));
+    await once(socket, 'message');
+    const pushed: unknown[] = [];
+    socket.on('message', (data) => pushed.push(JSON.parse(String(data)).params.result));
+    for (let count = 0; count < 3; count++) await emit();
+    socket.close();
+    await once(socket, 'close');
+    expect(pushed).toMatchObject([{ blockNumber: wanted }]);
+    expect((await rpc('eth_getFilterChanges', id)).result).toEqual(pushed);
+    expect((await rpc('eth_getFilterChanges', id)).result).toEqual([]);
+  });
+});
+
 describe('bad input', () => {
   it('gets a JSON-RPC error and never stops the server', async () => {
     expect((await post('{')).json).toMatchObject({ error: { code: -32_700 }, id: null });
@@ -173,6 +235,13 @@ describe('bad input', () => {
       ['eth_getLogs', { topics: [1] }],
       ['eth_getLogs', { topics: [null, null, null, null, null] }],
       ['eth_getLogs', { blockHash: validator.genesisHash, fromBlock: '0x0' }],
+      ['eth_getLogs', { fromBlock: '0x1', toBlock: '0x0' }],
+      ['eth_getLogs', { fromBlock: '0x20000000000001' }],
+      ['eth_newFilter', { fromBlock: '0x1', toBlock: 'earliest' }],
+      ['eth_newFilter', { blockHash: validator.genesisHash, toBlock: '0x0' }],
+      ['eth_getBalance', testWallet(0).address, { blockHash: validator.genesisHash, blockNumber: '0x0' }],
+      ['eth_feeHistory', '0x1', 'latest', [50, 10]],
+      ['eth_feeHistory', '0x1', 'latest', [101]],
       ['eth_getFilterChanges', 1],
       ['eth_sendRawTransaction', 5],
     ] as [string, ...unknown[]][]) {
