@@ -141,7 +141,7 @@ describe('methods', () => {
 
 describe('logs and blocks', () => {
   const word = (value: number) => `0x${value.toString(16).padStart(64, '0')}`;
-  const after = (height: string, blocks: number) => `0x${(Number(height) + blocks).toString(16)}`;
+  const laterBlock = (height: string, blocks: number) => `0x${(Number(height) + blocks).toString(16)}`;
   /** Makes a block with one log, whose topics are 1 and 2. The bytecode is PUSH1 2, PUSH1 1, PUSH0, PUSH0, LOG2. */
   const emit = async (): Promise<{ blockHash: string; blockNumber: string; transactionHash: string }> =>
     JSON.parse(await cast('send', '--json', '--private-key', testWallet(2).privateKey, '--create', '0x600260015f5fa2'));
@@ -176,13 +176,13 @@ describe('logs and blocks', () => {
   });
 
   it('a range beyond the head is refused in words that make a member ask for fewer blocks', async () => {
-    const refusal = await rpc('eth_getLogs', { fromBlock: '0x0', toBlock: after(emitted.blockNumber, 1) });
+    const refusal = await rpc('eth_getLogs', { fromBlock: '0x0', toBlock: laterBlock(emitted.blockNumber, 1) });
     expect(refusal).toMatchObject({ error: { code: -32_602 } });
     expect(isTooWide(refusal)).toBe(true);
   });
 
   it('a filter and a subscription report only the blocks of their range', async () => {
-    const wanted = after(emitted.blockNumber, 2);
+    const wanted = laterBlock(emitted.blockNumber, 2);
     const query = { fromBlock: wanted, toBlock: wanted, topics: [[]] };
     const { result: id } = await rpc('eth_newFilter', query);
     const socket = new WebSocket(validator.webSocketUrl);

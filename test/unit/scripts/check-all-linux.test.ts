@@ -112,7 +112,8 @@ test.each([0, 1])('counts a check as missing if it exits with %i on a Ctrl+C tha
 
 test('prints the summary after a Ctrl+C during a call of git', async () => {
   // Once the type check has run, the next call of this git presses Ctrl+C.
-  const shim = '#!/bin/sh\nrm build/checked 2>/dev/null && kill -INT $(cat build/group)\nPATH=$(echo "$PATH" | sed "s|[^:]*/build/bin:||") exec git "$@"';
+  const shim =
+    '#!/bin/sh\nrm build/checked 2>/dev/null && kill -INT $(cat build/group)\nPATH=$(echo "$PATH" | sed "s|[^:]*/build/bin:||") exec git "$@"';
   mkdirSync(at('build/bin'));
   onTestFinished(() => rmSync(at('build/bin'), { recursive: true }));
   writeFileSync(at('build/bin/git'), shim, { mode: 0o755 });
