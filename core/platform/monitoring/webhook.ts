@@ -12,7 +12,6 @@ import { createQueue } from '../../base/task-queue.ts';
 import { isRefusal, postToWebhook } from '../clients/webhook.ts';
 import type { WebhookChange, WebhookView } from '../operations/webhook.ts';
 import { type Documents, singleDocument } from '../rules/documents/documents.ts';
-import { retryDelayMs } from '../scheduler/retry-policy.ts';
 import type { Scheduler } from '../scheduler/scheduler.ts';
 import type { NextRun, Task } from '../scheduler/task.ts';
 import { CHANGES_PER_POST, lineOf, type PostedChange, postedChange, webhookBody } from './webhook-body.ts';
@@ -54,8 +53,7 @@ export class Webhook {
 
   constructor(ports: WebhookPorts) {
     this.#ports = ports;
-    const retryMs = () => Math.max(Number(this.#task.blockingError?.data.pauseMs ?? 0), retryDelayMs(this.#task.failures));
-    this.#task = ports.scheduler.add({ name: 'health-not-posted', run: (signal) => this.#postNext(signal), retryMs });
+    this.#task = ports.scheduler.add({ name: 'health-not-posted', run: (signal) => this.#postNext(signal) });
   }
 
   begin(): void {

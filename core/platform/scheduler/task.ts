@@ -9,6 +9,7 @@ import { type LocalizedText, listed, sentenceOf } from '../../base/sentence.ts';
 import { createQueue, type TaskQueue } from '../../base/task-queue.ts';
 import { viewOfError } from '../hosting/link.ts';
 import type { AboutView, ErrorView, Topic } from '../operations/shapes.ts';
+import { retryAfterMs } from '../system/polling.ts';
 import { retryDelayMs, SLOW_RETRY_MS, shouldNotify } from './retry-policy.ts';
 
 export const RECHECK_MS = 5000;
@@ -215,7 +216,8 @@ export class Task {
     } catch (error) {
       this.failure = { error: viewOfError(error), failures: this.failures + 1, sinceMs: this.failure?.sinceMs ?? clock.nowMs() };
       if (this.failure.error.code !== earlierCode && !closing.aborted) onFailure?.(error);
-      this.#setTimer(retryMs === undefined ? retryDelayMs(this.failures) : retryMs());
+      const delayMs = retryMs === undefined ? retryDelayMs(this.failures) : retryMs();
+      this.#setTimer(delayMs === null ? null : Math.max(delayMs, retryAfterMs(error)));
       throw error;
     } finally {
       this.#isRunning = false;

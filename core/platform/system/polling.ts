@@ -2,6 +2,7 @@
  * Helpers for waiting and retrying, with optional backoff, time limit and cancellation.
  * `poll` repeats a step until it returns a result, and `retry` repeats a step until it stops throwing.
  */
+import { isAppError } from '../../base/app-error.ts';
 import type { Timers } from '../../base/ports.ts';
 import { systemTimers } from './system-clock.ts';
 import { beginWait } from './waits.ts';
@@ -11,6 +12,8 @@ export interface Pace {
   readonly everyMs: number;
   /** If set, each pause is twice as long as the last one, up to this length. */
   readonly mostMs?: number;
+  /** Returns the shortest length of the next pause. */
+  readonly leastMs?: () => number;
   /** The time limit, counted from the first attempt. No further pause begins after it. */
   readonly forMs?: number;
   /** Cancels the polling, even during a pause. The call then throws the signal's reason. */
@@ -54,14 +57,19 @@ export async function poll<Found>(attempt: () => Promise<Found | undefined>, pac
     signal?.throwIfAborted();
     const found = await attempt();
     if (found !== undefined || performance.now() >= untilMs) return found;
-    await sleep(pauseMs, pace);
+    await sleep(Math.max(pauseMs, pace.leastMs?.() ?? 0), pace);
   }
+}
+
+/** Returns the pause that a service has asked for with the header `Retry-After` when it caused this error, or 0. */
+export function retryAfterMs(error: unknown): number {
+  return isAppError(error) ? Number(error.data.pauseMs ?? 0) : 0;
 }
 
 /** Calls `step` until it succeeds. Throws its error if `isTransient` does not accept the error, or if `forMs` has passed. */
 export async function retry<Result>(step: () => Promise<Result>, isTransient: (error: unknown) => boolean, pace: Pace): Promise<Result> {
   let failure: unknown;
-  const outcome = await poll(async () => {
+  const attempt = async () => {
     try {
       return { result: await step() };
     } catch (error) {
@@ -69,7 +77,8 @@ export async function retry<Result>(step: () => Promise<Result>, isTransient: (e
       failure = error;
       return undefined;
     }
-  }, pace);
+  };
+  const outcome = await poll(attempt, { ...pace, leastMs: () => retryAfterMs(failure) });
   if (outcome === undefined) throw failure;
   return outcome.result;
 }

@@ -12,6 +12,7 @@ import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
 import type { ProxyClient } from '../../platform/clients/proxy.ts';
 import type { ServiceLog } from '../../platform/http/server/http-service.ts';
 import { type InventoryItem, PAGE_ITEMS } from '../../platform/rules/messages/copies.ts';
+import { retryAfterMs } from '../../platform/system/polling.ts';
 import type { CopyQueue, QueuedItem } from './copy-queue.ts';
 
 export interface Peer {
@@ -61,6 +62,8 @@ export class Copier {
   readonly #runs = new Map<Hex, Hex>();
   /** For each peer whose inventory cannot be read, the number of rounds since the last success. */
   readonly #failedRounds = new Map<Hex, number>();
+  /** The end of the pause that a busy peer has asked for. */
+  readonly #pausedUntilMs = new Map<Hex, number>();
 
   constructor(options: CopierOptions) {
     this.#options = options;
@@ -79,6 +82,7 @@ export class Copier {
 
   async #tryReading(peer: Peer): Promise<boolean> {
     const { log, signal } = this.#options;
+    if (this.#isPaused(peer)) return false;
     const failed = this.#failedRounds.get(peer.signingKey) ?? 0;
     this.#failedRounds.set(peer.signingKey, failed + 1);
     if (peer.isRetired && failed > RETIRED_ROUNDS && failed % RETIRED_ROUNDS !== 0) return false;
@@ -87,6 +91,7 @@ export class Copier {
       this.#failedRounds.delete(peer.signingKey);
       return isRead;
     } catch (error) {
+      this.#notePause(peer, error);
       // Log only the second consecutive failure. One failure is normal while a network starts, and an outage should be logged only once.
       if (failed === 1 && !signal.aborted) log({ event: 'inventory-unread', data: { node: peer.url, reason: String(error) } });
       return false;
@@ -126,6 +131,8 @@ export class Copier {
       // Yield to the event loop. Many items need no input or output, so this loop could otherwise block the members' requests.
       await new Promise(setImmediate);
       signal.throwIfAborted();
+      // A deletion needs no request to the peer.
+      if (!isDeletion && this.#isPaused(peer)) return;
       const item = queue.next(peer.signingKey, isDeletion);
       if (item === undefined) return;
       try {
@@ -133,11 +140,20 @@ export class Copier {
         log({ event: 'copy-refused', data: { node: peer.url, kind: item.kind, id: item.id } });
       } catch (error) {
         signal.throwIfAborted();
+        this.#notePause(peer, error);
         queue.postpone(item, true);
         if (failures === 0) log({ event: 'copy-failed', data: { node: peer.url, kind: item.kind, id: item.id, reason: String(error) } });
       }
       failures++;
     }
+  }
+
+  #notePause({ signingKey }: Peer, error: unknown): void {
+    if (retryAfterMs(error) > 0) this.#pausedUntilMs.set(signingKey, performance.now() + retryAfterMs(error));
+  }
+
+  #isPaused({ signingKey }: Peer): boolean {
+    return performance.now() < (this.#pausedUntilMs.get(signingKey) ?? 0);
   }
 
   async #attempt(item: QueuedItem, peer: Peer) {

@@ -134,7 +134,8 @@ function tooSlow({ serviceName }: ServiceConnection, bytesPerMs: number): AppErr
 async function readRange(connection: ServiceConnection, download: FileDownload, start: number, end: number): Promise<Uint8Array> {
   const { path, signer, signal } = download;
   const request = { method: 'GET', path, headers: { range: `bytes=${start}-${end}` }, responseBytesMax: pieceBytes.max, signer, signal };
-  const response = await connection.request(request);
+  // If another service has the file, asking it is quicker than a long wait for a busy one.
+  const response = await connection.request({ ...request, isPatient: !download.givesUpIfSlow });
   if (response.status !== 206 || response.body.length !== end - start + 1)
     throw connection.malformed(say`it is not the requested part of the file`);
   return response.body;

@@ -10,10 +10,10 @@ import type { Hex } from '../../../base/bytes.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { openForReading } from '../../system/encrypted-file.ts';
 import type { RequestSigner } from '../request-signature.ts';
-import { isTimeout, type ServiceConnection, type ServiceResponse } from './service-connection.ts';
+import { isTimeout, pauseAskedBy, type ServiceConnection, type ServiceResponse } from './service-connection.ts';
 import { pieceBytes, Transfer } from './transfer.ts';
 
-/** The delay before each retry, if the service is unreachable or busy. */
+/** The delay before each retry, if the service is unreachable, or is busy and names no pause. */
 const retryDelaysMs = [100, 500];
 
 interface FileUpload {
@@ -160,11 +160,14 @@ function signedRequest(
           ...(part === null ? {} : { body: part.bytes }),
           // The last chunk may be small, but the service hashes the whole file before it answers.
           isSlow: part !== null,
+          isPatient: true,
           signer: upload.signer,
           signal: aborter.signal,
         };
         const exchange = () => connection.exchange(request);
         const response = await (part === null ? exchange() : upload.transfer.piece(part.offset, part.size, exchange));
+        // The connection has waited as long as it may. The library would ignore the pause, and send its next request at once.
+        if (pauseAskedBy(response) > 0) throw connection.refusalOf(response);
         if (response.status >= 400 && method !== 'HEAD') onFailure(connection.refusalOf(response));
         return responseOf(response);
       } catch (error) {

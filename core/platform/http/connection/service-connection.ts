@@ -22,6 +22,7 @@ import { connectionFault, poorLinkFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
 import { TooLateError } from './several-hosts.ts';
 import { notifySlowService } from './slow-services.ts';
+import { parseRetryAfter } from './time-headers.ts';
 
 interface ServiceConnectionOptions extends Destination {
   /** The service's name in error messages, such as "PKG" or "storage node 2". */
@@ -47,6 +48,8 @@ interface ServiceRequest {
    * The short timeout for the start of the response (`timeoutMsMax`) then does not apply. `timeoutMs` applies instead.
    */
   readonly isSlow?: boolean;
+  /** Set this for a piece of a transfer. The request then waits up to `pauseMsMax` for a busy service, instead of `timeoutMsMax`. */
+  readonly isPatient?: boolean;
   /** Size limit of the response. */
   readonly responseBytesMax?: number;
   readonly signal?: AbortSignal | undefined;
@@ -63,6 +66,8 @@ const defaultTimeoutMs = 60_000;
 /** A response must begin within `timeoutMsMax`. If it has not begun after `slowMs`, we tell the user that the service is slow. */
 const timeoutMsMax = 10_000;
 const slowMs = 5_000;
+/** A service cannot delay our work for longer than this by asking for a pause, because the work may have a deadline. */
+const pauseMsMax = 60_000;
 /** The service may need longer for a request body above this size, so the timeout `timeoutMsMax` does not apply to such a request. */
 const quickBodyBytesMax = 1 << 16;
 const responseBytesMaxDefault = 1 << 20;
@@ -106,17 +111,19 @@ export class ServiceConnection {
 
   /**
    * Sends a request and returns the response, even if the response has an error status.
-   * At the service's rate limit, we pause as long as it asks and send the request again, unless that would exceed `timeoutMsMax` in all.
+   * If the service is busy, we pause as long as it asks and send the request again, unless that would take too long in all.
    * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
    */
   async exchange(request: ServiceRequest): Promise<ServiceResponse> {
-    const untilMs = performance.now() + Math.min(timeoutMsMax, this.#options.timeoutMs ?? timeoutMsMax);
+    const untilMs = performance.now() + Math.min(request.isPatient ? pauseMsMax : timeoutMsMax, this.#options.timeoutMs ?? pauseMsMax);
     for (;;) {
       const response = await this.#exchangeWithoutPause(request);
-      const pauseMs = 1000 * Number(response.headers.get('retry-after'));
-      const isWorthWaiting = response.status === 429 && pauseMs >= 1000 && performance.now() + pauseMs <= untilMs;
-      if (!isWorthWaiting) return response;
+      const pauseMs = pauseAskedBy(response);
+      if (pauseMs === 0 || performance.now() + pauseMs > untilMs) return response;
+      if (pauseMs >= slowMs) notifySlowService(this.#describePause(pauseMs));
       await sleep(pauseMs, { signal: request.signal });
+      // The caller has stopped waiting for this service, which is busy and not unreachable.
+      if (request.signal?.reason instanceof TooLateError) return response;
     }
   }
 
@@ -264,9 +271,23 @@ export class ServiceConnection {
     return result.data;
   }
 
-  /** Converts an error response to an AppError. */
+  /** Converts an error response to an AppError. If the service asks for a pause, the error's data has it as `pauseMs`. */
   refusalOf(response: ServiceResponse): AppError {
     const error = errorOf(response.body);
+    const pauseMs = pauseAskedBy(response);
+    const data: Record<string, string | number> = { service: english(this.serviceName), status: response.status };
+    if (pauseMs > 0) data.pauseMs = Math.min(pauseMs, pauseMsMax);
+    // The response to HEAD has no body, and so no reason.
+    if (error === null && pauseMs > 0)
+      return new AppError(
+        'SERVICE_BUSY',
+        {
+          what: this.#describePause(pauseMs),
+          consequence: 'The step is not finished. Data that was already sent is kept, and the step is safe to repeat.',
+          remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+        },
+        { data },
+      );
     // Our services always put a reason in an error response.
     // A 5xx response without a reason therefore comes from a gateway that cannot reach the service.
     // An overloaded server sends 408 before it has read the request.
@@ -275,7 +296,11 @@ export class ServiceConnection {
     if (error === null) return this.malformed(say`status ${response.status} without a reason`);
     // Say that the message comes from the service. Otherwise a malicious service's instructions would look like our own.
     const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;
-    return new AppError(error.code, { ...error, what }, { data: { service: english(this.serviceName), status: response.status } });
+    return new AppError(error.code, { ...error, what }, { data });
+  }
+
+  #describePause(pauseMs: number): Sentence {
+    return say`The ${this.serviceName} is busy, and asks us to wait ${Math.ceil(pauseMs / 1000)} s.`;
   }
 
   malformed(reason: Sentence): AppError {
@@ -318,6 +343,12 @@ export class ServiceConnection {
       { data: { service: english(this.serviceName), url: this.#base }, cause },
     );
   }
+}
+
+/** Returns the pause that a busy service asks for, or 0. It lasts at least a second, because a date in the header can be moments away. */
+export function pauseAskedBy({ status, headers }: ServiceResponse): number {
+  const pauseMs = status === 429 || status === 503 ? parseRetryAfter(headers.get('retry-after')) : 0;
+  return pauseMs === 0 ? 0 : Math.max(pauseMs, 1000);
 }
 
 /** Whether a request has failed because its response did not arrive in time. */

@@ -6,6 +6,7 @@
 import { isAppError, isCancelled } from '../../../../base/app-error.ts';
 import type { ErrorCode } from '../../../../base/error-codes/index.ts';
 import { isTransient, retryDelayMs } from '../../../scheduler/retry-policy.ts';
+import { retryAfterMs } from '../../../system/polling.ts';
 
 /** A job that waits without a known deadline runs again after this time. */
 const POLL_MS = 30_000;
@@ -47,7 +48,7 @@ export function verdictOf(end: RunEnd, tries: number): Verdict {
   if (end.kind === 'waits') return { state: 'waiting-for-other', againMs: end.dueAt === null ? POLL_MS : POLL_LATE_MS };
   if (end.kind === 'sleeps') return { state: 'waiting-for-other', againMs: null };
   if (isCancelled(end.error)) return { state: 'paused', againMs: null };
-  const againMs = retryDelayMs(tries + 1);
+  const againMs = Math.max(retryAfterMs(end.error), retryDelayMs(tries + 1));
   // Without a retry, an offer could miss its deadline, and the owner would lose the deposit.
   if (isTransient(end.error)) return { state: 'waiting-for-network', againMs };
   const code = isAppError(end.error) ? end.error.code : null;

@@ -4,6 +4,7 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { AppError } from '../../../../../core/base/app-error.ts';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { previewHash } from '../../../../../core/dataset/table/preview.ts';
 import { getListing, getListingPreview, putListing, putListingPreview } from '../../../../../core/features/listings/node-requests.ts';
@@ -160,6 +161,21 @@ function holdDownloads() {
   });
   return { download, resume: resumed.resolve };
 }
+
+test.each(['inventory', 'downloadCiphertext'] as const)('a node keeps the pause that a peer asks for in %s', async (method) => {
+  const scene = await twoNodes();
+  const sentences = { what: 'It is busy.', consequence: 'Nothing was sent.', remedy: 'Try again.' };
+  const busy = new AppError('SERVICE_BUSY', sentences, { data: { pauseMs: 3_600_000 } });
+  const request = vi.spyOn(ProxyClient.prototype, method).mockRejectedValueOnce(busy);
+  await scene.second.round();
+  pass(scene, 1);
+  await scene.second.round();
+  expect(request).toHaveBeenCalledOnce();
+  const now = performance.now.bind(performance);
+  vi.spyOn(performance, 'now').mockImplementation(() => now() + 3_600_000);
+  await scene.second.round();
+  expect(await scene.second.has(scene.dataset)).toBe(true);
+});
 
 test('an owner waits for a running copy, which an offer and a round share', async () => {
   const { world, trade, market, dataset, first, second } = await twoNodes();
