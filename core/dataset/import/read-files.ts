@@ -178,7 +178,7 @@ async function readFile(source: RowSource, importOptions: ImportOptions, withScr
     const reading = await readTable({ ...source, rows }, importOptions, withScratch);
     if (tables === undefined || tables.length < 2) return reading;
   } catch (error) {
-    if (!isAppError(error)) throw error;
+    if (!isAppError(error) || error.code === 'DATASET_TOO_LARGE') throw error;
     tables ??= await tablesIn(source, importOptions);
     if (tables.length < 2) throw error;
   }

@@ -6,6 +6,9 @@ const nothingImported = 'Nothing was imported.';
 const fewerFiles = say`Import fewer files at a time.`;
 const divideFile = say`Divide the file, and import each part on its own.`;
 const exportFewer = say`Export fewer columns, or export one row for each sensor and time.`;
+const saveAsCsv = say`Save the table as CSV and import that file.`;
+const saveAsLines = say`Save the data as CSV, or as JSON Lines with one row in each line.`;
+const shortenText = say`Shorten or remove that text, and import the file again.`;
 const chooseColumns = say`Choose which columns to record. On the command line, use --columns.`;
 
 function tooLarge(what: Sentence, remedy: Sentence): AppError {
@@ -39,10 +42,13 @@ export function rowTooLong(line: number, limit: number): AppError {
   );
 }
 
-export function unclosedQuote(line: number): AppError {
+/** `limit` is given if the file goes on, but the row has reached that many characters. */
+export function unclosedQuote(line: number, limit?: number): AppError {
   return malformedLine(
     line,
-    say`A quote is opened in the row that begins in line ${line} and never closed.`,
+    limit === undefined
+      ? say`A quote is opened in line ${line} and never closed.`
+      : say`A quote is opened in line ${line} and not closed within ${limit} characters.`,
     say`Close the quote or remove it. Or choose to skip damaged lines.`,
   );
 }
@@ -183,6 +189,56 @@ export function noRows(): AppError {
   });
 }
 
+export function noTableAtTop(lines: number): AppError {
+  return new AppError('DATASET_EMPTY', {
+    what: say`The first ${lines} lines of the file are empty or comments.`,
+    consequence: nothingImported,
+    remedy: 'Remove these lines, or choose the range to read. On the command line, use --range.',
+  });
+}
+
+export function nestedTooDeeply(limit: number): AppError {
+  return tooLarge(say`The content of the file is nested more than ${limit} levels deep.`, saveAsCsv);
+}
+
+export function cellTooLong(limit: number): AppError {
+  return tooLarge(say`A cell or another text in the file is longer than ${limit} characters.`, shortenText);
+}
+
+export function nameTooLong(limit: number): AppError {
+  return tooLarge(say`A field name or a number format in the file is longer than ${limit} characters.`, shortenText);
+}
+
+export function jsonTooLong(line: number, limit: number): AppError {
+  return tooLarge(say`The JSON list or object that begins in line ${line} is longer than ${limit} characters.`, saveAsLines);
+}
+
+export function tooManyValues(limit: number): AppError {
+  return tooLarge(say`A JSON list or object gives more than ${limit} values, which are too many to read at once.`, saveAsLines);
+}
+
+export function workbookTooComplex(limit: number): AppError {
+  return tooLarge(say`The workbook has more than ${limit} sheets, links or number formats.`, saveAsCsv);
+}
+
+export function tooManyMerges(limit: number): AppError {
+  return tooLarge(say`The sheet has more than ${limit} ranges of merged cells.`, saveAsCsv);
+}
+
+export function footerTooLarge(limit: number): AppError {
+  return tooLarge(
+    say`The footer of the Parquet file, which lists its columns and row groups, takes more than ${limit / 1e6} MB.`,
+    say`Write the file again with fewer columns or larger row groups.`,
+  );
+}
+
+export function groupTooLarge(limit: number): AppError {
+  return notATable(
+    say`A row group of the Parquet file takes more than ${limit / 1e9} GB.`,
+    'Write the file again with smaller row groups.',
+  );
+}
+
 export function tooManyColumns(columns: number, limit: number): AppError {
   return tooLarge(say`The file has ${columns} columns, more than ${limit}.`, chooseColumns);
 }
@@ -191,9 +247,9 @@ export function tooWide(limit: number): AppError {
   return tooLarge(say`The table has more than ${limit} columns.`, exportFewer);
 }
 
-export function tooManyKeys(keys: number): AppError {
+export function mostlyEmpty(columns: number): AppError {
   return tooLarge(
-    say`The records in the file have at least ${keys} different keys (field names). Each key would become a column, so the table would be too large and mostly empty.`,
+    say`The rows of the file have at least ${columns} different columns or keys (field names), but each row has only a few of them. The table would be too large and mostly empty.`,
     exportFewer,
   );
 }

@@ -1,21 +1,15 @@
 /**
  * Refuses the import of a table that has too many columns.
- * These checks run before all rows are read, so that a very wide file fails quickly (docs/spec/import.md, "Limits").
+ * The check runs before all rows are read, so that a very wide file fails quickly.
  */
 
 import { COLUMNS_MAX } from '../table/constants.ts';
 import { sidesOf } from './layout/side-by-side.ts';
 import type { ImportOptions } from './options.ts';
 import type { RowSource } from './plan.ts';
-import { tooManyColumns, tooManyKeys, tooWide } from './refusals.ts';
+import { tooManyColumns } from './refusals.ts';
 import { planOf } from './rows/rows.ts';
 
-/** The maximum number of columns in a file. A dataset can hold at most `COLUMNS_MAX` of them. */
-const FILE_COLUMNS_MAX = 100_000;
-/**
- * Limits the cells that JSON records may omit. An omitted cell takes no space in the file, but costs as much time to import as any other.
- */
-const ABSENT_CELLS_MAX = 200_000_000;
 /**
  * The size of the top left corner of a table, on which a quick detection runs.
  * The corner is wide enough to exceed the column limit even if each value has a quality column beside it.
@@ -26,17 +20,6 @@ const layoutOptions = ['headerLine', 'unitsLine', 'dataLine', 'time', 'start', '
 
 export function widthOf({ header, first }: RowSource): number {
   return first.reduce((most, { cells }) => Math.max(most, cells.length), header?.names.length ?? 0);
-}
-
-/** @throws AppError `DATASET_TOO_LARGE` */
-export function requireReadable(columns: number): void {
-  if (columns > FILE_COLUMNS_MAX) throw tooWide(FILE_COLUMNS_MAX);
-}
-
-/** Refuses JSON in which very many records have keys of their own. `cells` counts the given values. @throws AppError `DATASET_TOO_LARGE` */
-export function requireFilled(rows: number, columns: number, cells: number): void {
-  requireReadable(columns);
-  if (columns > COLUMNS_MAX && rows * columns - cells > ABSENT_CELLS_MAX) throw tooManyKeys(columns);
 }
 
 /**

@@ -4,7 +4,8 @@
  * JSON that is organised by columns, as pandas can write it, is parsed as a whole by `columnLists`.
  */
 
-import { requireFilled, requireReadable } from '../width.ts';
+import { JSON_LENGTH_MAX, requireCellLength, requireDepth, requireJsonValues, requireNameLength, requireReadable } from '../limits.ts';
+import { jsonTooLong } from '../refusals.ts';
 
 interface List {
   /** The offset of the first element. */
@@ -37,7 +38,7 @@ export type RecordSink = (text: string, line: number) => void;
 
 /**
  * Splits streamed JSON into records. A record is an element of a list, or a top-level value as in JSON Lines.
- * The reader looks at each character only once.
+ * The reader looks at each character only once, and refuses a record beyond the limits before it is parsed.
  */
 export class RecordReader {
   readonly #sink: RecordSink;
@@ -49,15 +50,22 @@ export class RecordReader {
   #beginLine: number | null = null;
   #length = 0;
   #depth = 0;
+  #values = 0;
+  /** The number of keys in the open object of each depth. */
+  readonly #keys: number[] = [];
+  readonly #areKeysColumns: boolean;
   #isInText = false;
+  #textLength = 0;
   #isOver = false;
 
-  /** @param skip the number of characters before the first element */
-  constructor(skip: number, sink: RecordSink) {
+  /** `skip` is the number of characters before the first element. Unless `areKeysColumns`, an object may have a key for each row. */
+  constructor(skip: number, sink: RecordSink, areKeysColumns = true) {
+    this.#areKeysColumns = areKeysColumns;
     this.#sink = sink;
     this.#skip = skip;
   }
 
+  /** @throws AppError `DATASET_TOO_LARGE` */
   push(text: string): void {
     if (this.#isOver) return;
     let at = Math.min(this.#skip, text.length);
@@ -68,11 +76,19 @@ export class RecordReader {
       const character = text[at] as string;
       if (this.#isInText) {
         if (character === '\\') at++;
-        else if (character === QUOTE) this.#isInText = false;
-      } else if (character === QUOTE) this.#isInText = true;
-      else if (character === '\n') this.#line++;
+        if (character === QUOTE) this.#isInText = false;
+        else requireCellLength(++this.#textLength);
+      } else if (character === QUOTE) {
+        this.#isInText = true;
+        this.#textLength = 0;
+      } else if (character === '\n') this.#line++;
+      else if (character === ',' && this.#depth > 0) requireJsonValues(++this.#values);
+      else if (character === ':' && this.#areKeysColumns) requireReadable(++(this.#keys[this.#depth] as number));
       else if (character === '{' || character === '[') {
-        if (this.#depth++ > 0) continue;
+        requireDepth(++this.#depth);
+        this.#keys[this.#depth] = 0;
+        this.#values++;
+        if (this.#depth > 1) continue;
         begin = at;
         this.#beginLine = this.#line;
       } else if (character === '}' || character === ']') {
@@ -85,6 +101,7 @@ export class RecordReader {
         const line = this.#beginLine;
         this.#parts = [];
         this.#length = 0;
+        this.#values = 0;
         this.#beginLine = null;
         this.#sink(record, line);
       }
@@ -94,22 +111,18 @@ export class RecordReader {
     if (this.#beginLine === null) return;
     this.#parts.push(text.slice(begin));
     this.#length += text.length - begin;
+    if (this.#length > JSON_LENGTH_MAX) throw jsonTooLong(this.#beginLine, JSON_LENGTH_MAX);
   }
 
   /** The number of the line on which the incomplete record starts, or null if no record is incomplete. */
   get openLine(): number | null {
     return this.#beginLine;
   }
-
-  /** The length of the incomplete record so far, in characters. */
-  get openLength(): number {
-    return this.#length;
-  }
 }
 
 /** Finds where the records are, given the beginning of a JSON file. Returns null if there is no list of records to stream. */
 export function locateRecords(text: string): RecordLocation | null {
-  if (/^\s*\{[^\n]*\}\s*\n\s*\{/.test(text) || /^\s*\[[^\n]*\]\s*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
+  if (/^\s*\{[^\n]*\}[^\S\n]*\n\s*\{/.test(text) || /^\s*\[[^\n]*\][^\S\n]*\n\s*\[/.test(text)) return { start: 0, path: '', inner: null };
   if (pandasSplit.test(text)) return null;
   const lists = listsIn(text).filter(({ first }) => first === '{' || first === '[');
   const longest = lists.toSorted((left, right) => right.elements - left.elements)[0];
@@ -124,7 +137,7 @@ export function locateRecords(text: string): RecordLocation | null {
 function listsIn(text: string): readonly List[] {
   const lists: List[] = [];
   /** The stack of open lists and objects. `name` is an object's most recent key. */
-  const open: { readonly list: List | null; name: string }[] = [];
+  const open: (Pick<List, 'path' | 'outer'> & { readonly list: List | null; name: string })[] = [];
   let lastText = '';
   for (let at = 0; at < text.length; at++) {
     const character = text[at] as string;
@@ -141,16 +154,19 @@ function listsIn(text: string): readonly List[] {
       lastText = text.slice(begin, at);
     } else if (character === ':' && inside !== undefined) inside.name = lastText;
     else if (character === ',' && list !== null) list.elements++;
-    else if (character === '{') open.push({ list: null, name: '' });
-    else if (character === '[') {
-      const path = open.flatMap(({ name }) => (name === '' ? [] : [name])).join('.');
-      const outer = open.findLast((container) => container.list !== null)?.list ?? null;
-      const begun = { start: at + 1, path, outer, elements: 0, first: '' };
-      lists.push(begun);
-      open.push({ list: begun, name: '' });
+    else if (character === '{' || character === '[') {
+      const path = joinKeys(inside?.path ?? '', inside?.name ?? '');
+      const outer = list ?? inside?.outer ?? null;
+      const begun = character === '[' ? { start: at + 1, path, outer, elements: 0, first: '' } : null;
+      if (begun !== null) lists.push(begun);
+      open.push({ list: begun, path, outer, name: '' });
     } else if (character === '}' || character === ']') open.pop();
   }
   return lists;
+}
+
+function joinKeys(path: string, key: string): string {
+  return path === '' || key === '' ? path + key : `${path}.${key}`;
 }
 
 /**
@@ -166,7 +182,9 @@ export function columnLists(
   const { lists, units } = found;
   const names = Object.keys(lists);
   requireReadable(names.length);
-  const rows = (Object.values(lists)[0] as readonly Json[]).map((_, row) => names.map((name) => lists[name]?.[row] ?? null));
+  const firstList = Object.values(lists)[0] as readonly Json[];
+  requireJsonValues(firstList.length * names.length);
+  const rows = firstList.map((_, row) => names.map((name) => lists[name]?.[row] ?? null));
   return { names, units: names.map((name) => (typeof units?.[name] === 'string' ? units[name] : null)), rows };
 }
 
@@ -179,6 +197,7 @@ interface Lists {
 function pandasSplitLists(value: Json): Lists | null {
   const { columns, index, data } = value as JsonObject;
   if (!Array.isArray(columns) || !Array.isArray(index) || !Array.isArray(data)) return null;
+  requireJsonValues(data.length * columns.length);
   const lists = columns.map((name, column) => [
     typeof name === 'string' ? name : JSON.stringify(name),
     data.map((row) => row?.[column] ?? null),
@@ -207,14 +226,13 @@ function indexedLists(value: Json): Lists | null {
   const parts = Object.entries(value).filter((part): part is [string, JsonObject] => isObject(part[1]));
   const isNumbered = (keys: readonly string[]) => keys.length > 0 && keys.every((key, position) => key === String(position));
   const areTimes = (all: readonly string[]) => all.length > 0 && all.every((key) => /^\d{10,19}$|^\d{4}-\d\d-\d\d/.test(key));
-  const values = parts.reduce((sum, [, cells]) => sum + Object.keys(cells).length, 0);
   const firstKeys = Object.keys(parts[0]?.[1] ?? {});
   const isTimed = areTimes(firstKeys);
   if (isNumbered(firstKeys) || isTimed) {
     // A later column may have rows that the first column lacks.
     const isRow = (key: string) => (isTimed ? areTimes([key]) : /^\d+$/.test(key));
     const keys = [...new Set(parts.flatMap(([, cells]) => Object.keys(cells)))].filter(isRow);
-    requireFilled(keys.length, parts.length, values);
+    requireJsonValues(keys.length * parts.length);
     return {
       lists: {
         ...(isTimed ? { time: keys } : {}),
@@ -226,13 +244,14 @@ function indexedLists(value: Json): Lists | null {
   const index = parts.map(([name]) => name);
   if (!isNumbered(index) && !areTimes(index)) return null;
   const names = new Set(parts.flatMap(([, cells]) => Object.keys(cells)));
-  requireFilled(parts.length, names.size, values);
+  requireJsonValues(parts.length * names.size);
   const lists = Object.fromEntries([...names].map((name) => [name, parts.map(([, cells]) => cells[name] ?? null)]));
   return { lists: areTimes(index) ? { time: index, ...lists } : lists, units: null };
 }
 
 export type Json = string | number | LongNumber | boolean | null | readonly Json[] | JsonObject;
 export type JsonObject = { readonly [name: string]: Json };
+type Cells = ReadonlyMap<string, Json>;
 
 /** A number as the file writes it. A JavaScript number would lose some of its digits. */
 export class LongNumber {
@@ -256,31 +275,34 @@ export function isObject(value: Json): value is JsonObject {
  * The function then returns one row for each element of that list.
  * @throws SyntaxError
  */
-export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, Json>[] {
+export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly Cells[] {
   const record = parseExactly(text);
-  return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);
+  if (inner === null) return [cellsOf(record)];
+  const rows = rowsWithin(record, inner, 0, []);
+  requireJsonValues(rows.flat().reduce((sum, { size }) => sum + size, 0));
+  return rows.map((parts) => new Map(parts.flatMap((cells) => [...cells])));
 }
 
 /**
- * Returns one row for each element of the list at `path`.
- * The objects around the list may have other properties, such as a sensor name. These properties are copied into each row.
- * A property called `columns` is not copied. It supplies the column names, as in InfluxDB.
+ * Returns one row for each element of the list at `path`, whose first `depth` keys lead to `value`.
+ * The objects around the list may have other properties, such as a sensor name. Each row begins with one part for each of these objects.
+ * A property called `columns` is left out. It supplies the column names, as in InfluxDB.
  */
-function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, Json>[] {
-  const [name, ...rest] = path;
+function rowsWithin(value: Json, path: readonly string[], depth: number, names: readonly Json[]): readonly (readonly Cells[])[] {
+  const name = path[depth];
   if (Array.isArray(value))
-    return value.flatMap((item: Json) => (name === undefined ? [cellsOf(item, names)] : rowsWithin(item, path, names)));
+    return value.flatMap((item: Json) => (name === undefined ? [[cellsOf(item, names)]] : rowsWithin(item, path, depth, names)));
   if (name === undefined || !isObject(value)) return [];
   const { [name]: inner = null, columns, ...others } = value;
   const labels = cellsOf(others);
-  return rowsWithin(inner, rest, Array.isArray(columns) ? columns : []).map((cells) => new Map([...labels, ...cells]));
+  return rowsWithin(inner, path, depth + 1, Array.isArray(columns) ? columns : []).map((parts) => [labels, ...parts]);
 }
 
 /** Parses JSON. Keeps all digits of long numbers, and exponents beyond the range of a JavaScript number. */
 export function parseExactly(json: string): Json {
   // Python writes `NaN` and `Infinity`, which are invalid JSON. Only `NaN` stands for a missing value.
   const text = /NaN|Infinity/.test(json)
-    ? json.replaceAll(/"(?:[^"\\]|\\.)*"|-?\b(?:NaN|Infinity)\b/g, (part) =>
+    ? json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|-?\b(?:NaN|Infinity)\b/g, (part) =>
         part.startsWith('"') ? part : part.endsWith('NaN') ? 'null' : `"${part}"`,
       )
     : json;
@@ -290,9 +312,10 @@ export function parseExactly(json: string): Json {
   return JSON.parse(text, keepDigits) as Json;
 }
 
-function cellsOf(record: Json, names: readonly Json[] = []): ReadonlyMap<string, Json> {
+function cellsOf(record: Json, names: readonly Json[] = []): Cells {
   const cells = new Map<string, Json>();
   const add = (name: string, value: Json): void => {
+    requireNameLength(name.length);
     if (isObject(value)) {
       for (const [key, part] of Object.entries(value)) add(name === '' ? key : `${name}.${key}`, part);
     } else cells.set(name, value);

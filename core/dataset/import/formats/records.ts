@@ -2,16 +2,23 @@
  * The CSV parser of the import.
  * It splits streamed text into rows of cells, and supports any delimiter, quoted cells, and columns aligned with spaces.
  */
+import { TEXT_LENGTH_MAX } from '../limits.ts';
 import { rowTooLong, unclosedQuote } from '../refusals.ts';
 import { type CleanBlock, QUOTE } from './clean-block.ts';
 
 /** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
 
+/**
+ * What happens to a quote that is still open at the end of its line.
+ * - `strict`: the cell goes on, but is refused if it runs into the opening quote of another cell.
+ * - `lenient`: the cell goes on up to the next quote. Samples need this, because they may have a wrong delimiter or begin inside a cell.
+ * - `line-bound`: the line becomes a NUL, which marks it as damaged.
+ */
+type Quoting = 'strict' | 'lenient' | 'line-bound';
+
 /** The value of `delimiter` for files whose columns are aligned with spaces. */
 export const ALIGNED = ' ';
-/** The maximum length of a row, in characters. This is enough for 20,000 columns. */
-const ROW_LENGTH_MAX = 4_000_000;
 const NEWLINE = 0x0a;
 /** The longest text for `#splitPlain`. It is enough for one piece of a file and the unfinished row before it. */
 const PLAIN_LENGTH_MAX = 1 << 17;
@@ -29,15 +36,16 @@ export function ownText(cell: string): string {
 export class RecordSplitter {
   readonly #delimiter: string;
   readonly #sink: RowSink;
-  readonly #isLineBound: boolean;
+  readonly #quoting: Quoting;
   #bytes = new Uint8Array();
   #rest = '';
   #line = 1;
+  /** The line of the quote that is still open at the end of `#rest`, if there is one. */
+  #quoteLine: number | null = null;
   #width = 0;
 
-  /** If `isLineBound`, a quoted cell cannot span lines. A line with an open quote then becomes a NUL, which marks it as damaged. */
-  constructor(delimiter: string, sink: RowSink, isLineBound = false) {
-    this.#isLineBound = isLineBound;
+  constructor(delimiter: string, sink: RowSink, quoting: Quoting = 'strict') {
+    this.#quoting = quoting;
     this.#delimiter = delimiter;
     this.#sink = sink;
   }
@@ -55,6 +63,16 @@ export class RecordSplitter {
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   push(piece: string): void {
+    // A long row is parsed again only when a piece can end it, because it arrives in many pieces.
+    const mayEndRow = this.#quoteLine === null ? /[\r\n]/.test(piece) || this.#rest.endsWith('\r') : piece.includes('"');
+    if (mayEndRow) this.#parse(piece);
+    else this.#rest += piece;
+    if (this.#rest.length <= TEXT_LENGTH_MAX) return;
+    throw this.#quoteLine === null ? rowTooLong(this.#line, TEXT_LENGTH_MAX) : unclosedQuote(this.#quoteLine, TEXT_LENGTH_MAX);
+  }
+
+  #parse(piece: string): void {
+    this.#quoteLine = null;
     // `join` gives a flat string. With `+`, V8 would build a rope, whose characters are slower to read.
     let text = [this.#rest, piece].join('');
     // If the text ends with a carriage return, keep that character for the next call. It may be the first half of a CRLF.
@@ -65,13 +83,12 @@ export class RecordSplitter {
         .replaceAll('\r\n', '\n')
         .replaceAll('\r', '\n');
     this.#rest = text.slice(this.#splitPlain(text) ?? this.#split(text)) + held;
-    if (this.#rest.length > ROW_LENGTH_MAX) throw rowTooLong(this.#line, ROW_LENGTH_MAX);
   }
 
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   end(): void {
     if (this.#rest !== '') this.push(this.#rest.endsWith('\r') ? '\n' : '\n\n');
-    if (this.#rest.trim() !== '') throw unclosedQuote(this.#line);
+    if (this.#rest.trim() !== '') throw unclosedQuote(this.#quoteLine ?? this.#line);
   }
 
   /** Works like `#split`, but a third quicker. Returns null unless the text is ASCII without quotes. */
@@ -123,7 +140,7 @@ export class RecordSplitter {
       if (count < cells.length) cells.length = count;
       this.#width = count;
       const isQuoted = quote < end && cells.some((each) => each.trimStart().startsWith('"'));
-      const isOpen = isQuoted && this.#isLineBound && text.slice(row, end).split('"').length % 2 === 0;
+      const isOpen = isQuoted && this.#quoting === 'line-bound' && text.slice(row, end).split('"').length % 2 === 0;
       if (isQuoted && !isOpen) {
         const after = this.#quotedRow(text, row);
         if (after < 0) break;
@@ -137,6 +154,13 @@ export class RecordSplitter {
     return row;
   }
 
+  /** Whether the quote that ended `value` really opens a cell in a later line: it stands where a cell begins, and text follows it. */
+  #hasRunIntoCell(value: string, after: string): boolean {
+    if (this.#quoting !== 'strict' || !value.includes('\n') || after.trim() === '') return false;
+    const gap = value.slice(value.trimEnd().length);
+    return gap.includes('\n') || gap.includes(this.#delimiter) || value.trimEnd().endsWith(this.#delimiter);
+  }
+
   #emit(cells: string[]): void {
     this.#sink(this.#delimiter === ALIGNED ? cells.filter((cell) => cell !== '') : cells, this.#line);
   }
@@ -145,14 +169,17 @@ export class RecordSplitter {
   #quotedRow(text: string, begin: number): number {
     const cells: string[] = [];
     let lines = 1;
+    let newline = -1;
     for (let at = begin; ; at++) {
       let first = at;
       while (text[first] === ' ' && this.#delimiter !== ALIGNED) first++;
       let value = '';
+      const cellLine = this.#line + lines - 1;
       if (text.charCodeAt(first) === QUOTE) {
         let from = first + 1;
         for (;;) {
           const close = text.indexOf('"', from);
+          if (close < 0) this.#quoteLine = cellLine;
           if (close < 0 || close === text.length - 1) return -1;
           const doubled = text.charCodeAt(close + 1) === QUOTE;
           value += text.slice(from, doubled ? close + 1 : close);
@@ -162,11 +189,13 @@ export class RecordSplitter {
         at = from;
         for (let end = value.indexOf('\n'); end >= 0; end = value.indexOf('\n', end + 1)) lines++;
       }
-      const newline = text.indexOf('\n', at);
+      if (newline < at) newline = text.indexOf('\n', at);
       if (newline < 0) return -1;
       const delimiter = text.indexOf(this.#delimiter, at);
       const end = delimiter < 0 || delimiter > newline ? newline : delimiter;
-      cells.push(value + text.slice(at, end));
+      const after = text.slice(at, end);
+      if (after !== '' && this.#hasRunIntoCell(value, after)) throw unclosedQuote(cellLine);
+      cells.push(value + after);
       at = end;
       if (end !== newline) continue;
       this.#emit(cells);

@@ -6,10 +6,10 @@
 
 import { unitInName } from '../../units/titles.ts';
 import { type CellClass, classOf, looksLikeTime, timeName } from '../columns/cell-class.ts';
-import { ALIGNED, RecordSplitter } from '../formats/records.ts';
+import { ALIGNED, RecordSplitter, type RowSink } from '../formats/records.ts';
 import type { ImportOptions } from '../options.ts';
 import type { Layout, Row, RowSource } from '../plan.ts';
-import { noColumn, noLine, noRows } from '../refusals.ts';
+import { noColumn, noLine, noRows, noTableAtTop } from '../refusals.ts';
 import { headerOf, isAmongSettings, namesOf, shifted, unitOf } from './header.ts';
 import { alignUnit, factorQuestions, findFactorRow, widthQuestions } from './header-checks.ts';
 import { isNumericHeader } from './numeric-header.ts';
@@ -18,11 +18,17 @@ import { stackedNames } from './stacked-names.ts';
 import { titleAbove, titleUnitsOf } from './title-units.ts';
 
 export const SAMPLE_ROWS = 1000;
+const SAMPLE_CELLS = 2_000_000;
 /** A sample is split in pieces of this many characters, until it has given enough rows. */
 const PIECE_LENGTH = 1 << 16;
 const PROPERTIES_MAX = 20;
 /** The score that `regularity` gives to a regular table with only texts. Cells with numbers and times raise the score by at most 1. */
 const UNTYPED_SCORE = 0.2;
+
+/** Returns the number of rows in the sample of a table. A very wide table gets fewer, because the sample is held in memory. */
+export function sampleRows(width: number): number {
+  return Math.min(SAMPLE_ROWS, Math.ceil(SAMPLE_CELLS / width));
+}
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
 export function columnNamed({ names }: Layout, name: string): number {
@@ -39,9 +45,10 @@ export function rowsOf(
   repair = (cells: readonly string[]) => cells,
 ): readonly Row[] {
   const rows: Row[] = [];
-  const splitter = new RecordSplitter(delimiter, (cells, line) => {
+  const addRow: RowSink = (cells, line) => {
     if (rows.length < maxRows) rows.push({ line, cells: repair(cells).map((cell) => cell.trim()) });
-  });
+  };
+  const splitter = new RecordSplitter(delimiter, addRow, 'lenient');
   for (let at = 0; at < text.length && rows.length < maxRows; at += PIECE_LENGTH) splitter.push(text.slice(at, at + PIECE_LENGTH));
   return rows;
 }
@@ -152,6 +159,7 @@ function withoutHeader(body: readonly Row[]): readonly Row[] {
 export function layoutOf(source: RowSource, importOptions: ImportOptions): Layout {
   const { first, last, delimiter, alignedLines } = source;
   const { legacyDetection } = importOptions;
+  if (first.length === SAMPLE_ROWS && first.every(isBlankOrComment)) throw noTableAtTop(SAMPLE_ROWS);
   const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
   const [chosenNames, chosenUnits] = [importOptions.headerLine, importOptions.unitsLine].map((line) => rowIn(rows, line));
   const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
@@ -224,6 +232,12 @@ export function layoutOf(source: RowSource, importOptions: ImportOptions): Layou
   const maySlip = source.sheets === undefined && importOptions.shiftNames === undefined;
   const aboutWidth = maySlip ? widthQuestions(layout, header.cells ?? header.names?.cells ?? [], names) : [];
   return { ...layout, questions: [...factorQuestions(factorRow, importOptions), ...aboutWidth] };
+}
+
+function isBlankOrComment({ cells }: Row): boolean {
+  return (
+    cells.every((cell) => cell === '') || (/^#(\s|$)/.test(cells[0] ?? '') && !cells.some((cell) => /^(number|time)$/.test(classOf(cell))))
+  );
 }
 
 /** Returns the rows from the first one that has more cells than the header and the first row of data, if most rows have more. */

@@ -14,6 +14,7 @@ import { ALIGNED, type RowSink } from '../formats/records.ts';
 import { isTotal, layoutOf, namedLayout } from '../layout/layout.ts';
 import { sumTest } from '../layout/sum-row.ts';
 import { zoneInTitles } from '../layout/titles.ts';
+import { requireFilled } from '../limits.ts';
 import type { ImportOptions } from '../options.ts';
 import type { BlockFormat, BlockSink, Layout, Plan, Row, RowNotes, RowSource, TimePlan } from '../plan.ts';
 import { noRows, otherWidth, secondTable } from '../refusals.ts';
@@ -136,6 +137,7 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
   const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
   const repair = plan.repair && createClockRepairer(plan.repair);
   let rows = 0;
+  let absentCells = 0;
   const held: Row[] = [];
   let isOrderAmbiguous = time !== null && time.otherOrder !== null;
   const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
@@ -173,7 +175,11 @@ export async function eachFileRow(source: RowSource, plan: Plan, visitor: RowVis
       if (time !== null && layout.names[timeColumn] !== '' && (cells[timeColumn] ?? '').trim() === layout.names[timeColumn])
         throw secondTable(line);
       requireWidth(cells, line, layout.width, source.delimiter);
-      if (cells.length < layout.width) notes.shortRows++;
+      if (cells.length < layout.width) {
+        notes.shortRows++;
+        absentCells += layout.width - cells.length;
+        requireFilled(layout.width, absentCells);
+      }
       const found = reader?.read(cells);
       if (found === 'other') {
         notes.misdated++;

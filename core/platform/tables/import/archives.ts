@@ -11,14 +11,14 @@ import { type Entry, getFileNameLowLevel } from 'yauzl';
 import { say } from '../../../base/sentence.ts';
 import { endingOf } from '../../../dataset/import/formats/file-names.ts';
 import { isNamedAsMeasurement } from '../../../dataset/import/formats/unread-formats.ts';
+import { ENTRIES_MAX, UNPACKED_BYTES_MAX } from '../../../dataset/import/limits.ts';
 import { notATable, tooMuchPacked } from '../../../dataset/import/refusals.ts';
 import { decodingFailure, wrongChecksum } from './format-refusals.ts';
 import { headOf, piecesOf, type RandomBytes, reopenedBytes } from './input-bytes.ts';
-import { dataAmong, ENTRIES_MAX, type InputFile, type Listing, settingsNames } from './input-file.ts';
+import { dataAmong, type InputFile, type Listing, settingsNames } from './input-file.ts';
 import { isZipBomb, Zip } from './zip.ts';
 
 const UTF8_NAME = 0x800;
-const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
 /** Workbooks and other office documents are ZIP files too. These entries distinguish them from a plain archive. */
 const DOCUMENT_PART = /^\/?(\[content_types\]\.xml|_rels\/\.rels|xl\/workbook\.\w+|meta-inf\/manifest\.xml|index\/document\.iwa)$/i;
 
@@ -40,8 +40,12 @@ export async function unpacked(file: InputFile, filesMax = ENTRIES_MAX): Promise
   if (directory === null || directory.entries.some(({ name }) => DOCUMENT_PART.test(name))) return itself;
   const entries = withoutTopFolder(directory.entries);
   const { files, skipped } = dataAmong(file.name, entries, filesMax);
-  const bytes = files.reduce((sum, { entry }) => sum + entry.uncompressedSize, 0);
-  refuseZipBomb(bytes, archive.size);
+  let totalBytes = 0;
+  const addBytes = (bytes: number): void => {
+    totalBytes += bytes;
+    refuseZipBomb(totalBytes, archive.size);
+  };
+  for (const { entry } of files) addBytes(entry.uncompressedSize);
   const memberOf = ({ name, entry }: NamedEntry) => ({ ...file, name, unpack: () => entryPieces(directory.zip, entry) });
   const byName = new Map(entries.map((each) => [each.name, each]));
   const settingsOf = (name: string) =>
@@ -49,7 +53,7 @@ export async function unpacked(file: InputFile, filesMax = ENTRIES_MAX): Promise
       .flatMap((each) => byName.get(each) ?? [])
       .map(memberOf)[0];
   const members = files.map((each) => ({ ...memberOf(each), settings: settingsOf(each.name) }));
-  return { files: members.map((member) => (endingOf(member.name) === 'gz' ? gunzipped(member, archive.size) : member)), skipped };
+  return { files: members.map((member) => (endingOf(member.name) === 'gz' ? gunzipped(member, addBytes) : member)), skipped };
 }
 
 /** Lists all files in a ZIP archive as they are, also those that hold no data. @throws AppError `DATASET_*` */
@@ -109,10 +113,11 @@ async function* entryPieces(zip: Zip, entry: Entry): AsyncGenerator<Uint8Array> 
 }
 
 /**
- * Wraps a gzip file, so it is decompressed while it is read. @param outerBytes the size of the ZIP archive around the file, if any. The
- * check for zip bombs then covers both layers of compression together.
+ * Wraps a gzip file, so it is decompressed while it is read. `addBytes` counts each unpacked byte once, however often the file is read.
+ * A ZIP archive around the file uses it to check both layers of compression, and all its files, together.
  */
-function gunzipped(file: InputFile, outerBytes = Number.POSITIVE_INFINITY): InputFile {
+function gunzipped(file: InputFile, addBytes?: (bytes: number) => void): InputFile {
+  let countedBytes = 0;
   const unpack = async function* (): AsyncGenerator<Uint8Array> {
     // The callback can ignore errors, because the loop below receives the errors of both streams.
     const stream = pipeline(Readable.from(piecesOf(file), { objectMode: false }), createGunzip({ chunkSize: 1 << 16 }), () => undefined);
@@ -120,7 +125,9 @@ function gunzipped(file: InputFile, outerBytes = Number.POSITIVE_INFINITY): Inpu
     try {
       for await (const piece of stream as AsyncIterable<Buffer>) {
         bytes += piece.length;
-        refuseZipBomb(bytes, Math.min(stream.bytesWritten, outerBytes));
+        refuseZipBomb(bytes, stream.bytesWritten);
+        addBytes?.(Math.max(0, bytes - countedBytes));
+        countedBytes = Math.max(countedBytes, bytes);
         yield piece;
       }
     } catch (error) {

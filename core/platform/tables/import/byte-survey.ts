@@ -4,6 +4,7 @@ import { piecesOf } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
 
 const LINES_MAX = 10_000;
+const KEPT_BYTES_MAX = 16 * 1024 * 1024;
 const LINE_BYTES_MAX = 64 * 1024;
 /** NUL bytes after the last line only reserve space, and do not match. */
 const NUL_IN_TEXT = /[^\n\0]\0|\0\n?[^\n\0]/;
@@ -19,6 +20,7 @@ export async function surveyBytes(file: SourceFile, size: number): Promise<ByteS
   let hasNuls = false;
   let isValid = true;
   let done = 0;
+  let keptBytes = 0;
   // The last two bytes of the previous piece, and its unfinished line.
   let before = Buffer.alloc(0);
   let unfinished = Buffer.alloc(0);
@@ -29,11 +31,15 @@ export async function surveyBytes(file: SourceFile, size: number): Promise<ByteS
     if (bytes.includes(0) || before.includes(0)) hasNuls ||= NUL_IN_TEXT.test(Buffer.concat([before, bytes]).toString('latin1'));
     before = Buffer.from(bytes.subarray(-2));
     const end = Math.max(bytes.lastIndexOf(0x0a), bytes.lastIndexOf(0x0d)) + 1;
-    if (end > 0 && !(isAscii(bytes) && isAscii(unfinished)) && (isValid || lines.length < LINES_MAX)) {
+    const hasRoom = lines.length < LINES_MAX && keptBytes < KEPT_BYTES_MAX;
+    if (end > 0 && !(isAscii(bytes) && isAscii(unfinished)) && (isValid || hasRoom)) {
       const whole = Buffer.concat([unfinished, bytes.subarray(0, end)]);
       isValid &&= isUtf8(whole);
-      if (!isValid || lines.length < LINES_MAX)
-        for (const line of whole.toString('latin1').split(/[\r\n]/)) if (/[\x80-\xff]/.test(line)) lines.push(line);
+      const found = !isValid || hasRoom ? whole.toString('latin1').split(/[\r\n]/) : [];
+      for (const line of found.filter((each) => /[\x80-\xff]/.test(each))) {
+        lines.push(line);
+        keptBytes += line.length;
+      }
     }
     unfinished = Buffer.concat([end > 0 ? Buffer.alloc(0) : unfinished, bytes.subarray(end)]).subarray(-LINE_BYTES_MAX);
   }

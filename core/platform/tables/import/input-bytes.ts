@@ -2,6 +2,7 @@
  * Reads the bytes of a file that is being imported, either as a stream or by position. The file may be on the disk or inside an archive.
  */
 
+import { IN_MEMORY_BYTES_MAX } from '../../../dataset/import/limits.ts';
 import { tooMuchPacked } from '../../../dataset/import/refusals.ts';
 import { KeyedFile, type KeyedPath } from '../../system/keyed-file.ts';
 
@@ -17,8 +18,6 @@ export type InputBytes = RandomBytes & Pick<KeyedFile, 'close'>;
 
 const HEAD_BYTES = 512;
 const CONTENT_BYTES_MAX = 16 * 1024;
-/** Workbooks and Parquet files cannot be read as a stream, so one in an archive is unpacked into memory. */
-const IN_MEMORY_BYTES_MAX = 100_000_000;
 
 export function piecesOf(input: InputLocation, size?: number): AsyncIterable<Uint8Array> {
   return input.unpack?.() ?? storedPieces(input, size);

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
 import { isNamedAsArchive, isNamedAsData } from '../../../dataset/import/formats/file-names.ts';
 import { isNamedAsMeasurement } from '../../../dataset/import/formats/unread-formats.ts';
+import { ENTRIES_MAX, FILES_MAX } from '../../../dataset/import/limits.ts';
 import { noDataFiles, noFile, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
 import { KeyedFile } from '../../system/keyed-file.ts';
 import { headOf, type InputLocation, storedPieces, withContent } from './input-bytes.ts';
@@ -25,9 +26,6 @@ export interface SourceFile extends InputLocation {
 /** One file, or several files of the same kind. A plain string is the path of an unencrypted file or of a folder. */
 export type Inputs = string | InputFile | readonly (string | InputFile)[];
 
-export const FILES_MAX = 10_000;
-/** The limit for all files in a folder, an archive or a workbook, whether they hold data or not. */
-export const ENTRIES_MAX = 100_000;
 /** Files that describe the data, such as a README. They are not imported. */
 const DESCRIPTION = /(^|\/)((readme|liesmich|licen[cs]e)[^/]*|datapackage\.json)$|\.about\.txt$/i;
 const HIDDEN = /(^|\/)(\.[^.]|~\$|thumbs\.db$|desktop\.ini$)/i;

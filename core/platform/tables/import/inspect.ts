@@ -9,6 +9,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { withNames } from '../../../dataset/import/columns/renaming.ts';
 import { comtradeRefusal, formatRefusal } from '../../../dataset/import/formats/unread-formats.ts';
 import { inRange } from '../../../dataset/import/layout/tables.ts';
+import { FILES_MAX, requireReadable } from '../../../dataset/import/limits.ts';
 import { asWritten, type ImportOptions, tableLocationOptions } from '../../../dataset/import/options.ts';
 import type { NamedSource, RowSource } from '../../../dataset/import/plan.ts';
 import { headerOf, readFiles, withoutIdle } from '../../../dataset/import/read-files.ts';
@@ -17,12 +18,12 @@ import type { Reading } from '../../../dataset/import/recipe.ts';
 import { inFile, noRows, notForFormat, nulBytes, tooManyFiles, unreadable } from '../../../dataset/import/refusals.ts';
 import { withFileNameInErrors } from '../../../dataset/import/rows/joined-rows.ts';
 import { checkOptionsUsed } from '../../../dataset/import/unused-options.ts';
-import { requireReadable, requireRecordable, widthOf } from '../../../dataset/import/width.ts';
+import { requireRecordable, widthOf } from '../../../dataset/import/width.ts';
 import { titleList } from '../../../dataset/table/cut-plan.ts';
 import type { TransferOptions } from '../../rules/messages/service-ports.ts';
 import { FilesProgress } from './files-progress.ts';
 import { headOf } from './input-bytes.ts';
-import { FILES_MAX, headOfSettings, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';
+import { headOfSettings, type InputFile, type Inputs, type Listing, loadInputs, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
 import { withoutPaddedCells } from './padded-cells.ts';
 import { withScratchFile } from './scratch-file.ts';
@@ -35,6 +36,8 @@ interface InspectOptions extends TransferOptions {
   readonly recordsAll?: boolean;
   /** The result of `loadInputs` for the inputs, if the caller has it already. */
   readonly listed?: Listing;
+  /** Wraps the rows of each file, for example to apply a lower limit. */
+  readonly wrap?: (source: RowSource) => RowSource;
 }
 
 /**
@@ -116,7 +119,7 @@ async function withSources<Result>(
 
 async function withOpened<Result>(
   inputs: Inputs,
-  { signal, onProgress, listed }: InspectOptions,
+  { signal, onProgress, listed, wrap }: InspectOptions,
   importOptions: ImportOptions,
   work: Work<Result>,
   isThorough: boolean,
@@ -137,7 +140,7 @@ async function withOpened<Result>(
         progress.report(index, done, total);
       };
       const source = await withErrorContext(file.name, () => sourceOf({ ...file, onRead }, importOptions, isAlone, isThorough));
-      if (source !== null) sources.push({ name: file.name, source });
+      if (source !== null) sources.push({ name: file.name, source: wrap?.(source) ?? source });
     }
     const sourcesWithRows = withoutIdle(sources);
     const names = new Set(sourcesWithRows.map(({ name }) => name));

@@ -7,10 +7,10 @@
 
 import { isObject, type Json, type JsonObject, parseExactly } from '../../../dataset/import/formats/json-records.ts';
 import { startOf } from '../../../dataset/import/layout/titles.ts';
+import { requireJsonValues } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
 import { intervalOf } from '../../../dataset/import/time/patterns.ts';
 import { isoTime } from '../../../dataset/import/time/times.ts';
-import { requireFilled } from '../../../dataset/import/width.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
 import { unitInCell } from '../../../dataset/units/titles.ts';
 
@@ -76,7 +76,6 @@ export function channelTable(text: string, options: ImportOptions): JsonTable | 
   if (first === undefined || !channels.every(({ start }) => fits(start)))
     return found.some(({ values }) => 0 in values) ? 'no-start' : null;
   const rows = new Map<number, Json[]>();
-  let cells = 0;
   for (const [column, { start = first, end, timeUnit = 's', values }] of channels.entries()) {
     const step = intervalOf(`1 ${readUnit(String(timeUnit)).recorded}`);
     if (step === null) return null;
@@ -87,7 +86,7 @@ export function channelTable(text: string, options: ImportOptions): JsonTable | 
       const row = rows.get(micros) ?? [(micros - first.micros) / 1e6];
       row[column + 1] = value;
       rows.set(micros, row);
-      requireFilled(rows.size, channels.length, ++cells);
+      requireJsonValues(rows.size * channels.length);
     }
   }
   const shared = (key: string, depth: number) => channels.every(({ path }) => path[depth] === key && depth < path.length - 1);

@@ -3,6 +3,7 @@
  * The result is a `RowSource` as for CSV: cells are text, `first` and `last` are sample rows, and `decisions` explain to the user how the
  * file was read.
  */
+
 import { say } from '../../../base/sentence.ts';
 import {
   columnLists,
@@ -13,18 +14,15 @@ import {
   RecordReader,
   rowsOfRecord,
 } from '../../../dataset/import/formats/json-records.ts';
+import { SAMPLE_ROWS, sampleRows } from '../../../dataset/import/layout/layout.ts';
+import { JSON_LENGTH_MAX, requireCellLength, requireFilled, requireReadable } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
 import type { RowSource } from '../../../dataset/import/plan.ts';
-import { brokenJson, noRecords, noRows, rowTooLong } from '../../../dataset/import/refusals.ts';
-import { requireFilled } from '../../../dataset/import/width.ts';
+import { brokenJson, jsonTooLong, noRecords, noRows } from '../../../dataset/import/refusals.ts';
 import { noChannelStart } from './format-refusals.ts';
 import { channelTable, type JsonTable, mayListChannels } from './json-channels.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
-
-const SAMPLE_ROWS = 1000;
-/** The maximum length of one record, in characters. */
-const RECORD_LENGTH_MAX = 64_000_000;
 
 /** Whether a text starts like JSON. Leading comments and Markdown code fences are skipped. */
 export function isJson(text: string): boolean {
@@ -36,7 +34,7 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   const position = locateRecords(file.beginning);
   if (position === null) return columnRows(file, importOptions);
   // Vouchsafe 0.6.0 read a list of channels as one row for each channel. JSON Lines begin at 0, and are always rows.
-  const canBeChannels = !importOptions.legacyDetection && position.start > 0 && file.size <= RECORD_LENGTH_MAX;
+  const canBeChannels = !importOptions.legacyDetection && position.start > 0 && file.size <= JSON_LENGTH_MAX;
   if (canBeChannels && mayListChannels(file.beginning.slice(position.start))) {
     const channels = await parseWhole(file, (text) => channelTable(text, importOptions));
     if (channels === 'no-start') throw noChannelStart();
@@ -50,10 +48,7 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
     const reader = new RecordReader(position.start, (text, line) => {
       for (const cells of parseOrReportLine(() => rowsOfRecord(text, position.inner), line)) visit(cells, line);
     });
-    for await (const piece of textOf(file)) {
-      reader.push(piece);
-      if (reader.openLength > RECORD_LENGTH_MAX) throw rowTooLong(reader.openLine ?? 1, RECORD_LENGTH_MAX);
-    }
+    for await (const piece of textOf(file)) reader.push(piece);
     if (reader.openLine !== null) throw brokenJson(reader.openLine);
   };
   // A first pass collects the column names, because different records may have different keys.
@@ -65,11 +60,12 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
     for (const name of cells.keys()) names.add(name);
     records++;
     values += cells.size;
-    requireFilled(records, names.size, values);
+    requireFilled(names.size, records * names.size - values);
     if (sample.length < SAMPLE_ROWS) sample.push({ cells, line });
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
+  sample.splice(sampleRows(columns.length));
   const columnIndexes = new Map(columns.map((name, position) => [name, position]));
   const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => {
     const texts = new Array<string>(columns.length).fill('');
@@ -86,7 +82,7 @@ export async function jsonRows(file: TextFile, importOptions: ImportOptions): Pr
   );
   const rowOf = (cells: ReadonlyMap<string, Json>) => textsOf(cells, decimals.mark);
   const before = file.beginning.slice(0, position.start);
-  const [, columnNamesJson] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["[^\]]*\])/.exec(file.beginning) ?? [];
+  const [, columnNamesJson] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["(?:(?!":)[^\]])*\])/.exec(file.beginning) ?? [];
   const areRecordsArrays = position.inner === null && /^\s*\[/.test(file.beginning.slice(position.start));
   if (!areRecordsArrays) {
     const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
@@ -135,19 +131,29 @@ async function columnRows(file: TextFile, importOptions: ImportOptions): Promise
 }
 
 async function parseWhole<Value>(file: TextFile, parse: (text: string) => Value): Promise<Value> {
-  if (file.size > RECORD_LENGTH_MAX) throw rowTooLong(1, RECORD_LENGTH_MAX);
+  if (file.size > JSON_LENGTH_MAX) throw jsonTooLong(1, JSON_LENGTH_MAX);
+  // The reader only checks the limits here.
+  const reader = new RecordReader(0, () => undefined, false);
   let text = '';
-  for await (const piece of textOf(file)) text += piece;
-  return parseOrReportLine(() => parse(text), text.split('\n').length);
+  let lines = 1;
+  for await (const piece of textOf(file)) {
+    reader.push(piece);
+    text += piece;
+    lines += piece.split('\n').length - 1;
+  }
+  return parseOrReportLine(() => parse(text), lines);
 }
 
 function tableRows(file: TextFile, found: JsonTable, importOptions: ImportOptions): RowSource {
-  const { names, units, start } = found;
+  const { names, units, start, rows } = found;
+  requireReadable(names.length);
+  const count = sampleRows(names.length);
   const decimals = programDecimals(
-    found.rows.slice(0, SAMPLE_ROWS).map((values) => values.map((value) => cellText(value, null))),
+    rows.slice(0, count).map((values) => values.map((value) => cellText(value, null))),
     importOptions,
   );
-  const rows = found.rows.map((values, row) => ({ cells: values.map((value) => cellText(value, decimals.mark)), line: row + 1 }));
+  const textsOf = (values: readonly Json[]) => values.map((value) => cellText(value, decimals.mark));
+  const sampleFrom = (top: number) => rows.slice(top, top + count).map((values, row) => ({ cells: textsOf(values), line: top + row + 1 }));
   return {
     delimiter: ',',
     decimals,
@@ -158,10 +164,10 @@ function tableRows(file: TextFile, found: JsonTable, importOptions: ImportOption
         : [say`The keys of the values are read as seconds since the start, unless the file gives another unit of time.`]),
     ],
     header: { names, units, titles: start === undefined ? [] : [{ line: 0, cells: ['Start', start] }] },
-    first: rows.slice(0, SAMPLE_ROWS),
-    last: rows.slice(SAMPLE_ROWS).slice(-SAMPLE_ROWS),
+    first: sampleFrom(0),
+    last: sampleFrom(Math.max(count, rows.length - count)),
     rows: async (sink) => {
-      for (const { cells, line } of rows) sink(cells, line);
+      for (const [row, values] of rows.entries()) sink(textsOf(values), row + 1);
     },
   };
 }
@@ -170,7 +176,9 @@ function cellText(value: Json, mark: NumberMark): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'number') return withMark(String(value), mark);
   if (value instanceof LongNumber) return withMark(value.text, mark);
-  return value === null ? '' : JSON.stringify(value);
+  const text = value === null ? '' : JSON.stringify(value);
+  requireCellLength(text.length);
+  return text;
 }
 
 function parseOrReportLine<Value>(parse: () => Value, line: number): Value {

@@ -2,40 +2,42 @@
  * Reads the rows of a Parquet file that a user imports, one row group at a time.
  * The result is a `RowSource` as for CSV, so all cells become text, and numbers are written with the import's decimal mark.
  */
+
 import { type FileMetaData, parquetMetadataAsync, type RowGroup } from 'hyparquet';
 import { say } from '../../../base/sentence.ts';
 import type { RowSink } from '../../../dataset/import/formats/records.ts';
-import { SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
+import { sampleRows } from '../../../dataset/import/layout/layout.ts';
+import { PARQUET_FOOTER_BYTES_MAX, PARQUET_GROUP_BYTES_MAX } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
 import type { Row, RowSource } from '../../../dataset/import/plan.ts';
-import { noRows, notATable } from '../../../dataset/import/refusals.ts';
+import { footerTooLarge, groupTooLarge, noRows, tooManyRows } from '../../../dataset/import/refusals.ts';
+import { ROWS_MAX } from '../../../dataset/table/constants.ts';
 import { decodingFailure, unsupported } from './format-refusals.ts';
 import { type InputBytes, openBytes } from './input-bytes.ts';
 import type { SourceFile } from './input-file.ts';
-import { cellsOf } from './parquet/cells.ts';
+import { cellReaders } from './parquet/cells.ts';
 import { columnsOf, type ParquetColumn, type ParquetColumns } from './parquet/columns.ts';
 import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
 
-/** The size limit of one row group. It is high because pyarrow writes groups of a million rows. */
-const GROUP_BYTES_MAX = 1_000_000_000n;
-
-/** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
+/** @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_TOO_LARGE`, `DATASET_NOT_TEXT`, `DATASET_EMPTY`, and file system errors */
 export async function parquetRows(source: SourceFile, importOptions: ImportOptions): Promise<RowSource> {
   const { groups, columns, causes, decisions } = await withFile(source, readFooter);
-  if (groups.some((group) => group.total_byte_size > GROUP_BYTES_MAX))
-    throw notATable('A row group of the Parquet file takes more than 1 GB.', 'Write the file again with smaller row groups.');
+  const total = groups.reduce((sum, { num_rows }) => sum + Number(num_rows), 0);
+  if (total > ROWS_MAX) throw tooManyRows(total, ROWS_MAX);
+  if (groups.some((group) => group.total_byte_size > PARQUET_GROUP_BYTES_MAX)) throw groupTooLarge(PARQUET_GROUP_BYTES_MAX);
   if (columns.length === 0 && causes[0] !== undefined) throw unsupported(say`${causes[0]} The file has no other column that can be read.`);
   if (groups.length === 0 || columns.length === 0) throw noRows();
   const isNumber = columns.map(({ isNested, leaves }) => !isNested && /number|duration/.test(leaves[0]?.type.kind ?? ''));
   const withDecimalMark = (cells: readonly string[], mark: NumberMark) =>
     mark === '.' ? cells : cells.map((cell, column) => (isNumber[column] ? withMark(cell, mark) : cell));
   const first: Row[] = [];
-  await withFile(source, (file) => readRows(file, groups, columns, (cells, line) => first.push({ cells, line }), SAMPLE_ROWS));
+  await withFile(source, (file) =>
+    readRows(file, groups, columns, (cells, line) => first.push({ cells, line }), sampleRows(columns.length)),
+  );
   const decimals = programDecimals(
     first.map(({ cells }) => withDecimalMark(cells, null)),
     importOptions,
   );
-  const total = groups.reduce((sum, { num_rows }) => sum + Number(num_rows), 0);
   return {
     delimiter: ',',
     decimals,
@@ -64,6 +66,8 @@ async function readFooter(file: InputBytes): Promise<ParquetColumns & { readonly
   if (Buffer.from(await file.read(0, 4)).toString() === 'PARE') throw unsupported(say`The Parquet file is encrypted.`);
   const slice = async (begin: number, end = file.size) => new Uint8Array(await file.read(begin, end - begin)).buffer;
   try {
+    const end = Buffer.from(await slice(file.size - 8));
+    if (end.includes('PAR1', 4) && end.readUInt32LE() > PARQUET_FOOTER_BYTES_MAX) throw footerTooLarge(PARQUET_FOOTER_BYTES_MAX);
     const metadata = await parquetMetadataAsync({ byteLength: file.size, slice });
     return { ...columnsOf(metadata), groups: metadata.row_groups.filter(({ num_rows }) => num_rows > 0n) };
   } catch (error) {
@@ -84,8 +88,7 @@ async function readRows(
   for (const group of groups) {
     if (row === rowsMax) return;
     onRead?.(row, rowsMax);
-    const readers: (() => string)[] = [];
-    for (const column of columns) readers.push(await cellsOf(file, group, column).catch(throwDecodingFailure));
+    const readers = await cellReaders(file, group, columns).catch(throwDecodingFailure);
     for (const end = Math.min(rowsMax, row + Number(group.num_rows)); row < end;) sink(nextRow(readers), ++row);
   }
 }

@@ -9,9 +9,10 @@ import { headerRepairOf } from '../../../dataset/import/formats/bracketed-names.
 import { intervalRows, isIntervalFile } from '../../../dataset/import/formats/interval-file.ts';
 import { labviewDelimiter, labviewRows } from '../../../dataset/import/formats/labview-file.ts';
 import { isLineProtocol, pointRows } from '../../../dataset/import/formats/line-protocol.ts';
-import { ALIGNED, RecordSplitter } from '../../../dataset/import/formats/records.ts';
+import { ALIGNED, RecordSplitter, type RowSink } from '../../../dataset/import/formats/records.ts';
 import { isSeabirdFile, seabirdRows } from '../../../dataset/import/formats/seabird-file.ts';
 import { delimiterOf, rowsOf, SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
+import { requireReadable } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
 import type { Question, RowSource } from '../../../dataset/import/plan.ts';
 import { noRows, notATable, otherEncoding, rowTooLong } from '../../../dataset/import/refusals.ts';
@@ -193,6 +194,7 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
   if (isCut && first.length < 2) throw rowTooLong(first.length + 1, file.beginning.length);
   const isWrapped = first.some(({ cells }) => cells.some((cell) => wrapped.test(cell)));
   const unwrapCells = (cells: readonly string[]) => (isWrapped ? cells.map((cell) => wrapped.exec(cell)?.[2] ?? cell) : cells);
+  const quoting = options.legacyDetection ? 'lenient' : 'strict';
   const mayHaveBlocks = file.size >= SCANNED_BYTES_MIN && !isWrapped && repair === null;
   const source: RowSource = {
     delimiter,
@@ -201,11 +203,11 @@ export function delimitedRows(file: TextFile, options: ImportOptions): RowSource
     first: first.map(({ cells, line }) => ({ cells: unwrapCells(cells), line })),
     last: rowsOf(file.end, delimiter).map(({ cells, line }) => ({ cells: unwrapCells(cells), line })),
     rows: async (sink, blocks) => {
-      const splitter = new RecordSplitter(
-        delimiter,
-        isWrapped || repair ? (cells, line) => sink(unwrapCells(repair?.(cells) ?? cells), line) : sink,
-        skipDamaged,
-      );
+      const addRow: RowSink = (cells, line) => {
+        requireReadable(cells.length);
+        sink(unwrapCells(repair?.(cells) ?? cells), line);
+      };
+      const splitter = new RecordSplitter(delimiter, addRow, skipDamaged ? 'line-bound' : quoting);
       if (blocks !== undefined && mayHaveBlocks)
         for await (const piece of scannedText(streamedText(file, SCANNED_LENGTH), blocks.format)) {
           if (typeof piece === 'string') splitter.push(piece);

@@ -6,10 +6,12 @@
 
 import { say } from '../../../base/sentence.ts';
 import { decimalMarkOf } from '../../../dataset/import/columns/decimal-marks.ts';
-import { SAMPLE_ROWS } from '../../../dataset/import/layout/layout.ts';
+import { sampleRows } from '../../../dataset/import/layout/layout.ts';
+import { requireFilled } from '../../../dataset/import/limits.ts';
 import type { ImportOptions } from '../../../dataset/import/options.ts';
 import { ask, type RowSource } from '../../../dataset/import/plan.ts';
 import { noRows, noSheet } from '../../../dataset/import/refusals.ts';
+import { COLUMNS_MAX } from '../../../dataset/table/constants.ts';
 import type { SourceFile } from './input-file.ts';
 import type { NumberMark } from './typed-numbers.ts';
 import { type Archive, withArchive } from './workbook/archive.ts';
@@ -28,7 +30,12 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
     const sheets = describeSheets(book.sheets, sheet, importOptions, notes);
     const merged = await mergedRanges(archive, sheet.part);
     const stored: { readonly cells: readonly Cell[]; readonly line: number }[] = [];
-    await readSheet(archive, sheet.part, notes, (cells, line) => stored.push({ cells, line }), SAMPLE_ROWS);
+    let width = 0;
+    const store = (cells: readonly Cell[], line: number): void => {
+      stored.push({ cells, line });
+      for (const { column } of cells) width = Math.max(width, column + 1);
+    };
+    await readSheet(archive, sheet.part, notes, store, () => stored.length >= sampleRows(width));
     if (stored.length === 0) throw noRows();
     // Libraries such as XlsxWriter cannot calculate. They store 0 for each formula, and ask Excel to replace it.
     const hasZeroResults = book.wantsCalculation && stored.every(({ cells }) => cells.every(hasNoResult));
@@ -46,9 +53,21 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
     const mark = chosen === 'both' ? decimals.mark : chosen;
     const first = sample(mark);
     // Pad all rows to the same width, because Excel omits empty cells at the end of a row.
-    const width = Math.max(...first.map(({ cells }) => cells.length));
     const padded = (cells: readonly string[]) =>
       cells.length < width ? [...cells, ...new Array<string>(width - cells.length).fill('')] : cells;
+    const rows: RowSource['rows'] = (sink) => {
+      const read = readerFor(mark);
+      let absentCells = 0;
+      const onRow = (cells: readonly Cell[], line: number): void => {
+        const texts = padded(read(cells, line));
+        absentCells += texts.length - cells.length;
+        requireFilled(texts.length, absentCells);
+        sink(texts, line);
+      };
+      return withArchive(file, (again) => readSheet(again, sheet.part, notes, onRow, () => false, file.onRead));
+    };
+    // If the sheet is wide and mostly empty, count its absent cells first, because that is much quicker than inspecting them.
+    if (width > COLUMNS_MAX && stored.every(({ cells }, row) => row === 0 || cells.length * 2 < width)) await rows(() => undefined);
     return {
       delimiter: ',',
       decimals,
@@ -58,11 +77,7 @@ export function workbookRows(file: SourceFile, importOptions: ImportOptions): Pr
       questions: notes.questions,
       first: first.map(({ cells, line }) => ({ cells: padded(cells), line })),
       last: [],
-      rows: (sink) => {
-        const read = readerFor(mark);
-        const onRow = (cells: readonly Cell[], line: number) => sink(padded(read(cells, line)), line);
-        return withArchive(file, (again) => readSheet(again, sheet.part, notes, onRow, Number.POSITIVE_INFINITY, file.onRead));
-      },
+      rows,
     };
   });
 }

@@ -3,12 +3,10 @@
 import { Readable } from 'node:stream';
 import { constants, inflateRawSync } from 'node:zlib';
 import { type Entry, fromRandomAccessReaderPromise, RandomAccessReader, type ZipFile } from 'yauzl';
+import { ENTRIES_MAX, RATIO_FREE_BYTES, RATIO_MAX } from '../../../dataset/import/limits.ts';
 import { tooManyEntries } from '../../../dataset/import/refusals.ts';
 import type { RandomBytes } from './input-bytes.ts';
-import { ENTRIES_MAX } from './input-file.ts';
 
-const RATIO_MAX = 300;
-const RATIO_FREE_BYTES = 20_000_000;
 const PIECE_BYTES = 1 << 18;
 /**
  * Short reads are served from a buffer of this size.

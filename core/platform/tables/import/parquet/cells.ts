@@ -1,33 +1,64 @@
-/** Reads one column of a Parquet row group as text cells, for an import. Nested values, such as lists, become JSON. */
+/** Reads the columns of a Parquet row group as text cells, for an import. Nested values, such as lists, become JSON. */
+
 import type { ColumnMetaData, RowGroup } from 'hyparquet';
 import { assembleColumn } from 'hyparquet/src/assemble.js';
 import { DEFAULT_PARSERS } from 'hyparquet/src/convert.js';
 import { getMaxDefinitionLevel } from 'hyparquet/src/schema.js';
+import { PARQUET_GROUP_BYTES_MAX, requireCellLength } from '../../../../dataset/import/limits.ts';
+import { groupTooLarge } from '../../../../dataset/import/refusals.ts';
 import type { InputBytes } from '../input-bytes.ts';
 import type { ParquetColumn } from './columns.ts';
-import { chunkBytes, type Leaf, type Page, pagesOf } from './pages.ts';
+import { chunkBytes, decodedBytes, type Leaf, type Page, pagesOf } from './pages.ts';
 import type { ValueType } from './values.ts';
 
-/** Returns a function that gives the next cell on each call. Both functions throw the errors of {@link pagesOf}. */
-export async function cellsOf(file: InputBytes, group: RowGroup, { name, field, isNested, leaves }: ParquetColumn): Promise<() => string> {
+interface Chunk {
+  readonly leaf: Leaf;
+  readonly chunk: ColumnMetaData;
+  readonly bytes: Uint8Array;
+}
+
+/**
+ * Returns one function for each column, which gives the next cell on each call. All of them throw the errors of {@link pagesOf}.
+ * The size in the footer says little about memory, because a few bytes can encode millions of equal values.
+ * So the headers of all pages are checked before a page is decoded.
+ */
+export async function cellReaders(file: InputBytes, group: RowGroup, columns: readonly ParquetColumn[]): Promise<(() => string)[]> {
   const rows = Number(group.num_rows);
-  const otherLength = () => new Error(`the column "${name}" has a wrong number of rows`);
+  const chunks = new Map<ParquetColumn, Chunk[]>(columns.map((column) => [column, []]));
+  let memory = 0;
+  for (const [{ name, isNested, leaves }, ownChunks] of chunks)
+    for (const leaf of leaves) {
+      const chunk = group.columns[leaf.chunk]?.meta_data;
+      if (chunk === undefined || (!isNested && Number(chunk.num_values) !== rows)) throw otherLength(name);
+      const bytes = await chunkBytes(file, chunk);
+      memory += Math.max(bytes.length, decodedBytes(bytes, chunk, isNested));
+      if (memory > PARQUET_GROUP_BYTES_MAX) throw groupTooLarge(PARQUET_GROUP_BYTES_MAX);
+      ownChunks.push({ leaf, chunk, bytes });
+    }
+  return [...chunks].map(([column, ownChunks]) => cellsOf(column, ownChunks, rows));
+}
+
+function otherLength(name: string): Error {
+  return new Error(`the column "${name}" has a wrong number of rows`);
+}
+
+function cellsOf({ name, field, isNested }: ParquetColumn, chunks: readonly Chunk[], rows: number): () => string {
   const stored = new Map<string, ReturnType<typeof entriesOf>>();
-  for (const leaf of leaves) {
-    const chunk = group.columns[leaf.chunk]?.meta_data as ColumnMetaData;
-    if (chunk === undefined || (!isNested && Number(chunk.num_values) !== rows)) throw otherLength();
-    const pages = pagesOf(await chunkBytes(file, chunk), chunk, leaf);
+  for (const { leaf, chunk, bytes } of chunks) {
+    const pages = pagesOf(bytes, chunk, leaf);
     if (!isNested) return flatCells(pages);
     const entries = entriesOf(pages, leaf);
     if (entries.repetitionLevels[0]) throw new Error('a column begins in the middle of a list');
-    if (entries.repetitionLevels.filter((level) => level === 0).length !== rows) throw otherLength();
+    if (entries.repetitionLevels.filter((level) => level === 0).length !== rows) throw otherLength(name);
     stored.set(chunk.path_in_schema.join('.'), entries);
   }
   const values: readonly unknown[] = assembleColumn(field, stored, DEFAULT_PARSERS, 0, rows);
   let row = 0;
   return () => {
     const value = values[row++];
-    return value === null || value === undefined ? '' : JSON.stringify(value, (_, part: unknown) => part ?? null);
+    const text = value === null || value === undefined ? '' : JSON.stringify(value, (_, part: unknown) => part ?? null);
+    requireCellLength(text.length);
+    return text;
   };
 }
 

@@ -2,8 +2,10 @@
  * Lists the columns of a Parquet file that is being imported.
  * For each column that cannot be read, it gives a message that tells the user why.
  */
+
 import { type ColumnChunk, type FileMetaData, parquetSchema, type SchemaTree } from 'hyparquet';
 import { type Sentence, say } from '../../../../base/sentence.ts';
+import { requireDepth, requireReadable } from '../../../../dataset/import/limits.ts';
 import { canDecompress, type Leaf } from './pages.ts';
 import { valueTypeOf } from './values.ts';
 import { type Hints, hintsOf } from './writer-hints.ts';
@@ -25,6 +27,7 @@ export interface ParquetColumns {
 }
 
 export function columnsOf(metadata: FileMetaData): ParquetColumns {
+  requireSmallSchema(metadata);
   const root = parquetSchema(metadata);
   const hintsFor = hintsOf(metadata);
   const found = { columns: [] as ParquetColumn[], causes: [] as Sentence[], decisions: [] as Sentence[] };
@@ -52,6 +55,19 @@ export function columnsOf(metadata: FileMetaData): ParquetColumns {
     found.columns.push({ name, unit: isDuration ? 's' : hints.unit, field, isNested, leaves });
   }
   return found;
+}
+
+/** Checks the flat list of fields, because building its tree takes memory for each field times its depth. */
+function requireSmallSchema({ schema }: FileMetaData): void {
+  requireReadable(schema.filter(({ num_children }) => !num_children).length);
+  // For each open group, the number of its fields that are still to come.
+  const open: number[] = [];
+  for (const { num_children } of schema) {
+    while (open.at(-1) === 0) open.pop();
+    requireDepth(open.length);
+    if (open.length > 0) open.push((open.pop() as number) - 1);
+    if (num_children) open.push(num_children);
+  }
 }
 
 /** Returns the path to each leaf at or below the last field of `path`. */

@@ -2,6 +2,7 @@
  * Decodes the pages of a Parquet column chunk (one column in one row group), one page at a time.
  * We call the decoders of the hyparquet library directly, because its own reader skips the checksums.
  */
+
 import { brotliDecompressSync, crc32, gunzipSync, zstdDecompressSync } from 'node:zlib';
 import type { ColumnMetaData, Compressors, PageHeader, SchemaTree } from 'hyparquet';
 import { parquetHeader } from 'hyparquet/src/column.js';
@@ -11,6 +12,7 @@ import { readPlain } from 'hyparquet/src/plain.js';
 import { getMaxDefinitionLevel } from 'hyparquet/src/schema.js';
 import { decompressLz4, decompressLz4Raw } from 'hyparquet-compressors';
 import { say } from '../../../../base/sentence.ts';
+import { requireCellLength } from '../../../../dataset/import/limits.ts';
 import { unsupported, wrongChecksum } from '../format-refusals.ts';
 import type { InputBytes } from '../input-bytes.ts';
 import { isUnsigned, type Stored, type ValueType } from './values.ts';
@@ -41,6 +43,8 @@ export interface Page {
  * size.
  */
 const DICTIONARY_HEADER_BYTES = 100;
+/** The least memory for one decoded value, by whether it needs an object of its own. */
+const VALUE_BYTES = { plain: 8, object: 32 };
 
 /**
  * Wraps a decompressor for hyparquet. An empty page is skipped, because the decompressors disagree about its form.
@@ -68,6 +72,38 @@ export function chunkBytes(file: InputBytes, chunk: ColumnMetaData): Promise<Uin
   return file.read(Math.min(...offsets), Number(chunk.total_compressed_size) + DICTIONARY_HEADER_BYTES);
 }
 
+/** Yields the header and the stored bytes of each page, up to the chunk's last value. */
+function* storedPages(bytes: Uint8Array, chunk: ColumnMetaData): Generator<{ header: PageHeader; stored: Uint8Array; count: number }> {
+  const name = chunk.path_in_schema.join('.');
+  const reader = { view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), offset: 0 };
+  for (let left = Number(chunk.num_values); left > 0;) {
+    const header = parquetHeader(reader);
+    const stored = bytes.subarray(reader.offset, reader.offset + header.compressed_page_size);
+    reader.offset += stored.length;
+    if (stored.length !== header.compressed_page_size) throw new Error(`a page of the column "${name}" is cut off`);
+    const count = header.type?.startsWith('DATA_PAGE') ? ((header.data_page_header ?? header.data_page_header_v2)?.num_values ?? 0) : 0;
+    if (count < 0 || count > left) throw new Error(`a page of the column "${name}" has a wrong number of values`);
+    left -= count;
+    yield { header, stored, count };
+  }
+}
+
+/** Estimates the memory for decoding a chunk: its dictionary and its largest page, or all pages of a nested column. */
+export function decodedBytes(bytes: Uint8Array, chunk: ColumnMetaData, isNested: boolean): number {
+  const hasObjects = isNested || /BYTE_ARRAY|INT96/.test(chunk.type);
+  let kept = 0;
+  let largest = 0;
+  for (const { header, count } of storedPages(bytes, chunk)) {
+    const { dictionary_page_header: dictionary, data_page_header: data = header.data_page_header_v2 } = header;
+    const hasIndexes = !isNested && data?.encoding?.endsWith('_DICTIONARY');
+    const valueBytes = hasObjects && !hasIndexes ? VALUE_BYTES.object : VALUE_BYTES.plain;
+    const size = Math.max(header.uncompressed_page_size || 0, Math.max(count, dictionary?.num_values ?? 0) * valueBytes);
+    if (isNested || dictionary) kept += size;
+    else largest = Math.max(largest, size);
+  }
+  return kept + largest;
+}
+
 /** Yields the data pages. @throws AppError `DATASET_FILE_DAMAGED`, `DATASET_NOT_TEXT`, and other errors for invalid pages */
 export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath, type }: Leaf): Generator<Page, undefined> {
   const { element: field, path } = schemaPath.at(-1) as SchemaTree;
@@ -86,17 +122,14 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
   };
   const textOf = (value: Stored | undefined): string => {
     if (value === undefined) throw new Error(`a value of the column "${path.join('.')}" is not stored`);
+    if (value instanceof Uint8Array) requireCellLength(value.length);
     return type.text(value);
   };
-  const reader = { view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), offset: 0 };
   const maxDefinitionLevel = getMaxDefinitionLevel(schemaPath);
   let dictionary: ArrayLike<Stored> = [];
   let texts: string[] = [];
-  for (let left = Number(chunk.num_values); left > 0;) {
-    const header = parquetHeader(reader);
-    const body = new Uint8Array(bytes.subarray(reader.offset, reader.offset + header.compressed_page_size));
-    reader.offset += body.length;
-    if (body.length !== header.compressed_page_size) throw new Error(`a page of the column "${path.join('.')}" is cut off`);
+  for (const { header, stored: packed, count } of storedPages(bytes, chunk)) {
+    const body = new Uint8Array(packed);
     if (header.crc && crc32(body) !== header.crc >>> 0)
       throw wrongChecksum(say`The checksum of a page in the column "${path.join('.')}" is wrong, so the Parquet file is damaged.`);
     const unpacked = () => decompressPage(body, header.uncompressed_page_size, chunk.codec, compressors);
@@ -106,10 +139,8 @@ export function* pagesOf(bytes: Uint8Array, chunk: ColumnMetaData, { schemaPath,
       dictionary = readPlain(entries, element.type, header.dictionary_page_header.num_values, element.type_length);
       texts = new Array(dictionary.length);
     }
-    const { num_values: count = 0, encoding = '' } = header.data_page_header ?? header.data_page_header_v2 ?? {};
-    if (count === 0 || !header.type?.startsWith('DATA_PAGE')) continue;
-    if (count < 0 || count > left) throw new Error(`a page of the column "${path.join('.')}" has a wrong number of values`);
-    left -= count;
+    if (count === 0) continue;
+    const { encoding = '' } = header.data_page_header ?? header.data_page_header_v2 ?? {};
     requireKnownEncoding(header, encoding, maxDefinitionLevel);
     // DuckDB encodes the differences of unsigned 32-bit integers with 64 bits, and hyparquet would lose the highest bit.
     const pageDecoder = encoding === 'DELTA_BINARY_PACKED' && isUnsigned(field) ? ({ ...decoder, type: 'INT64' } as const) : decoder;

@@ -37,10 +37,11 @@ const decimalsOfUnit: Readonly<Record<string, number>> = { s: 0, ms: 3, us: 6, n
 export function hintsOf({ key_value_metadata = [], created_by = '' }: FileMetaData): (name: string, position: number) => Hints {
   const entries = new Map(key_value_metadata.map(({ key, value }) => [key, value]));
   const fields = arrowFields(entries.get('ARROW:schema'));
+  const byName = new Map(fields.toReversed().map((field) => [field.name, field]));
   const described = new Map(pandasColumns(entries.get('pandas')).map((column) => [column.field_name ?? column.name, column]));
   const isSpark = key_value_metadata.some(({ key }) => key.startsWith('org.apache.spark.'));
   return (name, position) => {
-    const field = fields[position]?.name === name ? fields[position] : fields.find((each) => each.name === name);
+    const field = fields[position]?.name === name ? fields[position] : byName.get(name);
     const type = field?.type.typeId === Type.Dictionary ? field.type.dictionary : field?.type;
     const pandas = described.get(name);
     const zone = type?.typeId === Type.Timestamp ? type.timezone : pandas?.metadata?.timezone;

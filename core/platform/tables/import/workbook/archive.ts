@@ -1,17 +1,16 @@
 /** Opens the ZIP archive of a workbook, and streams the XML files in it, which the standard calls parts. */
+
 import { posix } from 'node:path';
 import { unescape as unescapeUrl } from 'node:querystring';
 import { crc32 } from 'node:zlib';
 import { SAXParser } from 'sax';
 import type { Entry } from 'yauzl';
 import { say } from '../../../../base/sentence.ts';
-import { notATable } from '../../../../dataset/import/refusals.ts';
+import { ENTRIES_MAX, requireCellLength, requireDepth, WORKBOOK_PART_BYTES_MAX } from '../../../../dataset/import/limits.ts';
+import { notATable, workbookTooComplex } from '../../../../dataset/import/refusals.ts';
 import { decodingFailure, unsupported, wrongChecksum } from '../format-refusals.ts';
 import { type InputLocation, openBytes } from '../input-bytes.ts';
 import { isZipBomb, Zip } from '../zip.ts';
-
-/** This size limit applies to each part that is kept in memory. */
-const PART_BYTES_MAX = 200_000_000;
 
 export type Attributes = Readonly<Record<string, string | undefined>>;
 
@@ -41,6 +40,10 @@ export async function withArchive<Result>(input: InputLocation, work: (archive: 
 
 export function damaged(error: unknown): never {
   throw decodingFailure(say`Excel`, error);
+}
+
+export function requireFewEntries(count: number): void {
+  if (count > ENTRIES_MAX) throw workbookTooComplex(ENTRIES_MAX);
 }
 
 async function entriesOf(zip: Zip): Promise<ReadonlyMap<string, Entry>> {
@@ -81,6 +84,7 @@ export class Archive {
         const target = Target.replaceAll('\\', '/');
         const type = posix.basename(Type).toLowerCase();
         if (tag === 'Relationship') found.push({ id, type, part: posix.join(target.startsWith('/') ? '' : dir, target) });
+        requireFewEntries(found.length);
       },
     });
     return found;
@@ -88,15 +92,21 @@ export class Archive {
 
   /** Parses a part whose content is kept in memory. Does nothing if the part does not exist. */
   async readWhole(part: string, visitor: XmlVisitor): Promise<void> {
-    if (this.sizeOf(part) > PART_BYTES_MAX) throw tooLarge(part, this.sizeOf(part));
+    if (this.sizeOf(part) > WORKBOOK_PART_BYTES_MAX) throw tooLarge(part, this.sizeOf(part));
     if (this.has(part)) await this.read(part, visitor, () => false);
   }
 
   /** Parses a part until `isDone` returns true. */
   async read(part: string, visitor: XmlVisitor, isDone: (bytesRead: number) => boolean): Promise<void> {
-    const parser = parserFor(visitor);
+    // The parser keeps a whole tag in memory, and the visitor a whole text, so the characters between two tags are limited.
+    let sinceTag = 0;
+    const parser = parserFor(visitor, () => {
+      sinceTag = 0;
+    });
     try {
       for await (const [text, bytesRead] of this.textOf(part)) {
+        requireCellLength(sinceTag);
+        sinceTag += text.length;
         parser.write(text);
         if (isDone(bytesRead)) return;
       }
@@ -139,10 +149,12 @@ function encodingOf(beginning: Buffer): string {
   return /^<\?xml[^>]*encoding=["'](?!utf)([\w-]+)/i.exec(head)?.[1] ?? 'utf-8';
 }
 
-function parserFor(visitor: XmlVisitor): SAXParser {
+function parserFor(visitor: XmlVisitor, onTag: () => void): SAXParser {
   const parents: string[] = [];
   const parser = new SAXParser(true, { position: false, strictEntities: true });
   parser.onopentag = ({ name, attributes }) => {
+    onTag();
+    requireDepth(parents.length + 1);
     const local: Record<string, string> = {};
     for (const attribute in attributes) if (!attribute.startsWith('xmlns')) local[withoutPrefix(attribute)] = String(attributes[attribute]);
     const tag = withoutPrefix(name);

@@ -2,10 +2,12 @@
  * Reads what all sheets of an Excel workbook share: the list of sheets, the shared strings and the styles.
  * A workbook is a ZIP archive, and a "part" is one XML file in it.
  */
+
 import { posix } from 'node:path';
 import { say } from '../../../../base/sentence.ts';
+import { requireCellLength, requireNameLength } from '../../../../dataset/import/limits.ts';
 import { notATable } from '../../../../dataset/import/refusals.ts';
-import { type Archive, damaged } from './archive.ts';
+import { type Archive, damaged, requireFewEntries } from './archive.ts';
 import { builtInFormat, type CellFormat, formatOf } from './number-formats.ts';
 
 export interface Sheet {
@@ -17,8 +19,8 @@ export interface Sheet {
 export interface Workbook {
   readonly sheets: readonly Sheet[];
   readonly texts: readonly string[];
-  /** The number format of each cell style, indexed by style number. */
-  readonly formats: readonly CellFormat[];
+  /** Returns the number format of a cell style. */
+  readonly formatOf: (style: number) => CellFormat;
   /** Workbooks from old Macs count their dates from 1904. */
   readonly countsFrom1904: boolean;
   /** Whether the writer asks Excel to calculate all formulas when it opens the file. */
@@ -46,9 +48,10 @@ export async function readWorkbook(archive: Archive): Promise<Workbook> {
       const part = id === undefined ? undefined : parts.get(id);
       if (part !== undefined) found.sheets.push({ name: unescaped(name), part, isHidden: /hidden/i.test(state) });
       else if (id) damaged(`the sheet "${name}" has no part`);
+      requireFewEntries(found.sheets.length);
     },
   });
-  return { ...found, texts: await readTexts(archive, partFor('sharedStrings')), formats: await readFormats(archive, partFor('styles')) };
+  return { ...found, texts: await readTexts(archive, partFor('sharedStrings')), formatOf: await readFormats(archive, partFor('styles')) };
 }
 
 function requireWorkbook(archive: Archive, book: string): void {
@@ -89,6 +92,7 @@ async function readTexts(archive: Archive, part: string): Promise<readonly strin
     },
     text(text, parents) {
       if (isCellText(parents)) item += text;
+      requireCellLength(item.length);
     },
     close(tag) {
       if (tag === 'si') texts.push(unescaped(item));
@@ -97,16 +101,28 @@ async function readTexts(archive: Archive, part: string): Promise<readonly strin
   return texts;
 }
 
-async function readFormats(archive: Archive, part: string): Promise<readonly CellFormat[]> {
-  const custom = new Map<number, CellFormat>();
+async function readFormats(archive: Archive, part: string): Promise<Workbook['formatOf']> {
+  const codes = new Map<number, string>();
   const ids: number[] = [];
   await archive.readWhole(part, {
     open(tag, { numFmtId = '0', formatCode = '' }, parents) {
       // A writer may give a style twice: in `Choice` for itself, and in `Fallback` for other programs.
       if (parents.includes('Choice')) return;
-      if (tag === 'numFmt' && parents.includes('numFmts')) custom.set(Number(numFmtId), formatOf(unescaped(formatCode)));
+      if (tag === 'numFmt' && parents.includes('numFmts')) codes.set(Number(numFmtId), unescaped(formatCode));
+      requireFewEntries(codes.size);
       if (tag === 'xf' && parents.includes('cellXfs')) ids.push(Number(numFmtId));
     },
   });
-  return ids.map((id) => custom.get(id) ?? builtInFormat(id));
+  // A format is parsed on its first use, because old workbooks collect thousands of unused styles.
+  const formats = new Map<number, CellFormat>();
+  return (style) => {
+    const id = ids[style] ?? -1;
+    const known = formats.get(id);
+    if (known !== undefined) return known;
+    const code = codes.get(id);
+    requireNameLength(code?.length ?? 0);
+    const format = code === undefined ? builtInFormat(id) : formatOf(code);
+    formats.set(id, format);
+    return format;
+  };
 }

@@ -43,7 +43,7 @@ export class CellReader {
 
   /** Whether a cell holds a plain number, and not a text or a time. */
   isNumber({ type, style, value }: Cell): boolean {
-    return type === 'n' && value !== '' && !/date|clock/.test((this.#book.formats[style] ?? general).kind);
+    return type === 'n' && value !== '' && !/date|clock/.test(this.#book.formatOf(style).kind);
   }
 
   text(cell: Cell): string {
@@ -64,7 +64,7 @@ export class CellReader {
       this.#notes.once('error', () => say`Cell ${addressOf(cell)} holds the error ${value}. Cells with errors count as missing.`);
       return isMissingMark(value) ? value : '#N/A';
     }
-    const format = this.#book.formats[cell.style] ?? general;
+    const format = this.#book.formatOf(cell.style);
     if (type === 'd') return this.#isoTime(cell, format);
     if (!Number.isFinite(Number(value))) return value;
     return format.kind === 'number' ? this.#number(cell, format) : this.#time(cell, Number(value), format);

@@ -15,7 +15,8 @@ export function rowReader(
   notes: SheetNotes,
 ): (cells: readonly Cell[], line: number) => string[] {
   const beginning = Map.groupBy(merged, ({ top }) => top);
-  let open: { readonly range: Range; readonly text: string }[] = [];
+  /** The ranges that reach the current row, by their first column. */
+  const open = new Map<number, { readonly bottom: number; readonly text: string }>();
   return (cells, line) => {
     const texts: string[] = [];
     const put = (column: number, text: string): void => {
@@ -24,18 +25,20 @@ export function rowReader(
     };
     for (const cell of cells) put(cell.column, reader.text(cell));
     if (merged.length === 0) return texts;
-    open = open.filter(({ range }) => range.bottom >= line);
-    if (texts.some((text) => text !== '')) for (const { range, text } of open) put(range.left, text);
+    for (const [column, { bottom }] of open) if (bottom < line) open.delete(column);
+    if (texts.some((text) => text !== '')) for (const [column, { text }] of open) put(column, text);
     // Do not repeat cells from a row without numbers, which is a title or a header.
     // A column name that is repeated in the next row would be mistaken for a unit.
-    if (!cells.some((cell) => reader.isNumber(cell))) return texts;
-    for (const range of beginning.get(line) ?? []) {
-      const cell = cells.find(({ column, value }) => column === range.left && value !== '');
+    const ranges = beginning.get(line);
+    if (ranges === undefined || !cells.some((cell) => reader.isNumber(cell))) return texts;
+    const filled = new Map(cells.filter(({ value }) => value !== '').map((cell) => [cell.column, cell]));
+    for (const range of ranges) {
+      const cell = filled.get(range.left);
       if (cell === undefined) continue;
       const name = `${addressOf(cell)}:${addressOf({ column: range.right, line: range.bottom })}`;
       // A repeated number would be counted several times.
       const isNumber = reader.isNumber(cell);
-      open.push({ range, text: isNumber ? '' : (texts[range.left] as string) });
+      open.set(range.left, { bottom: range.bottom, text: isNumber ? '' : (texts[range.left] as string) });
       notes.once(`merged ${isNumber}`, () =>
         isNumber
           ? say`The cells ${name} are merged. A merged number counts only in its first row.`

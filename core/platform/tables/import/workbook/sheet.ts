@@ -2,14 +2,18 @@
  * Streams the raw cells of an Excel sheet from its XML, row by row. cell-reader.ts then applies the number formats and looks up shared
  * strings.
  */
+
 import { say } from '../../../../base/sentence.ts';
 import { columnOf, type Range, rangeOf } from '../../../../dataset/import/layout/range.ts';
+import { MERGED_RANGES_MAX, requireCellLength } from '../../../../dataset/import/limits.ts';
+import { tooManyMerges } from '../../../../dataset/import/refusals.ts';
+import { COLUMNS_MAX } from '../../../../dataset/table/constants.ts';
 import type { SourceFile } from '../input-file.ts';
 import { type Archive, type Attributes, damaged } from './archive.ts';
 import { isCellText, isTrue } from './book.ts';
 import type { SheetNotes } from './sheet-notes.ts';
 
-const COLUMNS_MAX = 16_384;
+const SHEET_COLUMNS_MAX = 16_384;
 /** A tag for merged cells is shorter than this, in characters. */
 const TAG_LENGTH_MAX = 200;
 
@@ -31,24 +35,24 @@ function lettersOf(column: number): string {
   return (column < 26 ? '' : lettersOf(Math.floor(column / 26) - 1)) + String.fromCharCode(65 + (column % 26));
 }
 
-/** Passes the sheet's first `rowsMax` rows to `sink`. A row lists only the cells that the file has. */
+/** Passes the sheet's rows to `sink`, until `isDone` returns true. A row lists only the cells that the file has. */
 export async function readSheet(
   archive: Archive,
   part: string,
   notes: SheetNotes,
   sink: (cells: readonly Cell[], line: number) => void,
-  rowsMax: number,
+  isDone: () => boolean,
   onRead?: SourceFile['onRead'],
 ): Promise<void> {
-  let rows = 0;
   let line = 0;
+  let column = -1;
   let cells: Cell[] | null = null;
   let cell: Cell | null = null;
   const open = (tag: string, attributes: Attributes, parents: readonly string[]): void => {
     if (tag === 'c' && cells !== null) {
       const { r = '', t = 'n', s = '0' } = attributes;
-      const column = columnOf(r) ?? (cells.at(-1)?.column ?? -1) + 1;
-      if (column >= COLUMNS_MAX) damaged(`line ${line} has more columns than a sheet can have`);
+      column = columnOf(r) ?? column + 1;
+      if (Math.max(column, cells.length) >= SHEET_COLUMNS_MAX) damaged(`line ${line} has more columns than a sheet can have`);
       cell = { line, column, type: t, style: Number(s), value: '', hasFormula: false };
       cells.push(cell);
     } else if (cell !== null) {
@@ -57,6 +61,7 @@ export async function readSheet(
       if (tag === 'is') cell.value = '';
     } else if (tag === 'row' && parents.at(-1) === 'sheetData') {
       line = Number(attributes.r ?? line + 1);
+      column = -1;
       cells = [];
       if (isTrue(attributes.hidden)) notes.once('hidden row', () => say`Hidden rows are read too. The first is line ${line}.`);
     } else if (tag === 'col' && isTrue(attributes.hidden)) {
@@ -65,21 +70,25 @@ export async function readSheet(
     }
   };
   const text = (piece: string, parents: readonly string[]): void => {
-    if (cell !== null && (parents.at(-1) === 'v' || isCellText(parents))) cell.value += piece;
+    if (cell === null || !(parents.at(-1) === 'v' || isCellText(parents))) return;
+    cell.value += piece;
+    requireCellLength(cell.value.length);
   };
   const close = (tag: string): void => {
     if (tag === 'c' && cell !== null) {
       cell.value = cell.type === 'str' || cell.type === 'inlineStr' ? cell.value : cell.value.trim();
+      // A colour or a border for a whole row can leave empty cells up to the last column, which would widen every row.
+      if (cell.column >= COLUMNS_MAX && cell.value === '' && !cell.hasFormula) cells?.pop();
       cell = null;
     } else if (tag === 'row' && cells !== null) {
-      if (rows++ < rowsMax) sink(cells, line);
+      if (!isDone()) sink(cells, line);
       cells = null;
     }
   };
   const size = archive.sizeOf(part);
   await archive.read(part, { open, text, close }, (bytesRead) => {
     onRead?.(bytesRead, size);
-    return rows >= rowsMax;
+    return isDone();
   });
 }
 
@@ -94,10 +103,11 @@ export async function mergedRanges(archive: Archive, part: string): Promise<read
     const text = before + piece;
     before = text.slice(-TAG_LENGTH_MAX);
     if (!text.includes('mergeCell')) continue;
-    for (const [, name = ''] of text.matchAll(/<(?:\w+:)?mergeCell\s[^>]*?\bref\s*=\s*["']([^"']*)["']/g)) {
+    for (const [, name = ''] of text.matchAll(/<(?:\w+:)?mergeCell\s[^<>]*?\bref\s*=\s*["']([^"']*)["']/g)) {
       const range = rangeOf(name);
       if (range !== null && range.bottom > range.top) ranges.set(name, range);
     }
+    if (ranges.size > MERGED_RANGES_MAX) throw tooManyMerges(MERGED_RANGES_MAX);
   }
   return [...ranges.values()];
 }

@@ -53,12 +53,7 @@ test.each<[string, string | Uint8Array, what: string, remedy: string]>([
     'Line 3 of the file is longer than',
     'Check that the file is a table',
   ],
-  [
-    'an oversized JSON record',
-    `[{"x":1},{"x":"${'1'.repeat(70_000_000)}`,
-    'Line 1 of the file is longer than',
-    'Check that the file is a table',
-  ],
+  ['an oversized JSON record', `[{"x":1},{"x":${' '.repeat(65_000_000)}`, 'that begins in line 1 is longer than', 'as JSON Lines'],
 ])('%s is refused', async (_, content, what, remedy) => {
   const text = { what: expect.stringContaining(what) as string, remedy: expect.stringContaining(remedy) as string };
   await expect(inspectTable(file(content))).rejects.toMatchObject({ text });

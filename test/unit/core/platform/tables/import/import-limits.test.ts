@@ -157,6 +157,6 @@ describe('many columns', () => {
 
   test('refuses JSON in which each of very many records has its own key', async () => {
     const records = range(15_000).map((key) => `{"k${key}":1}\n`);
-    await expect(inspectTable(fileOf('keys.jsonl', records.join('')))).rejects.toThrow('different keys');
+    await expect(inspectTable(fileOf('keys.jsonl', records.join('')))).rejects.toThrow('different columns or keys');
   });
 });

@@ -288,7 +288,7 @@ describe('refuses', () => {
     [
       'a quote that is never closed',
       `${plain}2024-02-01 10:00,"3,off\n2024-02-02 10:00,3,off\n`,
-      'A quote is opened in the row that begins in line 5 and never closed.',
+      'A quote is opened in line 5 and never closed.',
     ],
     ['a last row with too many cells', 'x;y\n1;2\n3;4;5\n', 'Line 3 of the file has 3 cells, but the table has 2 columns.'],
     ['a row with too many cells', plain.replace('2.25', '2,25'), 'Line 3 of the file has 4 cells, but the table has 3 columns.'],
