@@ -190,11 +190,10 @@ export function noRows(): AppError {
 }
 
 export function noTableAtTop(lines: number): AppError {
-  return new AppError('DATASET_EMPTY', {
-    what: say`The first ${lines} lines of the file are empty or comments.`,
-    consequence: nothingImported,
-    remedy: 'Remove these lines, or choose the range to read. On the command line, use --range.',
-  });
+  return tooLarge(
+    say`The first ${lines} lines of the file are empty or comments.`,
+    say`Remove these lines, or choose the range to read. On the command line, use --range.`,
+  );
 }
 
 export function nestedTooDeeply(limit: number): AppError {

@@ -279,8 +279,14 @@ export function rowsOfRecord(text: string, inner: readonly string[] | null): rea
   const record = parseExactly(text);
   if (inner === null) return [cellsOf(record)];
   const rows = rowsWithin(record, inner, 0, []);
-  requireJsonValues(rows.flat().reduce((sum, { size }) => sum + size, 0));
-  return rows.map((parts) => new Map(parts.flatMap((cells) => [...cells])));
+  let values = 0;
+  for (const parts of rows) for (const { size } of parts) values += size;
+  requireJsonValues(values);
+  return rows.map((parts) => {
+    const row = new Map<string, Json>();
+    for (const cells of parts) for (const [name, value] of cells) row.set(name, value);
+    return row;
+  });
 }
 
 /**
