@@ -29,12 +29,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # The tests check the released programs out of the history.
           fetch-depth: 0
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version-file: .nvmrc
           package-manager-cache: false
@@ -59,7 +59,7 @@ jobs:
       - run: npm run check:all -- ${{ matrix.name }} --shard ${{ matrix.shard }}/6
       - name: Keep the results, and the pictures of failures
         if: ${{ !cancelled() }}
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@v7
         with:
           name: results-${{ matrix.name }}-${{ matrix.shard }}
           path: |

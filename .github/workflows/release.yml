@@ -17,8 +17,8 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version-file: .nvmrc
           package-manager-cache: false
@@ -60,8 +60,8 @@ jobs:
       VOUCHSAFE_HOMEPAGE: ${{ github.server_url }}/${{ github.repository }}
       VOUCHSAFE_MAINTAINER: ${{ vars.MAINTAINER }}
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version-file: .nvmrc
           package-manager-cache: false
@@ -110,7 +110,7 @@ jobs:
       - name: Keep one archive for servers, because it fits every platform
         if: runner.os == 'Linux' && runner.arch != 'X64'
         run: rm build/package/*.tgz
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: package-${{ runner.os }}-${{ runner.arch }}
           if-no-files-found: error
@@ -133,7 +133,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: package-*
           path: release
