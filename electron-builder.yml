@@ -53,7 +53,7 @@ files:
   - "!**/node_modules/classic-level/deps/**"
   - "!**/node_modules/mqtt/dist/**"
   - "!**/node_modules/@bufbuild/protobuf/dist/cjs/**"
-  - "!**/node_modules/@peculiar/asn1-*/build/es2015/**"
+  - "!**/node_modules/cborg/bench/**"
   - "!**/node_modules/tsyringe/dist/{esm5,esm2015}/**"
   # Used only by the command lines of mqtt and node-opcua-pki.
   - "!**/node_modules/{commist,help-me,command-line-args,command-line-usage,table-layout,wordwrapjs,chalk-template}/**"
