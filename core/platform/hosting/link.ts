@@ -153,7 +153,13 @@ export class Link {
       return handler(value as never, { signal: controller.signal, onProgress });
     }, this.#onFault);
     this.#running.delete(call);
-    this.#send({ kind: 'answer', id: call, answer: response });
+    try {
+      this.#send({ kind: 'answer', id: call, answer: response });
+    } catch (error) {
+      // The port cannot encode the result. That is a bug in the handler, and fails only this call.
+      this.#onFault(faultText(error));
+      this.#send({ kind: 'answer', id: call, answer: { ok: false, error: viewOfError(error) } });
+    }
   }
 }
 
