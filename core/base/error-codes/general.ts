@@ -12,7 +12,7 @@ export const generalCodes = {
   RESOURCES_MISSING: 'A file that should have been installed with Vouchsafe is missing.',
   RUN_ENDED: '`vouchsafe run` stopped or did not answer while it was working for this command.',
   RUN_NOT_TRUSTED: 'The process that answers in place of `vouchsafe run` cannot prove that it has opened this home.',
-  RUN_OTHER_VERSION: '`vouchsafe run` has a different version than this command, and does not know the step.',
+  RUN_OTHER_VERSION: '`vouchsafe run` has a different version than this command, and cannot work for it.',
   RUN_SOCKET_FAILED: 'The local socket through which commands reach `vouchsafe run` cannot be used.',
   UNEXPECTED: 'The command failed in a way that Vouchsafe does not expect. Please report it with the error output.',
   WEBHOOK_FAILED: 'A message could not be delivered to the webhook.',

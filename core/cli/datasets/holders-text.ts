@@ -1,20 +1,13 @@
 /** Loads and prints the answer to "Who has this data?" for `dataset show`. */
 
-import { isAppError } from '../../base/app-error.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { HolderView } from '../../program/operations/holders.ts';
-import { formatMs, warn } from '../output/output.ts';
+import { formatMs } from '../output/output.ts';
 import { partyNames } from '../output/party-names.ts';
 import { describePrice } from '../output/price-text.ts';
 
 export async function loadHolders(call: Call, datasetId: string) {
-  const holders = await call('dataset.holders', { datasetId }).catch((error: unknown) => {
-    if (!isAppError(error, 'RUN_OTHER_VERSION')) throw error;
-    warn('To see who has this data, restart `vouchsafe run`.');
-    return null;
-  });
-  if (holders === null) return { lines: [] };
-  const { recipients, onOffer } = holders;
+  const { recipients, onOffer } = await call('dataset.holders', { datasetId });
   const members = [...recipients, ...onOffer].flatMap(({ member }) => member ?? []);
   const names = members.length === 0 ? undefined : await partyNames(call, members);
   const linesOf = (heading: string, list: readonly HolderView[], empty: string) => [

@@ -1,10 +1,8 @@
 /** `dataset delete` and `dataset discard` keep a dataset's parts and other versions. This file reports them, and how the parts are sold. */
 
-import { isAppError } from '../../base/app-error.ts';
 import type { Call } from '../../platform/member/work/member-context.ts';
 import type { ResponseOf } from '../../platform/operations/table.ts';
 import type { DatasetTrades } from '../../trade/operations/datasets.ts';
-import { warn } from '../output/output.ts';
 
 interface Kept {
   readonly keptParts: { readonly datasetId: string; readonly name: string; readonly sales: readonly string[] }[];
@@ -16,12 +14,7 @@ export async function findKept(call: Call, datasetId: string): Promise<Kept> {
   const kept: Kept = { keptParts: [], keptOffers: [] };
   if (parts.length === 0) return kept;
 
-  const trades = await call('dataset.trades', { datasetIds: parts.map((part) => part.datasetId) }).catch((error: unknown) => {
-    // The dataset is gone already, so the command must not fail.
-    if (!isAppError(error, 'RUN_OTHER_VERSION')) throw error;
-    warn('The kept parts may have open offers. To see them, restart `vouchsafe run`, and run `vouchsafe offer list`.');
-    return [];
-  });
+  const trades = await call('dataset.trades', { datasetIds: parts.map((part) => part.datasetId) });
   const shares = (await call('share.list', {})).filter(({ state }) => state !== 'ending' && state !== 'ended');
   for (const [index, part] of parts.entries()) {
     const offers = trades[index]?.openOffers.filter((offer) => offer.datasetId === part.datasetId) ?? [];

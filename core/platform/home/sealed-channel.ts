@@ -6,12 +6,14 @@
  */
 import { hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { deserialize, serialize } from 'node:v8';
 import { aeadNonceBytes, aeadTagBytes } from '../../crypto/aead.ts';
+import { decodeCbor, encodeCbor } from '../system/cbor.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { setResponseTimeout } from '../system/timeout.ts';
 
-const greeting = Buffer.from('vouchrun1');
+const protocol = Buffer.from('vouchrun');
+/** The last byte is the protocol's version. */
+const greeting = Buffer.from(`${protocol}2`);
 const secretBytes = 32;
 const lengthBytes = 4;
 /** The largest message that each side accepts. A request holds at most one document, and an answer may list all trades. */
@@ -19,19 +21,22 @@ const messageBytesMax = { server: 32 << 20, client: 1 << 30 };
 const HANDSHAKE_MS = 60_000;
 
 type Side = 'client' | 'server';
+/**
+ * Why a handshake has failed. The other side has disconnected or stalled (`silent`), speaks another version of the protocol
+ * (`other-version`), or cannot prove that it knows the key (`stranger`).
+ */
+type HandshakeFailure = 'silent' | 'other-version' | 'stranger';
 
 export interface Channel {
-  /** Does nothing once the connection has ended. */
+  /** Does nothing once the connection has ended. Throws and sends nothing if {@link encodeCbor} refuses the message. */
   send(message: unknown): void;
   /** Passes on each message. Resolves when the connection ends, or when a message is too large or not authentic. */
   receive(onMessage: (message: unknown) => void): Promise<void>;
   close(): void;
 }
 
-/**
- * Runs the handshake. Returns `silent` if the other side disconnects or stalls, and `stranger` if it cannot prove that it knows the key.
- */
-export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Array): Promise<Channel | 'silent' | 'stranger'> {
+/** Runs the handshake, and closes the socket if it fails. */
+export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Array): Promise<Channel | HandshakeFailure> {
   const read = readerOf(socket);
   const timer = setResponseTimeout(() => socket.destroy(), HANDSHAKE_MS);
   const sessionKeys = await shakeHands(socket, read, side, homeKey).finally(() => clearTimeout(timer));
@@ -46,7 +51,7 @@ export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Arra
   return {
     send(message) {
       if (!socket.writable) return;
-      const plaintext = serialize(message);
+      const plaintext = encodeCbor(message);
       const frame = Buffer.alloc(lengthBytes + plaintext.length + aeadTagBytes);
       frame.writeUInt32BE(plaintext.length);
       sending.sealInto(frame.subarray(lengthBytes), nonceOf(sent++), frame.subarray(0, lengthBytes), plaintext);
@@ -61,7 +66,7 @@ export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Arra
           if (sealed === null) return;
           const plaintext = Buffer.alloc(header.readUInt32BE());
           if (!receiving.openInto(plaintext, nonceOf(received++), header, sealed)) return;
-          onMessage(deserialize(plaintext));
+          onMessage(decodeCbor(plaintext));
         }
       } finally {
         socket.destroy();
@@ -78,7 +83,8 @@ async function shakeHands(socket: Socket, read: Read, side: Side, homeKey: Uint8
   socket.write(own);
   const other = await read(own.length);
   if (other === null) return 'silent';
-  if (!other.subarray(0, greeting.length).equals(greeting)) return 'stranger';
+  if (!other.subarray(0, protocol.length).equals(protocol)) return 'stranger';
+  if (!other.subarray(0, greeting.length).equals(greeting)) return 'other-version';
   const salt = Buffer.concat(side === 'client' ? [own, other] : [other, own]);
   const otherSide = side === 'client' ? 'server' : 'client';
   const derive = (of: Side, use: string) => Buffer.from(hkdfSync('sha256', homeKey, salt, `vouchsafe:1:run:${of}:${use}`, secretBytes));

@@ -8,10 +8,11 @@
 import { closeSync, fdatasyncSync, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { deserialize, serialize } from 'node:v8';
+import { deserialize } from 'node:v8';
 import type { Hex } from '../../../base/bytes.ts';
 import { UPTIME_ERROR_MS } from '../../../base/clock-jump.ts';
 import { unlessMissing, writeFailure, writeFileAtomically, writing } from '../../../platform/system/atomic-file.ts';
+import { decodeCbor, encodeCbor } from '../../../platform/system/cbor.ts';
 import { openBytes, sealBytes } from '../../../platform/system/keyed-file.ts';
 import type { JournalLocation } from '../journal/segment.ts';
 import type { DateWait } from './date-wait.ts';
@@ -27,6 +28,7 @@ export type Spooled<Item> = readonly [item: Item, stepMs: number];
 /** Must pass all items to the journal before it returns, and resolve when they are on disk. */
 type Replay<Item> = (items: readonly Spooled<Item>[]) => Promise<unknown>;
 
+/** After a restart, an item's `Buffer` comes back as a `Uint8Array`. */
 export class Spool<Item> {
   readonly #path: string;
   readonly #key: Hex;
@@ -90,7 +92,7 @@ export class Spool<Item> {
       const end = start + bytes.readUInt32LE(this.#size);
       const plain = end > start && end <= bytes.length ? openBytes(this.#key, bytes.subarray(start, end)) : undefined;
       if (plain === undefined) break;
-      this.#records.push(deserialize(plain));
+      this.#records.push(decodeRecord(plain) as SpoolRecord<Item>);
       this.#size = end;
     }
     this.#wait.countHeld(this.#size);
@@ -98,7 +100,7 @@ export class Spool<Item> {
 
   #append(bootMs: number, items: readonly Item[]): void {
     const record = { bootId: this.#wait.bootId, bootMs, items };
-    const bytes = Buffer.concat([Buffer.alloc(4), sealBytes(this.#key, serialize(record))]);
+    const bytes = Buffer.concat([Buffer.alloc(4), sealBytes(this.#key, encodeCbor(record))]);
     bytes.writeUInt32LE(bytes.length - 4);
     let file: number | undefined;
     try {
@@ -115,4 +117,11 @@ export class Spool<Item> {
     this.#size += bytes.length;
     this.#wait.countHeld(bytes.length);
   }
+}
+
+/** Up to 0.7.0, a record is in V8's format: the byte 0xff, with which no CBOR begins, the format's version, and the value. */
+function decodeRecord(plain: Uint8Array): unknown {
+  if (plain[0] !== 0xff) return decodeCbor(plain);
+  // Electron 46 writes version 16, which Node 26 refuses. It differs from version 15 only for buffers of 4 GiB or more.
+  return deserialize(plain[1] === 16 ? plain.with(1, 15) : plain);
 }

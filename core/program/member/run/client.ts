@@ -9,13 +9,12 @@ import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { homeDocuments } from '../../../platform/home/home-documents.ts';
 import { connectToHome } from '../../../platform/home/home-socket.ts';
 import { HomeStore } from '../../../platform/home/home-store.ts';
-import { openChannel } from '../../../platform/home/sealed-channel.ts';
 import type { Call } from '../../../platform/member/work/member-context.ts';
 import type { Documents } from '../../../platform/rules/documents/documents.ts';
 import { beginWait } from '../../../platform/system/waits.ts';
 import type { RestoreProgress } from '../../recovery/restore/restore.ts';
 import type { Restored } from '../reopening-program.ts';
-import { linkOver, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
+import { linkOver, otherVersion, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
 
 interface Watch<Progress> {
   readonly signal?: AbortSignal;
@@ -34,7 +33,7 @@ export interface RunningHome {
 
 /**
  * Connects to the `vouchsafe run` that holds the home, or returns null if there is none.
- * @throws AppError `RUN_NOT_TRUSTED`, `RUN_ENDED`, `RUN_SOCKET_FAILED`, `SEALED_WRONG_PASSPHRASE`
+ * @throws AppError `RUN_NOT_TRUSTED`, `RUN_OTHER_VERSION`, `RUN_ENDED`, `RUN_SOCKET_FAILED`, `SEALED_WRONG_PASSPHRASE`
  */
 export async function reachRunning(
   home: string,
@@ -49,13 +48,16 @@ export async function reachRunning(
     socket.destroy();
     throw error;
   });
+  // Most commands find no running process, and start faster without this module.
+  const { openChannel } = await import('../../../platform/home/sealed-channel.ts');
   const channel = await openChannel(socket, 'client', store.accessForChild().key);
   if (typeof channel === 'string') {
     await store.close();
-    throw channel === 'silent' ? runEnded() : notTrusted(home);
+    if (channel === 'silent') throw runEnded();
+    throw channel === 'other-version' ? otherVersion() : notTrusted(home);
   }
 
-  const link = linkOver(channel, {}, (error) => onWarning(String(error)));
+  const link = linkOver(channel, {}, onWarning);
   link.listen('warning', (sent) => onWarning(typeof sent === 'string' ? sent : (receivedError(sent as SentError) as AppError)));
   link.listen('wait', (notice) => onWait(String(notice)));
   const ask = async <Value, Progress>(method: string, value?: unknown, { signal, onProgress }: Watch<Progress> = {}): Promise<Value> => {

@@ -6,7 +6,7 @@
 import { AppError, type ErrorData, type ErrorText } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import type { Channel } from '../../../platform/home/sealed-channel.ts';
-import { type Handlers, Link } from '../../../platform/hosting/link.ts';
+import { faultText, type Handlers, Link } from '../../../platform/hosting/link.ts';
 
 /** A line for standard error, or an error that does not end the command. */
 export type Warning = string | AppError;
@@ -27,13 +27,13 @@ export function receivedError(sent: SentError): Error {
 }
 
 /** Makes calls over a channel. When the channel ends, the calls of both sides end. */
-export function linkOver(channel: Channel, handlers: Handlers, onFault: (error: unknown) => void): Link {
+export function linkOver(channel: Channel, handlers: Handlers, onFault: (fault: string) => void): Link {
   const listen = (listener: (message: unknown) => void) =>
     channel
       .receive(listener)
-      .catch(onFault)
+      .catch((error: unknown) => onFault(faultText(error)))
       .finally(() => link.close(runEnded()));
-  const link: Link = new Link({ postMessage: channel.send, on: (_, listener) => listen(listener) }, handlers);
+  const link: Link = new Link({ postMessage: channel.send, on: (_, listener) => listen(listener) }, handlers, onFault);
   return link;
 }
 
@@ -42,5 +42,13 @@ export function runEnded(): AppError {
     what: '`vouchsafe run` stopped or did not answer while it worked for this command.',
     consequence: 'Finished steps are kept. An offer or purchase that has begun goes on when `vouchsafe run` starts again.',
     remedy: 'Check the result with the matching list command. Then repeat this command if necessary.',
+  });
+}
+
+export function otherVersion(): AppError {
+  return new AppError('RUN_OTHER_VERSION', {
+    what: 'The `vouchsafe run` process for this home is of another version of Vouchsafe, and does not support this command.',
+    consequence: 'The step was not done.',
+    remedy: 'Restart `vouchsafe run` with this version of Vouchsafe, then repeat the command.',
   });
 }

@@ -6,7 +6,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Socket } from 'node:net';
-import { AppError, isAppError, isCancelled } from '../../../base/app-error.ts';
+import { isAppError, isCancelled } from '../../../base/app-error.ts';
 import { english, type Sentence } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import { listenInHome } from '../../../platform/home/home-socket.ts';
@@ -23,7 +23,7 @@ import { operations } from '../../operations/table.ts';
 import { prepareForCommand } from '../program.ts';
 import { ReopeningProgram } from '../reopening-program.ts';
 import { type Log, loggingHost } from './log.ts';
-import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
+import { linkOver, otherVersion, type Reply, sentError, type Warning } from './messages.ts';
 
 type Warn = (warning: Warning) => void;
 
@@ -76,7 +76,7 @@ export async function runMember(
 
   const serve = async (socket: Socket) => {
     const channel = await openChannel(socket, 'server', store.accessForChild().key);
-    if (channel === 'stranger') log('connection-refused', {});
+    if (channel === 'stranger' || channel === 'other-version') log('connection-refused', {});
     if (typeof channel === 'string') return;
     const replying = (method: Method) => async (value: never, context: CallContext) => {
       const caller: Caller = {
@@ -88,7 +88,7 @@ export async function runMember(
       return reply;
     };
     const methods = Object.entries(socketMethods(holder, store, warn, log));
-    const link = linkOver(channel, Object.fromEntries(methods.map(([name, method]) => [name, replying(method)])), onFault);
+    const link = linkOver(channel, Object.fromEntries(methods.map(([name, method]) => [name, replying(method)])), logWarning);
   };
 
   const socket = await listenInHome(home, (connected) => void serve(connected).catch(onFault)).catch(async (error: unknown) => {
@@ -138,12 +138,4 @@ async function replyOf(step: () => Promise<unknown>, onFault: (error: unknown) =
     if (!isAppError(error) && !isCancelled(error)) onFault(error);
     return { error: sentError(error) };
   }
-}
-
-function otherVersion(): AppError {
-  return new AppError('RUN_OTHER_VERSION', {
-    what: 'The `vouchsafe run` process for this home is of another version of Vouchsafe, and does not support this command.',
-    consequence: 'The step was not done.',
-    remedy: 'Restart `vouchsafe run`, then repeat the command.',
-  });
 }

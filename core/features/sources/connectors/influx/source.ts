@@ -140,7 +140,7 @@ function send(response: ServerResponse, { status, body }: Reply): void {
 interface Write {
   readonly sender: string;
   readonly precision: Precision;
-  readonly body: Buffer;
+  readonly body: Uint8Array;
   /** The time for lines that have none. */
   readonly stampMs: number;
 }
@@ -206,7 +206,7 @@ class WriteHandler {
   async #store({ sender, precision, body }: Write, nowMs: number): Promise<Reply> {
     const batch = this.#context.journal.batch();
     this.#refused.accepted(sender, batch);
-    const text = body.toString().replace(/^\ufeff/, '');
+    const text = new TextDecoder().decode(body);
     const { sinkFor } = new PointQuality(batch, this.#levels, this.#qualities, this.#context.settings().rules);
     const badLine = readPoints(text, { precision, nowMs, isLossy: !isUtf8(body), sinkFor }, batch);
     await this.#context.journal.store(batch);

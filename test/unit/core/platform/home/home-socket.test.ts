@@ -71,6 +71,15 @@ test('shows each side that the other has a different key', async () => {
   await expect.poll(() => ends).toEqual(['stranger']);
 });
 
+test.each([
+  ['vouchrun1', 'other-version'],
+  ['something', 'stranger'],
+])('answers the greeting %s with %s', async (greeting, failure) => {
+  const server = await listenInHome(folder, (socket) => socket.resume().write(Buffer.concat([Buffer.from(greeting), randomBytes(32)])));
+  onTestFinished(server.close);
+  expect((await connect()).channel).toBe(failure);
+});
+
 test('accepts a message only once, in the same connection or in another', async () => {
   await echo();
   const { socket, channel, written } = await connect();
