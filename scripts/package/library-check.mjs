@@ -18,7 +18,7 @@ const partOfWindows = `
 const partOfMacOsOrApp = /^(?:\/usr\/lib\/|\/System\/Library\/|@|\.\/)/;
 
 /** For Linux, returns the libraries that a binary links but the table lacks, and those of the table that no binary uses. */
-export function compareLibraries(folder) {
+function compareLibraries(folder) {
   const files = filesIn(folder);
   const used = new Set();
   for (const { parentPath, name } of files) {
@@ -36,6 +36,16 @@ export function compareLibraries(folder) {
     missing: [...used].filter((library) => !available.includes(library) && !partOfGlibc.test(library)),
     unused: listed.filter((library) => !used.has(library)),
   };
+}
+
+/** For Linux, describes the libraries that the table lacks, or returns undefined. Prints a warning about unused entries. */
+export function describeMissingLibraries(folder) {
+  const { missing, unused } = compareLibraries(folder);
+  const table = 'scripts/setup/linux-libraries.mjs';
+  // A needless dependency breaks nothing, so it must not stop a release.
+  if (unused.length > 0) console.warn(`warning: no binary uses ${unused.join(', ')}. Remove each from ${table}`);
+  if (missing.length === 0) return undefined;
+  return `a new computer may lack ${missing.join(', ')}. Add each to ${table}`;
 }
 
 /** For Windows or macOS, returns each file that imports a library which neither a new system nor the package has. */

@@ -14,7 +14,7 @@ import { prepare } from '../setup/prepare.mjs';
 import { runNode } from '../setup/processes.mjs';
 import { whileAlone } from '../setup/set-up-lock.mjs';
 import { buildApp, ended, failed, localEnvironment, localTargets, outputFolder, packFolder } from './build-app.mjs';
-import { compareLibraries, findMissingImports } from './library-check.mjs';
+import { describeMissingLibraries, findMissingImports } from './library-check.mjs';
 import { whyNoRelease } from './release-runtime.mjs';
 import { prepareSigning } from './signing.mjs';
 
@@ -107,17 +107,10 @@ async function requireArchive({ resources }) {
 
 /** A package for this machine only gets a warning, because the set-up has found its libraries here. */
 function checkLibraries(folder, isStrict) {
-  const problem = process.platform === 'linux' ? describeWrongDependencies(folder) : describeMissingImports(folder);
+  const problem = process.platform === 'linux' ? describeMissingLibraries(folder) : describeMissingImports(folder);
   if (problem === undefined) console.log('every binary finds the libraries that it needs');
   else if (isStrict) throw failed(problem);
   else console.warn(`warning: ${problem}`);
-}
-
-function describeWrongDependencies(folder) {
-  const { missing, unused } = compareLibraries(folder);
-  const changes = [...missing.map((name) => `add ${name}`), ...unused.map((name) => `remove ${name}`)];
-  if (changes.length === 0) return undefined;
-  return `the table in scripts/setup/linux-libraries.mjs does not match the binaries: ${changes.join(', ')}`;
 }
 
 function describeMissingImports(folder) {

@@ -39,11 +39,10 @@ export const linkedLibraries = {
   'libxkbcommon.so.0': 'libxkbcommon0',
 };
 
-/** Electron loads these while it runs: for windows on X11, notifications and the keyring. */
+/** Electron loads these while it runs: for windows on X11, and for notifications. */
 export const loadedLibraries = {
   'libX11-xcb.so.1': 'libx11-xcb1',
   'libnotify.so.4': 'libnotify4',
-  'libsecret-1.so.0': 'libsecret-1-0',
 };
 
 const libraries = { ...linkedLibraries, ...loadedLibraries };

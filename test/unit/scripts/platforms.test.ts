@@ -4,12 +4,12 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { projectRoot, readProjectFile } from '../../tidy/project.ts';
 
 const urlOf = (file: string) => pathToFileURL(join(projectRoot, file)).href;
-const { compareLibraries, findMissingImports } = (await import(urlOf('scripts/package/library-check.mjs'))) as {
-  compareLibraries(folder: string): { missing: string[]; unused: string[] };
+const { describeMissingLibraries, findMissingImports } = (await import(urlOf('scripts/package/library-check.mjs'))) as {
+  describeMissingLibraries(folder: string): string | undefined;
   findMissingImports(folder: string, platform: string): { file: string; library: string }[];
 };
 const { NODE_MAJOR_MIN } = (await import(urlOf('scripts/setup/node-versions.mjs'))) as { NODE_MAJOR_MIN: number };
@@ -128,17 +128,20 @@ test('a validator says what to do if its database has no binary', () => {
   expect(errors).not.toContain('No native build');
 });
 
-test('packaging finds a library that the dependencies lack, and one that nothing uses', () => {
-  const listed = compareLibraries(join(levelBinaries, 'linux-x64'));
-  expect(listed.missing).toEqual([]);
-  expect(listed.unused).not.toContain('libstdc++.so.6');
+test('packaging refuses a library that the dependencies lack, and only warns about one that nothing uses', () => {
+  const warn = vi.spyOn(console, 'warn').mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  expect(describeMissingLibraries(join(levelBinaries, 'linux-x64'))).toBeUndefined();
+  expect(warn).toHaveBeenLastCalledWith(expect.stringContaining('libnotify.so.4'));
+  expect(warn).toHaveBeenLastCalledWith(expect.not.stringContaining('libstdc++.so.6'));
 
   const folder = temporaryFolder();
   const binary = readFileSync(join(levelBinaries, 'linux-x64/classic-level.node'), 'latin1');
   writeFileSync(join(folder, 'module.node'), binary.replaceAll('libstdc++.so.6', 'libstdc++.so.7'), 'latin1');
-  expect(compareLibraries(folder)).toEqual({ missing: ['libstdc++.so.7'], unused: expect.arrayContaining(['libstdc++.so.6']) });
+  expect(describeMissingLibraries(folder)).toContain('may lack libstdc++.so.7.');
+  expect(warn).toHaveBeenLastCalledWith(expect.stringContaining('libstdc++.so.6'));
   writeFileSync(join(folder, 'libstdc++.so.7'), 'a library that the package brings');
-  expect(compareLibraries(folder).missing).toEqual([]);
+  expect(describeMissingLibraries(folder)).toBeUndefined();
 });
 
 test.each(['win32', 'darwin'])('the database and the signatures need only libraries that come with %s', (platform) => {
