@@ -1,5 +1,5 @@
 /** Tests bash completion, and the script that the Linux packages install as `vouchsafe`. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -37,9 +37,9 @@ test.each([
 const folder = mkdtempSync(join(tmpdir(), 'shell command-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 cpSync(join(projectRoot, 'scripts/package/linux/vouchsafe'), join(folder, 'bin/vouchsafe'));
-writeFileSync(join(folder, 'vouchsafe'), '#!/bin/sh\nfor word; do echo "$word"; done\n', { mode: 0o755 });
+writeFileSync(join(folder, 'vouchsafe'), '#!/bin/sh\necho "$DBUS_SESSION_BUS_ADDRESS" >&2\nfor word; do echo "$word"; done\n', { mode: 0o755 });
 symlinkSync(join(folder, 'bin/vouchsafe'), join(folder, 'link'));
-const headless = [...(process.getuid?.() === 0 ? ['--no-sandbox'] : []), '--log-level=3', '--headless'];
+const headless = ['--no-sandbox', '--log-level=3', '--headless'];
 
 test.each([
   [[], []],
@@ -58,5 +58,12 @@ test.each([
     [...headless, 'dataset', 'inspect', 'a b.csv'],
   ],
 ])('when the script of the Linux packages gets the arguments %j, it passes %j to the app', (typed, passed) => {
-  expect(execFileSync(join(folder, 'link'), typed, { encoding: 'utf8' }).split('\n')).toEqual([...passed, '']);
+  expect(execFileSync(join(folder, 'link'), typed, { encoding: 'utf8', stdio: 'pipe' }).split('\n')).toEqual([...passed, '']);
+});
+
+test('the script gives the session bus to a window, but not to a command, which would end with it', () => {
+  const env = { ...process.env, DBUS_SESSION_BUS_ADDRESS: 'desktop' };
+  const busOf = (args: string[]) => spawnSync(join(folder, 'link'), args, { env, encoding: 'utf8' }).stderr;
+  expect(busOf([])).toBe('desktop\n');
+  expect(busOf(['run'])).toBe('disabled:\n');
 });

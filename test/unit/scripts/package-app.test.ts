@@ -1,5 +1,5 @@
 /** Tests the electron-builder settings. The tests do not build the packages, because some machines cannot build them. */
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getConfig, validateConfiguration } from 'app-builder-lib/out/util/config/config.js';
@@ -54,6 +54,13 @@ test("the Windows installer narrows electron-builder's search for running progra
 test('the deb prefers the real ALSA library, and the rpm names libraries instead of packages', () => {
   expect(config.deb?.depends).toEqual(expect.arrayContaining(['libasound2t64 | libasound2', 'libgbm1']));
   expect(config.rpm?.depends).toEqual(expect.arrayContaining(['libasound.so.2()(64bit)', 'libgbm.so.1()(64bit)']));
+});
+
+test('every systemd service restarts after any exit, because Electron exits with 0 when it loses D-Bus', () => {
+  const folder = path.join(projectRoot, 'scripts/package/linux/systemd');
+  const settingsIn = (file: string) => readFileSync(path.join(folder, file), 'utf8').match(/^Restart=.*/gm) ?? [];
+  expect(settingsIn('vouchsafe-.service.d/10-shared.conf')).toEqual(['Restart=always']);
+  expect(globSync('**/*.{service,conf}', { cwd: folder }).flatMap(settingsIn)).toEqual(['Restart=always']);
 });
 
 describe.each(Object.entries(accounts))('an installer for %s', (platform, account) => {
