@@ -1,6 +1,6 @@
 # Runs the README's test command on all three systems, and the integration tests on Linux.
 # Windows and macOS also run the part of the integration tests that is made for every system.
-# The demo and the headless tests also run on the newest Node, which shows changes before Electron has them.
+# The headless tests, which include the demo, also run on the newest Node, because commands run on the user's Node.
 name: test
 
 on:
@@ -58,7 +58,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: [demo, test, "test:integration"]
+        script: [test, "test:integration"]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -90,11 +90,7 @@ jobs:
         with:
           node-version: 26.0.0
           cache: npm
-      - name: Install Electron's system libraries
-        run: |
-          sudo apt-get update
-          sudo apt-get install -y libgtk-3-0t64 libnss3 libasound2t64 libgbm1
-      - run: npm run demo -- --node node
+      - run: npm run demo
 
   # Installs the npm package, and runs a node, a member and a delegate as real services of each system.
   service:
@@ -116,11 +112,6 @@ jobs:
           node-version-file: .nvmrc
           check-latest: true
           cache: npm
-      - name: Install Electron's system libraries
-        if: runner.os == 'Linux'
-        run: |
-          sudo apt-get update
-          sudo apt-get install -y libgtk-3-0t64 libnss3 libasound2t64 libgbm1
       - run: npm pack
       - run: npm install --global ./vouchsafe-*.tgz
       - run: node scripts/package/try-system-service.mjs "$(npm root --global)/vouchsafe/scripts/vouchsafe.mjs" install crash check uninstall
