@@ -1,5 +1,12 @@
 /** The limits that are common to files, forms and messages. */
 
+/** Maximum size of a user's file that is read whole, such as a request, an invitation or a certificate (docs/manual/limits.md). */
+export const smallFileBytesMax = 4_000_000;
+/** Maximum number of values in such a file, if it is JSON. */
+export const jsonValuesMax = 100_000;
+/** Maximum number of nested lists and objects in that JSON. */
+export const jsonDepthMax = 64;
+
 /** Maximum number of proxies (storage nodes) in a network. */
 export const proxiesMax = 32;
 /** Maximum length of a network's name, in UTF-16 code units. */

@@ -10,7 +10,8 @@ import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
 import { Encoder } from '../base/codec.ts';
-import { english, say, sentenceOf } from '../base/sentence.ts';
+import { firstIssue } from '../base/json.ts';
+import { english, say } from '../base/sentence.ts';
 import { groupMembersMax, groupsMax } from '../consensus/limits.ts';
 import { type Block, blockHash } from './block.ts';
 import { emptyTrieRoot, MerklePatriciaTrie } from './merkle-patricia-trie.ts';
@@ -105,9 +106,8 @@ export function parseGenesisDocument(document: unknown): GenesisDocument {
   }
   const result = schema.safeParse(document);
   if (!result.success) {
-    const issue = result.error.issues[0];
     throw new AppError('GENESIS_INVALID', {
-      what: say`The genesis document is not valid: ${issue === undefined ? sentenceOf('unreadable') : `${issue.path.join('.') || 'document'}: ${issue.message}`}.`,
+      what: say`The genesis document is not valid: ${firstIssue(result.error)}.`,
       consequence: 'No ledger was opened and nothing was changed.',
       remedy: 'Get the genesis document of the network again from its operator.',
     });

@@ -15,6 +15,7 @@ export const fileCodes = {
   FILE_NOT_READABLE: 'A file that this step needs is missing or cannot be read.',
   FILE_NOT_WRITABLE: 'The file cannot be written to the chosen location.',
   FILE_SOURCE_CHANGED: 'The data was not encrypted, because its file has changed since the import.',
+  FILE_TOO_LARGE: 'A request, an invitation, a certificate or a similar file exceeds the limits for such files.',
   FILE_TRAILING_BYTES: 'An encrypted file has extra bytes after its end.',
   FILE_TRUNCATED: 'An encrypted file is incomplete.',
   FILE_UNREADABLE: 'The file that you chose cannot be read.',

@@ -117,7 +117,7 @@ export function offerIdArgument(text: string): bigint {
   return BigInt(digits);
 }
 
-/** Reads and parses a JSON file. `what` describes the file in errors. @throws AppError `FILE_NOT_READABLE`, `ARGUMENT_INVALID` */
+/** Reads and parses a JSON file. `what` describes the file in errors. @throws AppError `FILE_NOT_READABLE`, `FILE_TOO_LARGE`, `ARGUMENT_INVALID` */
 export async function jsonFile(path: string, what: string): Promise<unknown> {
   const text = await textFile(path, verbatim(what));
   const value = tryParseJson(text);

@@ -5,11 +5,10 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { createReadStream, createWriteStream } from 'node:fs';
-import { access, constants, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { createReadStream, statSync } from 'node:fs';
+import { access, constants, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { AppError } from '../../base/app-error.ts';
 import { english } from '../../base/sentence.ts';
@@ -170,18 +169,24 @@ async function prepareDataFile(options: Pick<DemoOptions, 'data' | 'rows'>, fold
   await access(source, constants.R_OK).catch(() => {
     throw argumentInvalid(`the file ${source} cannot be read`);
   });
+  if (!statSync(source).isFile()) throw argumentInvalid(`--data takes a regular file, which ${source} is not`);
   if (options.rows === undefined) return source;
   const rows = wholeNumber(options.rows, '--rows');
   if (rows < 1) throw argumentInvalid('--rows takes at least 1');
   const target = join(folder, 'data.csv');
-  const output = createWriteStream(target);
-  let left = rows + 1; // Copy the header and the first `rows` lines. If cells contain line breaks, the copy has fewer rows than requested.
-  for await (const line of createInterface({ input: createReadStream(source), crlfDelay: Number.POSITIVE_INFINITY })) {
-    if (left-- === 0) break;
-    output.write(`${line}\n`);
-  }
-  await new Promise<void>((resolve, reject) => output.end((error?: Error | null) => (error ? reject(error) : resolve())));
+  // Copy the header and the first `rows` lines. If cells contain line breaks, the copy has fewer rows than requested.
+  await writeFile(target, firstLines(source, rows + 1));
   return target;
+}
+
+/** Yields the bytes of a file's first lines. It never holds a whole line, which can have any length. */
+async function* firstLines(path: string, count: number): AsyncGenerator<Buffer> {
+  let left = count;
+  for await (const piece of createReadStream(path) as AsyncIterable<Buffer>) {
+    const lastBreak = piece.findIndex((byte) => byte === 0x0a && --left === 0);
+    if (lastBreak >= 0) return yield piece.subarray(0, lastBreak + 1);
+    yield piece;
+  }
 }
 
 /**

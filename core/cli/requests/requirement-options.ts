@@ -20,6 +20,7 @@ import {
   testsAsked,
   unknownKeys,
 } from '../../proofs/conditions/requirement.ts';
+import { clipped } from '../../trade/datasets/column-view.ts';
 import { DAYS_MAX, type TermsView } from '../../trade/operations/requests.ts';
 import type { HomeOptions } from '../homes/unlock.ts';
 import { argumentInvalid, describeTime, formatCoins, jsonFile, parseCoins, timeArgument, wholeNumber } from '../input/arguments.ts';
@@ -221,7 +222,8 @@ async function readRequestFile(file: string, onUnknownKeys: (problem: string) =>
   if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
   const requirement = validateRequirement(content);
   const keys = unknownKeys(content, requirement);
-  if (keys.length > 0) onUnknownKeys(`the file ${file} has ${keys.length === 1 ? 'an unknown key' : 'unknown keys'}: ${keys.join(', ')}`);
+  const named = clipped(keys.join(', '));
+  if (keys.length > 0) onUnknownKeys(`the file ${file} has ${keys.length === 1 ? 'an unknown key' : 'unknown keys'}: ${named}`);
   return requirement;
 }
 

@@ -5,19 +5,17 @@
  */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
 import { type LocalizedText, say } from '../../base/sentence.ts';
+import { fileBytesSync } from '../../platform/system/text-file.ts';
 import { loadKind, type SourceKindName } from './connectors/kinds.ts';
 import type { KeyPair } from './connectors/source-kind.ts';
 import type { MachineAccess } from './operations/machines.ts';
 import type { StoredAccess } from './stored-sources.ts';
 
-const FILE_BYTES_MAX = 500_000;
-
 /**
  * Merges `given` into a stored login. A new user name does not inherit the password, and a new certificate authority replaces the confirmed
- * fingerprint of the server's certificate. @throws AppError `MACHINE_ACCESS_INVALID`
+ * fingerprint of the server's certificate. @throws AppError `MACHINE_ACCESS_INVALID`, `FILE_NOT_READABLE`, `FILE_TOO_LARGE`
  */
 export async function mergeAccess(kind: SourceKindName, before: StoredAccess, given: MachineAccess = {}): Promise<StoredAccess> {
   const { singleLogin } = await loadKind(kind);
@@ -30,8 +28,8 @@ export async function mergeAccess(kind: SourceKindName, before: StoredAccess, gi
   return {
     user,
     password: (given.password ?? (user === before.user ? before.password : undefined)) || undefined,
-    identity: given.identity === undefined ? earlierIdentity : await readIdentity(given.identity),
-    authority: given.authority === undefined ? before.authority : await readCertificates(given.authority),
+    identity: given.identity === undefined ? earlierIdentity : readIdentity(given.identity),
+    authority: given.authority === undefined ? before.authority : readCertificates(given.authority),
     fingerprint: given.fingerprint ?? (given.authority === undefined ? before.fingerprint : undefined),
     unencrypted: given.unencrypted ?? before.unencrypted,
     clientId: (given.clientId ?? before.clientId) || undefined,
@@ -69,9 +67,9 @@ export async function mergeAccessForAddress(
 
 const hasTls = ({ protocol }: URL) => protocol === 'mqtts:' || protocol === 'wss:';
 
-async function readIdentity(files: KeyPair): Promise<KeyPair> {
-  const certificate = await readCertificates(files.certificate);
-  const key = await readPrivateKey(files.key);
+function readIdentity(files: KeyPair): KeyPair {
+  const certificate = readCertificates(files.certificate);
+  const key = readPrivateKey(files.key);
   if (!new X509Certificate(certificate).checkPrivateKey(key))
     throw invalidAccessError(
       say`The key in ${files.key} does not belong to this certificate.`,
@@ -81,8 +79,8 @@ async function readIdentity(files: KeyPair): Promise<KeyPair> {
 }
 
 /** Returns the file's certificates in PEM, without anything else that the file holds. */
-async function readCertificates(path: string): Promise<string> {
-  const bytes = await readSmallFile(path);
+function readCertificates(path: string): string {
+  const bytes = fileBytesSync(path, say`the certificate`);
   const blocks = bytes.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [bytes];
   try {
     return blocks.map((block) => new X509Certificate(block).toString()).join('');
@@ -91,27 +89,14 @@ async function readCertificates(path: string): Promise<string> {
   }
 }
 
-async function readPrivateKey(path: string): Promise<KeyObject> {
-  const key = await readSmallFile(path);
+function readPrivateKey(path: string): KeyObject {
+  const key = fileBytesSync(path, say`the private key`);
   try {
     return createPrivateKey(key.includes('-----BEGIN') ? key : { key, format: 'der', type: 'pkcs8' });
   } catch {
     const what = say`${path} is not a private key, or it has a passphrase.`;
     throw invalidAccessError(what, say`Ask the plant's administrator for the key in PEM, without a passphrase.`);
   }
-}
-
-async function readSmallFile(path: string): Promise<Buffer> {
-  const unreadable = ({ code }: NodeJS.ErrnoException) => {
-    throw invalidAccessError(
-      say`The file ${path} cannot be read (${code ?? say`unknown reason`}).`,
-      'Check the path and that you may read the file.',
-    );
-  };
-  const status = await stat(path).catch(unreadable);
-  if (!status.isFile() || status.size > FILE_BYTES_MAX)
-    throw invalidAccessError(say`${path} is neither a certificate nor a key.`, 'Check the path and that you may read the file.');
-  return readFile(path).catch(unreadable);
 }
 
 function invalidAccessError(what: LocalizedText, remedy: LocalizedText): AppError {

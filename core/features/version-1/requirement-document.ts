@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod';
+import { firstIssue } from '../../base/json.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { compareDecimals, DECIMAL_ZERO, decimalPlaces, parseDecimal, toFixedPoint } from '../../dataset/decimal.ts';
 import { parseTimestamp } from '../../dataset/timestamp.ts';
@@ -29,8 +30,7 @@ const shape = requirementShape((lengthMax) => z.string().max(lengthMax));
 export function parseRequirementDocument(value: unknown): RequirementDocument {
   const result = shape.safeParse(value);
   if (result.success) return result.data;
-  const issue = result.error.issues[0];
-  throw invalidRequirement(verbatim(`${issue?.path.join('.') || 'it'}: ${issue?.message ?? 'is malformed'}`));
+  throw invalidRequirement(verbatim(firstIssue(result.error)));
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { constants, type FileHandle, open } from 'node:fs/promises';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -150,7 +150,8 @@ export class KeyedFile {
 
   /** Opens a file for reading. @throws AppError `STORED_DATA_DAMAGED` if the key or the file's length is wrong */
   static async open(location: KeyedPath): Promise<KeyedFile> {
-    const source = await open(location.path, 'r').catch((error: NodeJS.ErrnoException) => {
+    // Without O_NONBLOCK, a named pipe would block this call, and with it the handling of stop signals.
+    const source = await open(location.path, constants.O_RDONLY | constants.O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
       const bytes = location.fallback?.();
       if (bytes === undefined) throw error;
       return bytes;

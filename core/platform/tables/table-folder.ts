@@ -18,7 +18,7 @@ import { checkedSealSchema } from '../rules/market/sealed-payload.ts';
 import type { TransferOptions } from '../rules/messages/service-ports.ts';
 import { writing } from '../system/atomic-file.ts';
 import { damaged, KeyedFile, type KeyedPath, randomKey } from '../system/keyed-file.ts';
-import { textFile } from '../system/text-file.ts';
+import { storedText } from '../system/text-file.ts';
 import { writeFrames } from './frame-writer.ts';
 import { cancellable } from './import/scratch-file.ts';
 import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from './keyed-folder.ts';
@@ -130,7 +130,7 @@ function truncateFileName(given: string): string {
 /** @throws AppError `FILE_NOT_READABLE`, `STORED_DATA_DAMAGED` */
 export async function readTableDocument(folder: KeyedFolder): Promise<TableDocument> {
   const path = join(folder.path, documentName);
-  const text = await textFile(path, say`the description of a dataset`).catch((error: unknown) => {
+  const text = await storedText(path, say`the description of a dataset`).catch((error: unknown) => {
     const archived = archivedFile(folder.path, documentName);
     if (archived === undefined) throw error;
     return Buffer.from(archived).toString();

@@ -141,7 +141,7 @@ async function invitationAt(path: string): Promise<FleetInvitation | null> {
   try {
     return fleetInvitationIn(await textFile(path, say`a file in the folder for the invitations`));
   } catch (error) {
-    if (isAppError(error, 'INVITATION_FALSE')) return null;
+    if (isAppError(error, 'INVITATION_FALSE') || isAppError(error, 'FILE_TOO_LARGE')) return null;
     throw error;
   }
 }

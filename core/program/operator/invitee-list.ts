@@ -8,8 +8,9 @@ import { readCoins } from '../../dataset/typed/numbers.ts';
 import { INVITEE_LENGTH_MAX, statedName } from '../../platform/rules/membership/admission.ts';
 import { fileBytes } from '../../platform/system/text-file.ts';
 import { codePageOf } from '../../platform/tables/import/code-pages.ts';
+import { clipped } from '../../trade/datasets/column-view.ts';
 
-const INVITEES_MAX = 1000;
+export const INVITEES_MAX = 1000;
 const nameTitle = /^(?:names?|compan(?:y|ies)|customers?|(?:company|customer) name|firm(?:a|en|enname)|kunden?|kundenname|unternehmen)$/i;
 /** If the list also has a column for the company, a column "name" means a person. */
 const personTitle = /^names?$/i;
@@ -32,10 +33,14 @@ function invalid(what: Sentence): AppError {
   return new AppError('ARGUMENT_INVALID', { what, consequence: 'Nothing was done.', remedy: 'Correct it and try again.' });
 }
 
+function tooMany(path: string): AppError {
+  return invalid(say`The file ${path} names more than ${INVITEES_MAX} companies; split the list.`);
+}
+
 export async function readInvitees(path: string): Promise<Invitee[]> {
   const { rows, nameAt, coinsAt } = parseTable(await textIn(path), path);
-  if (rows.length === 0 || rows.length > INVITEES_MAX)
-    throw invalid(say`A list has 1 to ${INVITEES_MAX} companies, but the file ${path} has ${rows.length}.`);
+  if (rows.length === 0) throw invalid(say`The file ${path} names no company.`);
+  if (rows.length > INVITEES_MAX) throw tooMany(path);
   const lines = new Map<string, number>();
   return rows.map(({ cells, line }) => {
     const invitee = statedName.safeParse(cells[nameAt]).data;
@@ -45,10 +50,11 @@ export async function readInvitees(path: string): Promise<Invitee[]> {
     const earlier = lines.get(key);
     if (earlier !== undefined) throw invalid(say`Lines ${earlier} and ${line} of ${path} both name "${invitee}".`);
     lines.set(key, line);
-    const coinsText = cells[coinsAt];
+    // The ellipsis makes a longer text invalid, and keeps the error short.
+    const coinsText = clipped(cells[coinsAt] ?? '');
     const coins = coinsText ? readCoins(coinsText) : undefined;
     if (coins?.ok === false)
-      throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${coinsText ?? ''}".`);
+      throw invalid(say`Line ${line} of ${path} needs an amount of coins, such as 5 or 0.25, and not "${coinsText}".`);
     return { invitee, startingCoins: coins && String(coins.value) };
   });
 }
@@ -70,7 +76,7 @@ function parseTable(text: string, path: string): { rows: Row[]; nameAt: number; 
   const companyAt = titles.findIndex((title) => nameTitle.test(title) && !personTitle.test(title));
   const nameAt = companyAt >= 0 ? companyAt : titles.findIndex((title) => personTitle.test(title));
   if (nameAt < 0) return { rows: plainRows(text, path), nameAt: 0, coinsAt: -1 };
-  const [header, ...rows] = rowsIn(text, delimiter);
+  const [header, ...rows] = rowsIn(text, delimiter, path);
   const columns = header?.cells ?? [];
   const overlongRow = rows.find(({ cells }) => cells.slice(columns.length).some((cell) => cell !== ''));
   if (overlongRow !== undefined)
@@ -81,8 +87,8 @@ function parseTable(text: string, path: string): { rows: Row[]; nameAt: number; 
 
 /** Reads a list without a header, with one name on each line. Refuses several columns, because we cannot know which one holds the names. */
 function plainRows(text: string, path: string): Row[] {
-  const rows = rowsIn(text, WHOLE_LINES);
-  const split = rowsIn(text, ',');
+  const rows = rowsIn(text, WHOLE_LINES, path);
+  const split = rowsIn(text, ',', path);
   const hasColumns =
     rows.some(({ cells }) => /[\t;]/.test(cells.join())) || (rows.length > 0 && split.every(({ cells }) => cells.length > 1));
   if (hasColumns)
@@ -90,11 +96,15 @@ function plainRows(text: string, path: string): Row[] {
   return rows;
 }
 
-/** Splits the text into rows of trimmed cells, without the empty rows. */
-function rowsIn(text: string, delimiter: string): Row[] {
+/** Splits the text into rows of trimmed cells, without the empty rows. Throws at the first row that no list can have. */
+function rowsIn(text: string, delimiter: string, path: string): Row[] {
   const rows: Row[] = [];
-  const splitter = new RecordSplitter(delimiter, (cells, line) => rows.push({ cells: cells.map((cell) => cell.trim()), line }));
+  const splitter = new RecordSplitter(delimiter, (untrimmed, line) => {
+    const cells = untrimmed.map((cell) => cell.trim());
+    if (cells.some((cell) => cell !== '')) rows.push({ cells, line });
+    if (rows.length > 1 + INVITEES_MAX) throw tooMany(path);
+  });
   splitter.push(text);
   splitter.end();
-  return rows.filter(({ cells }) => cells.some((cell) => cell !== ''));
+  return rows;
 }

@@ -8,7 +8,7 @@
  */
 import { z } from 'zod';
 import { utf8 } from '../../base/bytes.ts';
-import { tryParseJson } from '../../base/json.ts';
+import { firstIssue, tryParseJson } from '../../base/json.ts';
 import { factNames } from '../../dataset/table/facts.ts';
 import type { ColumnKind } from '../../dataset/table/table.ts';
 import { type QualityTest, qualityTestShape, TESTS_MAX, version2TestShape } from '../quality/tests.ts';
@@ -198,9 +198,7 @@ function withDefaults(value: unknown): unknown {
 /** Validates a requirement. Returns the requirement, or a description of the first problem. */
 export function parseRequirement(value: unknown): { readonly requirement: Requirement } | { readonly problem: string } {
   const read = shape.safeParse(withDefaults(value));
-  if (read.success) return { requirement: read.data };
-  const issue = read.error.issues[0];
-  return { problem: `${issue?.path.join('.') || 'it'}: ${issue?.message ?? 'is malformed'}` };
+  return read.success ? { requirement: read.data } : { problem: firstIssue(read.error) };
 }
 
 /**

@@ -1,18 +1,15 @@
 /** Stores presets, and exchanges them as files. A preset holds the user's import settings, for reuse on files with the same columns. */
 
-import { createReadStream } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { tryParseJson } from '../../base/json.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import { decodeText } from '../../base/typed-text.ts';
 import { importOptionsSchema } from '../../dataset/import/options.ts';
 import { type Preset, withAcceptedCodes, withSeriesRules } from '../../dataset/import/preset.ts';
 import { line } from '../../platform/operations/shapes.ts';
 import { type Documents, singleDocument } from '../../platform/rules/documents/documents.ts';
-import { notReadable } from '../../platform/system/text-file.ts';
+import { textFile } from '../../platform/system/text-file.ts';
 import { notWritten } from '../../platform/tables/copy-to-new-file.ts';
 
 const presetName = z.string().min(1).max(200);
@@ -28,8 +25,6 @@ export const presetSchema = z.strictObject({
 const presetsDocument = singleDocument('import-presets', z.strictObject({ version: z.literal(1), presets: z.array(presetSchema) }));
 const fileHead = { format: 'vouchsafe-preset', version: 1 } as const;
 const presetFile = presetSchema.extend({ format: z.literal(fileHead.format), version: z.literal(1), name: line(200).trim().min(1) });
-/** A longer file is cut, and then refused as invalid JSON. */
-const FILE_BYTES_MAX = 1 << 20;
 
 export function isPresetName(text: string): boolean {
   return presetName.safeParse(text).success;
@@ -70,11 +65,9 @@ export async function savePresetFile(documents: Documents, name: string, path: s
   await writeFile(path, `${text}\n`, { flag: keepsExisting ? 'wx' : 'w' }).catch((cause) => Promise.reject(notWritten(path, cause)));
 }
 
-/** Returns the name. No preset is replaced, because a source may use it. @throws AppError `FILE_NOT_READABLE`, `PRESET_FILE_REFUSED` */
+/** Returns the name. No preset is replaced, because a source may use it. @throws AppError `FILE_*`, `PRESET_FILE_REFUSED` */
 export async function loadPresetFile(documents: Documents, path: string): Promise<string> {
-  const stream = createReadStream(path, { end: FILE_BYTES_MAX - 1 });
-  const bytes = await buffer(stream).catch((cause) => Promise.reject(notReadable(path, say`the preset`, cause)));
-  const read = presetFile.safeParse(tryParseJson(decodeText(bytes)));
+  const read = presetFile.safeParse(tryParseJson(await textFile(path, say`the preset`)));
   const refusal = (what: Sentence, remedy: Sentence) =>
     new AppError('PRESET_FILE_REFUSED', { what, consequence: 'Nothing was done.', remedy });
   if (!read.success)

@@ -4,16 +4,14 @@
  * is verified before its content is used. The module that verifies signatures is loaded on first use.
  */
 
-import { open } from 'node:fs/promises';
-import { basename } from 'node:path';
 import { AppError } from '../../../core/base/app-error.ts';
 import { tryParseJson } from '../../../core/base/json.ts';
-import { decodeText } from '../../../core/base/typed-text.ts';
+import { say } from '../../../core/base/sentence.ts';
 import { readJoiningFile } from '../../../core/features/fleets/rules/joining-file.ts';
 import { type ListedValidatorView, listedValidatorView } from '../../../core/network/operations/operator-views.ts';
 import type { Network } from '../../../core/platform/rules/network/network-file.ts';
+import { textFile } from '../../../core/platform/system/text-file.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
-import { unreadable } from '../calls/file-tokens.ts';
 
 const loadNetworkFileModule = () => import('../../../core/platform/rules/network/network-file.ts');
 
@@ -31,21 +29,9 @@ export async function networkIdentity(text: string): Promise<string> {
   return JSON.stringify([network.pkg.parametersHash, network.chain.chainId, network.chain.genesisHash]);
 }
 
-/**
- * Reads a network file. Reads at most one byte more than the size limit, so the parser can detect that a file is too large.
- * @throws AppError `FILE_UNREADABLE`
- */
-export async function readNetworkText(path: string): Promise<string> {
-  const { NETWORK_FILE_BYTES_MAX } = await loadNetworkFileModule();
-  const file = await open(path, 'r').catch((error: NodeJS.ErrnoException) => {
-    throw unreadable(basename(path), error);
-  });
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(NETWORK_FILE_BYTES_MAX + 1), 0, NETWORK_FILE_BYTES_MAX + 1, 0);
-    return decodeText(buffer.subarray(0, bytesRead));
-  } finally {
-    await file.close();
-  }
+/** @throws AppError `FILE_NOT_READABLE`, `FILE_TOO_LARGE` */
+export function readNetworkText(path: string): Promise<string> {
+  return textFile(path, say`the network file or invitation`);
 }
 
 /** Reads a network file or validator file that the user chose. If the file is an invitation, returns the network file embedded in it. */

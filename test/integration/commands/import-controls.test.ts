@@ -95,7 +95,6 @@ describe('a preset file', () => {
     ['with an unknown option', { ...valid, answers: { path: '/data' } }],
     ['with an invalid pattern', { ...valid, answers: { timePattern: '(a+)+' } }],
     ['without a name', { ...valid, name: ' ' }],
-    ['of more than a megabyte', { ...valid, header: ['x'.repeat(1 << 20)] }],
   ])('%s is refused', async (_, content) => {
     expect(await load(content)).toMatchObject(refusal('PRESET_FILE_REFUSED'));
   });

@@ -11,7 +11,7 @@ import { say } from '../../../base/sentence.ts';
 import { networkFileName } from '../../../platform/network-file/folders.ts';
 import { networkIn } from '../../../platform/network-file/renewal.ts';
 import { ifWritable } from '../../../platform/system/atomic-file.ts';
-import { textFile } from '../../../platform/system/text-file.ts';
+import { storedText } from '../../../platform/system/text-file.ts';
 
 export interface KnownBackup {
   readonly path: string;
@@ -31,7 +31,7 @@ export async function noteBackup(pkgHome: string, { path, savedAtMs }: KnownBack
 /** Returns the known backups. Each path appears once, with the time of the latest backup to that path. */
 export async function knownBackups(pkgHome: string): Promise<KnownBackup[]> {
   if (!existsSync(listIn(pkgHome))) return [];
-  const lines = (await textFile(listIn(pkgHome), say`the list of backups`)).matchAll(/^(\d{1,15}) (.+)$/gm);
+  const lines = (await storedText(listIn(pkgHome), say`the list of backups`)).matchAll(/^(\d{1,15}) (.+)$/gm);
   const times = new Map([...lines].map(([, time, path]) => [String(path), Number(time)]));
   return [...times].map(([path, savedAtMs]) => ({ path, savedAtMs }));
 }

@@ -1,12 +1,12 @@
 /**
  * Loads a service's TLS certificate. A running service reloads its certificate files, so it uses a renewed certificate without a restart.
  */
-import { readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { Server as SecureServer } from 'node:https';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import { say, verbatim } from '../../../base/sentence.ts';
+import { fileBytesSync } from '../../system/text-file.ts';
 
 /** Paths of PEM files. */
 export interface CertificateFiles {
@@ -40,14 +40,19 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
   if ('cert' in source) return { cert: source.cert, key: source.key, minVersion };
   const { certificate, privateKey } = source;
   try {
-    const pair = { cert: readFileSync(certificate, 'utf8'), key: readFileSync(privateKey, 'utf8') };
-    createSecureContext(pair);
-    return { ...pair, minVersion };
+    const cert = fileBytesSync(certificate, say`the certificate`);
+    const key = fileBytesSync(privateKey, say`the private key`);
+    // Check the bytes, because Node would take an empty string as no certificate, and accept it.
+    createSecureContext({ cert, key });
+    return { cert: cert.toString(), key: key.toString(), minVersion };
   } catch (cause) {
+    const reason = verbatim(cause instanceof Error ? cause.message : String(cause));
     throw new AppError(
       'SERVICE_CERTIFICATE_UNUSABLE',
       {
-        what: say`The certificate ${certificate} cannot be used with the key ${privateKey}: ${verbatim(cause instanceof Error ? cause.message : String(cause))}.`,
+        what: isAppError(cause)
+          ? cause.sentences.what
+          : say`The certificate ${certificate} cannot be used with the key ${privateKey}: ${reason}.`,
         consequence: 'The certificate was not used. A running service keeps its current certificate.',
         remedy: 'Check that both are PEM files that this user may read, or choose other files.',
       },

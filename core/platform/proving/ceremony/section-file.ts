@@ -6,11 +6,10 @@ import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
+import { CEREMONY_FILE_BYTES_MAX } from '../../rules/network/ceremony.ts';
 import { AtomicFile, clearAbandoned } from '../../system/atomic-file.ts';
 import { fileUnreadable } from './errors.ts';
 
-/** The largest valid file has 151 MB. */
-const FILE_BYTES_MAX = 256 * 2 ** 20;
 const SECTIONS_MAX = 32;
 const HEAD_BYTES = 12;
 
@@ -60,7 +59,7 @@ export async function readSections(path: string, type: FileType): Promise<Sectio
 async function readBounded(path: string): Promise<Buffer | null> {
   try {
     const entry = await stat(path);
-    return entry.isFile() && entry.size <= FILE_BYTES_MAX ? await readFile(path) : null;
+    return entry.isFile() && entry.size <= CEREMONY_FILE_BYTES_MAX ? await readFile(path) : null;
   } catch (error) {
     throw fileUnreadable(path, error as NodeJS.ErrnoException);
   }

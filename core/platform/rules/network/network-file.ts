@@ -13,6 +13,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../../base/bytes.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
+import { firstIssue, isBoundedJson } from '../../../base/json.ts';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../../../base/limits.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { requestKeyFrom, signWithRequestKey, verifyRequestSignature } from '../../../crypto/request-key.ts';
@@ -401,7 +402,7 @@ function verifyNetworkFile(text: string): SignedNetwork {
   const refuse = (code: ErrorCode, what: Sentence, remedy: Sentence): never => {
     throw new AppError(code, { what, consequence: 'You have not joined the network, and nothing was changed.', remedy });
   };
-  if (text.length > NETWORK_FILE_BYTES_MAX)
+  if (text.length > NETWORK_FILE_BYTES_MAX || !isBoundedJson(text))
     refuse('NETWORK_FILE_MALFORMED', say`The file is far larger than a network file.`, say`Ask the operator for the network file.`);
   let parsed: unknown;
   try {
@@ -435,7 +436,7 @@ function verifyNetworkFile(text: string): SignedNetwork {
   if (!content.success)
     return refuse(
       'NETWORK_FILE_MALFORMED',
-      say`The network file is signed, but not well-formed: ${z.prettifyError(content.error)}`,
+      say`The network file is signed, but not well-formed: ${firstIssue(content.error)}`,
       say`Ask the operator for a correct file.`,
     );
   const network = networkOf(content.data);

@@ -3,7 +3,7 @@
  * This description states the columns, the units and the origin of the exported data.
  */
 
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -30,6 +30,8 @@ export interface ExportedFile {
 }
 
 const PACKAGE_NAME = 'vouchsafe-exports';
+/** Room for about ten thousand exports. A larger file is not read, and counts as another program's. */
+export const PACKAGE_BYTES_MAX = 20_000_000;
 const packageShape = z.looseObject({
   name: z.literal(PACKAGE_NAME),
   resources: z.array(z.looseObject({ name: z.string(), path: z.unknown() })),
@@ -48,9 +50,7 @@ export async function describeExport(file: ExportedFile): Promise<string | null>
   const name = basename(file.path);
   if (/^[.~]|\\|:\/\//.test(name)) return null;
   const common = join(dirname(file.path), 'datapackage.json');
-  const known = existsSync(common)
-    ? packageShape.safeParse(tryParseJson(await readFile(common, 'utf8'))).data
-    : { name: PACKAGE_NAME, resources: [] };
+  const known = existsSync(common) ? await ownPackage(common) : { name: PACKAGE_NAME, resources: [] };
   const resources = known?.resources ?? [];
   const others = resources.filter(({ path }) => path !== name);
   const own = { name: resources.find(({ path }) => path === name)?.name ?? resourceName(name), ...resourceOf(file) };
@@ -62,6 +62,12 @@ export async function describeExport(file: ExportedFile): Promise<string | null>
   const packagePath = known === undefined ? `${file.path}.datapackage.json` : common;
   await writeFileAtomically(packagePath, utf8(`${visibleJson(JSON.stringify(content, null, 2))}\n`));
   return packagePath;
+}
+
+async function ownPackage(path: string): Promise<z.infer<typeof packageShape> | undefined> {
+  const status = statSync(path);
+  if (!status.isFile() || status.size > PACKAGE_BYTES_MAX) return undefined;
+  return packageShape.safeParse(tryParseJson(await readFile(path, 'utf8'))).data;
 }
 
 /** The standard allows only a few ASCII characters in the name of a resource. */

@@ -7,7 +7,7 @@
 import canonicalize from 'canonicalize';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
-import { tryParseJson } from '../../../base/json.ts';
+import { isBoundedJson, tryParseJson } from '../../../base/json.ts';
 import { say } from '../../../base/sentence.ts';
 import { certificateBytesMax, headerBytesMax } from '../../../ledger/block.ts';
 import { transactionBytesMax } from '../../../ledger/limits.ts';
@@ -25,6 +25,8 @@ export const DOCUMENT_BYTES_MAX = 16 * 2 ** 20;
  * Never raise this limit or the one above: version 0.5.0 calls a larger file damaged, instead of advising an update.
  */
 export const PROOFS_MAX = 5000;
+/** A proof has about 25 JSON values, so the largest valid document has less than half as many. */
+const VALUES_MAX = 500_000;
 const VALIDATOR_CHANGES_MAX = 1000;
 const GENESIS_LENGTH_MAX = 2 ** 20;
 const TRIE_DEPTH_MAX = 8;
@@ -114,6 +116,7 @@ export const canonicalJson = (value: unknown): string => canonicalize(value) ?? 
 
 /** @throws AppError `EVIDENCE_UNREADABLE`, `EVIDENCE_NEWER_VERSION` */
 export function parseEvidence(text: string): Evidence {
+  if (!isBoundedJson(text, VALUES_MAX)) throw unreadableEvidence(say`evidence.json has too many values or levels`);
   const json = tryParseJson(text);
   const stated = z.object({ format: z.literal(EVIDENCE_FORMAT.format), version: z.int() }).safeParse(json).data;
   if (stated !== undefined && stated.version > EVIDENCE_FORMAT.version)

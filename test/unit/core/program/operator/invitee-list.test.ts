@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readInvitees } from '../../../../../core/program/operator/invitee-list.ts';
+import { INVITEES_MAX, readInvitees } from '../../../../../core/program/operator/invitee-list.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'invitees-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -27,9 +27,25 @@ test('reads the coins of the rows that have some', async () => {
   expect(await read('name;coins\nA;2.5\nB;\n')).toEqual([{ invitee: 'A', startingCoins: '2500000000000000000' }, { invitee: 'B' }]);
 });
 
+const companies = (count: number) => Array.from({ length: count }, (_, index) => `Company ${index}\n`).join('');
+
+test('reads the most companies, also above a million empty rows of a spreadsheet', async () => {
+  expect(await read(`name;city\n${companies(INVITEES_MAX)}${';\n'.repeat(1_000_000)}`)).toHaveLength(INVITEES_MAX);
+});
+
 test.each([
-  ['', 'has 0'],
-  ['name\n', 'has 0'],
+  ['one company too many', companies(INVITEES_MAX + 1), 'more than 1000 companies'],
+  ['too many companies, without reading the rest', `${companies(INVITEES_MAX + 2)}"unclosed`, 'more than 1000 companies'],
+  ['an endless amount', `name,coins\nAcme,1${' '.repeat(900_000)}2\n`, 'Line 2'],
+])('refuses %s in a short message', async (_, text, words) => {
+  const error = await read(text).catch((refusal) => refusal);
+  expect(error.message).toContain(words);
+  expect(error.message.length).toBeLessThan(1000);
+});
+
+test.each([
+  ['', 'names no company'],
+  ['name\n', 'names no company'],
   ['Acme,a@example.org\nBirch,b@example.org\n', 'needs a first line with titles'],
   ['name,city\nAcme, Inc.,Leeds\n', 'more cells than titles'],
   ['name,city\n,Leeds\n', 'name in line 2'],

@@ -47,7 +47,7 @@ test('a token keeps returning the text that was first read, even if the file cha
 });
 
 test('an error is reported if a network file disappears before it is read', async () => {
-  await expect(readNetworkText(join(folder, 'unplugged.json'))).rejects.toMatchObject({ code: 'FILE_UNREADABLE' });
+  await expect(readNetworkText(join(folder, 'unplugged.json'))).rejects.toMatchObject({ code: 'FILE_NOT_READABLE' });
 });
 
 test.each([

@@ -68,6 +68,12 @@ describe('a network file', () => {
       expect(codeOf(text), text.slice(0, 80)).toBe('NETWORK_FILE_MALFORMED');
   });
 
+  test('is refused in a short message, however many of its values are wrong', () => {
+    const withProxies = (count: number) => () => readNetworkFile(signedAnyway({ ...network, proxies: Array(count).fill({}) }));
+    expect(withProxies(1000)).toThrow(/^The network file is signed, but not well-formed.{0,400}$/);
+    expect(withProxies(300_000)).toThrow('far larger than a network file');
+  });
+
   test('may use plain HTTP only for loopback addresses', () => {
     const at = (url: string) => codeOf(signedAnyway({ ...network, pkg: { ...network.pkg, url } }));
     for (const url of ['https://pkg.example', 'http://127.0.0.1:1', 'http://localhost:1', 'http://[::1]:1'])

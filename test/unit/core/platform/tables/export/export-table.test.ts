@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type ExportFormat, exportFormats } from '../../../../../../core/dataset/table/exported.ts';
 import { type Column, EMPTY, type Table } from '../../../../../../core/dataset/table/table.ts';
 import { copyToNewFile } from '../../../../../../core/platform/tables/copy-to-new-file.ts';
+import { PACKAGE_BYTES_MAX } from '../../../../../../core/platform/tables/export/data-package.ts';
 import { exportFormatOf, exportTable } from '../../../../../../core/platform/tables/export/export-table.ts';
 import { inspectTable } from '../../../../../../core/platform/tables/import/inspect.ts';
 
@@ -130,6 +131,11 @@ test('writes one datapackage.json for all exports to a folder, and keeps the dat
   writeFileSync(join(folder, 'datapackage.json'), '{"name":"mine","resources":[]}');
   expect((await write('xlsx')).description).toBe(join(folder, 'data.xlsx.datapackage.json'));
   expect(described().name).toBe('mine');
+});
+
+test('does not read a datapackage.json that is too large', async () => {
+  writeFileSync(join(folder, 'datapackage.json'), '{"name":"vouchsafe-exports","resources":[]}'.padEnd(PACKAGE_BYTES_MAX + 1));
+  expect((await write('csv')).description).toBe(join(folder, 'data.csv.datapackage.json'));
 });
 
 test('gives each file of a folder its own resource name, and keeps that name when the file is replaced', async () => {
