@@ -27,7 +27,7 @@ const childPrograms = [
 
 /** Each of these chunks holds the named files, and those of their imports that no earlier chunk has. */
 const chunks = [
-  chunkOf('definitions', 'cli/command-line.ts', 'platform/http/connection/slow-services.ts'),
+  chunkOf('definitions', 'cli/command-line.ts', 'platform/http/connection/slow-services.ts', 'cli/output/wait-notices.ts'),
   chunkOf('before-action', 'platform/system/node-curves.ts'),
   chunkOf(
     'home',

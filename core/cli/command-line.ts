@@ -35,7 +35,6 @@ import { networkCommand } from './network/network-commands.ts';
 import { verifyCommand } from './network/verify-command.ts';
 import { nodeCommand } from './node/node-commands.ts';
 import { addError, chooseJson, fail, finishOutput, printError, setExitCode, warn, watchOutput } from './output/output.ts';
-import { printWait, withWaitNotices } from './output/wait-notices.ts';
 import { catalogueCommands } from './requests/catalogue-commands.ts';
 import { requirementCommand } from './requests/consumer-commands.ts';
 import { shareCommand } from './shares/share-commands.ts';
@@ -86,7 +85,9 @@ export function commandLine(): Command {
   program.hook('preAction', async (_, command) => {
     if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../platform/http/connection/slow-services.ts');
+    const { printWait, watchOwnWaits } = await import('./output/wait-notices.ts');
     onSlowService((notice) => printWait(english(notice)));
+    invocation().waitWatcher = watchOwnWaits();
     const { enableNativeCurves } = await import('../platform/system/node-curves.ts');
     enableNativeCurves();
     await reachOwnNodeLocally(command);
@@ -151,11 +152,12 @@ async function run(args: readonly string[]): Promise<void> {
   try {
     const program = commandLine();
     warnOfIgnoredOptions(program);
-    await withWaitNotices(() => program.parseAsync(args, { from: 'user' }));
+    await program.parseAsync(args, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) await endUnparsed(error, args);
     else fail(error);
   }
+  invocation().waitWatcher?.[Symbol.dispose]();
   await finishOutput();
 }
 

@@ -38,6 +38,7 @@ interface Invocation {
   typedFlags?: Map<string, string>;
   /** The notices of long waits that the command has printed. */
   readonly waitNotices: Set<string>;
+  waitWatcher?: Disposable;
   sealedPercent?: number;
 }
 

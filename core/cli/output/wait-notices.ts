@@ -16,9 +16,8 @@ export function printWait(notice: string): void {
   waitNotices.add(notice);
 }
 
-/** Runs a command, and prints its long waits. Once a server has started its log, nobody waits for it. */
-export function withWaitNotices<Result>(command: () => Promise<Result>): Promise<Result> {
-  return watchWaits((notice) => {
-    if (invocation().stream !== 'log') printWait(notice);
-  }, command);
+/** Prints the long waits of the current command, until the result is disposed of. Once a server has started its log, nobody waits for it. */
+export function watchOwnWaits(): Disposable {
+  const own = invocation();
+  return watchWaits(printWait, () => invocation() === own && own.stream !== 'log');
 }

@@ -37,7 +37,9 @@ test.each([
 const folder = mkdtempSync(join(tmpdir(), 'shell command-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 cpSync(join(projectRoot, 'scripts/package/linux/vouchsafe'), join(folder, 'bin/vouchsafe'));
-writeFileSync(join(folder, 'vouchsafe'), '#!/bin/sh\necho "$DBUS_SESSION_BUS_ADDRESS" >&2\nfor word; do echo "$word"; done\n', { mode: 0o755 });
+writeFileSync(join(folder, 'vouchsafe'), '#!/bin/sh\necho "$DBUS_SESSION_BUS_ADDRESS" >&2\nfor word; do echo "$word"; done\n', {
+  mode: 0o755,
+});
 symlinkSync(join(folder, 'bin/vouchsafe'), join(folder, 'link'));
 const headless = ['--no-sandbox', '--log-level=3', '--headless'];
 

@@ -83,7 +83,8 @@ export async function runMember(
         notify: (event, warning) => link.notify(event, typeof warning === 'string' ? warning : sentError(warning)),
       };
       const onWait = (notice: string) => link.notify('wait', notice);
-      const reply = await callers.run(caller, () => replyOf(() => runWatched(method, value, context, onWait), onFault));
+      const isOwnWork = () => callers.getStore() === caller;
+      const reply = await callers.run(caller, () => replyOf(() => runWatched(method, value, context, onWait, isOwnWork), onFault));
       caller.notify = undefined;
       return reply;
     };
@@ -102,15 +103,22 @@ export async function runMember(
 
 type Method = (value: never, context: CallContext) => Promise<unknown>;
 
-/** Runs a command's call, and reports its long waits. */
-function runWatched(method: Method, value: never, context: CallContext, onWait: (notice: string) => void): Promise<unknown> {
+/** Runs a command's call, and reports its long waits. While the call may be queued, the waits of other work count too. */
+async function runWatched(
+  method: Method,
+  value: never,
+  context: CallContext,
+  onWait: (notice: string) => void,
+  isOwnWork: () => boolean,
+): Promise<unknown> {
   let progressAtMs = performance.now();
   const onProgress: CallContext['onProgress'] = (progress) => {
     progressAtMs = performance.now();
     context.onProgress(progress);
   };
   const mayBeQueued = () => performance.now() - progressAtMs > QUEUED_AFTER_MS;
-  return watchWaits(onWait, () => method(value, { ...context, onProgress }), mayBeQueued);
+  using _watcher = watchWaits(onWait, () => isOwnWork() || mayBeQueued());
+  return await method(value, { ...context, onProgress });
 }
 
 /** Returns the methods that a command can call over the socket. */

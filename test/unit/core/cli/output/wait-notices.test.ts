@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { withTerminal } from '../../../../../core/cli/invocation.ts';
 import { printLog } from '../../../../../core/cli/output/output.ts';
-import { withWaitNotices } from '../../../../../core/cli/output/wait-notices.ts';
+import { watchOwnWaits } from '../../../../../core/cli/output/wait-notices.ts';
 import { poll } from '../../../../../core/platform/system/polling.ts';
-import { beginWait, runUnattended, watchWaits } from '../../../../../core/platform/system/waits.ts';
+import { beginWait, runUnattended } from '../../../../../core/platform/system/waits.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -21,8 +21,12 @@ async function errorsOf(command: () => Promise<unknown>): Promise<string[]> {
   let errors = '';
   const stdout = { write: vi.fn() };
   const stderr = { write: (text: string) => (errors += text) };
+  const watched = async () => {
+    using _watcher = watchOwnWaits();
+    await command();
+  };
   // A fake timer runs in the context of the code that advances the clock.
-  await withTerminal({ stdout, stderr, exitCode: 0 }, () => Promise.all([withWaitNotices(command), vi.runAllTimersAsync()]));
+  await withTerminal({ stdout, stderr, exitCode: 0 }, () => Promise.all([watched(), vi.runAllTimersAsync()]));
   expect(stdout.write).not.toHaveBeenCalled();
   return errors.split('\n').slice(0, -1);
 }
@@ -54,18 +58,8 @@ test('adds nothing to the log of a server', async () => {
   expect(errors).toEqual([]);
 });
 
-test.each([
-  [true, [['Waiting for the chain.']]],
-  [false, []],
-])('names the wait of other work only if the call may be queued behind it: %s', async (mayBeQueued, notices) => {
-  const background = waitFor('the chain', 60);
-  const listener = vi.fn();
-  const call = watchWaits(
-    listener,
-    () => background,
-    () => mayBeQueued,
-  );
-  await vi.runAllTimersAsync();
-  await call;
-  expect(listener.mock.calls).toEqual(notices);
+test('does not name the wait of another command in this process', async () => {
+  const silent = { write: vi.fn() };
+  const other = withTerminal({ stdout: silent, stderr: silent, exitCode: 0 }, () => waitFor('the chain', 60));
+  expect(await errorsOf(() => other)).toEqual([]);
 });
