@@ -79,7 +79,7 @@ test("reads a user's certificate in DER, and refuses files that do not fit", asy
     [{ key: file('other.pem', generateKeyPairSync('ed25519').privateKey.export(pem)) }, /does not belong/],
     [{ key: file('locked.pem', createPrivateKey(key).export({ ...pem, cipher: 'aes-128-cbc', passphrase: 'locked' })) }, /passphrase/],
     [{ certificate: files.privateKey }, /not a certificate/],
-    [{ certificate: scene.home }, /neither/],
+    [{ certificate: scene.home }, /EISDIR/],
     [{ key: join(scene.home, 'missing') }, /ENOENT/],
   ] as const)
     await expect(mergeAccess('mqtt', {}, { identity: { ...identity, ...wrong } })).rejects.toThrow(reason);
