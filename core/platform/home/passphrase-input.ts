@@ -5,6 +5,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { stderr, stdin } from 'node:process';
 import { emitKeypressEvents, type Key } from 'node:readline';
+import { setTimeout as wait } from 'node:timers/promises';
 import type { ReadStream, WriteStream } from 'node:tty';
 import { AppError } from '../../base/app-error.ts';
 import type { ErrorCode } from '../../base/error-codes/index.ts';
@@ -15,6 +16,7 @@ import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 
 /** The maximum size in bytes of a line read from a file descriptor. One character needs up to 4 bytes in UTF-8. */
 const lineBytesMax = (lengthMax: number) => 4 * lengthMax + 2;
+const EMPTY_PIPE_RETRY_MS = 20;
 
 export interface PassphraseRequest {
   /** If set, the next line is read from this file descriptor, and no prompt is shown. */
@@ -90,7 +92,7 @@ async function readSecretLine(
   return ask(prompt, terminal, tabs, lengthMax);
 }
 
-function readFirstLine(file: string, lengthMax: number): string | null {
+async function readFirstLine(file: string, lengthMax: number): Promise<string | null> {
   let fd: number;
   try {
     fd = openSync(file, 'r');
@@ -98,19 +100,19 @@ function readFirstLine(file: string, lengthMax: number): string | null {
     throw unreadable(file, cause);
   }
   try {
-    return readLine(fd, file, lengthMax);
+    return await readLine(fd, file, lengthMax);
   } finally {
     closeSync(fd);
   }
 }
 
 /** `source` names the file or descriptor in errors. */
-function readLine(fd: number, source: Sentence | string, lengthMax: number): string | null {
+async function readLine(fd: number, source: Sentence | string, lengthMax: number): Promise<string | null> {
   const buffer = new Uint8Array(lineBytesMax(lengthMax));
   let length = 0;
   try {
     // Read one byte at a time, so that the following lines stay unread for the next call.
-    while (readSync(fd, buffer, length, 1, null) === 1 && buffer[length] !== 0x0a) {
+    while ((await readByte(fd, buffer, length)) && buffer[length] !== 0x0a) {
       if (++length === buffer.length) throw tooLong(lengthMax);
     }
     if (length === 0 && buffer[0] !== 0x0a) return null;
@@ -122,6 +124,17 @@ function readLine(fd: number, source: Sentence | string, lengthMax: number): str
     throw unreadable(source, cause);
   } finally {
     buffer.fill(0);
+  }
+}
+
+/** Returns false at the end of the input. Node makes standard input non-blocking, so a pipe from a slow program needs retries. */
+async function readByte(fd: number, buffer: Uint8Array, offset: number): Promise<boolean> {
+  for (; ; await wait(EMPTY_PIPE_RETRY_MS)) {
+    try {
+      return readSync(fd, buffer, offset, 1, null) === 1;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EAGAIN') throw error;
+    }
   }
 }
 
