@@ -77,7 +77,7 @@ describe('a service started from the command line', () => {
     await responses();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });
     expect(code).toBe(1);
-    const holder = Number(/HOME_IN_USE\n {2}Process (\d+) uses the home directory .*main\.js validator --home/.exec(errors)?.[1]);
+    const holder = Number(/HOME_IN_USE\n {2}Process (\d+) uses the home directory .*run\.mjs vouchsafe validator --home/.exec(errors)?.[1]);
     expect(process.kill(holder, 0)).toBe(true);
     npm.kill('SIGTERM');
     await vi.waitFor(() => expect(() => process.kill(holder, 0)).toThrow('ESRCH'), { timeout: 30_000, interval: 100 });
