@@ -15,7 +15,7 @@ import { datasetCommand } from './datasets/dataset-commands.ts';
 import { delegateCommand } from './delegates/delegate-commands.ts';
 import { feedCommand } from './feeds/feed-commands.ts';
 import { fleetCommand } from './fleets/fleet-commands.ts';
-import { fullName, ownSubcommands } from './help/command-names.ts';
+import { fullName } from './help/command-names.ts';
 import { completionCommand } from './help/completion.ts';
 import { addHelpPages } from './help/help.ts';
 import { clockCommand } from './hosting/clock-commands.ts';
@@ -129,7 +129,7 @@ function addSharedRules(command: Command): void {
     outputError: (text) => warn(...text.trimEnd().split(/\n(?=\(Did you mean)/)),
   });
   expandHomeFolder(command);
-  for (const below of ownSubcommands(command)) addSharedRules(below);
+  for (const below of command.commands) addSharedRules(below);
 }
 
 /** Runs the command for these arguments, and sets `process.exitCode` on failure. */

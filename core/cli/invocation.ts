@@ -34,8 +34,8 @@ interface Invocation {
   /** Set if the output is a series of events. */
   stream?: 'events' | 'log';
   passphrase?: Promise<string>;
-  /** Maps the long flag of each typed option to its name in a warning. An option leaves the map when it gets that warning. */
-  typedFlags?: Map<string, string>;
+  /** The long flag of each typed option. A flag leaves the set when it gets a warning. */
+  typedFlags?: Set<string>;
   /** The notices of long waits that the command has printed. */
   readonly waitNotices: Set<string>;
   waitWatcher?: Disposable;

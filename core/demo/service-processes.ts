@@ -22,7 +22,8 @@ export function stopService(service: ChildProcess): Promise<void> {
  * The service stops when the parent process exits.
  */
 export function spawnService(kind: string, homes: readonly string[], passphrase: string): ChildProcess {
-  return spawnCommand([kind, '--home', ...homes], passphrase);
+  const command = kind === 'proxy' ? 'storage-node' : kind;
+  return spawnCommand([command, '--home', ...homes], passphrase);
 }
 
 /** Starts any `vouchsafe` command as a child process, and passes the passphrase through file descriptor 3. */

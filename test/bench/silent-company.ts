@@ -96,8 +96,8 @@ async function secondsOf(line: string, home: string): Promise<number> {
 try {
   await foundNetwork();
   const validators = await start('validator', ...founder.validators.flat());
-  const frozen = [await start('pkg', founder.pkg), await start('proxy', founder.proxies[0] as string)];
-  for (const home of founder.proxies.slice(1)) await start('proxy', home);
+  const frozen = [await start('pkg', founder.pkg), await start('storage-node', founder.proxies[0] as string)];
+  for (const home of founder.proxies.slice(1)) await start('storage-node', home);
   await addChainNode();
   const address = await addMember();
   const commands: readonly (readonly [name: string, line: string, home: string])[] = [

@@ -184,7 +184,7 @@ function importFile(owner: Member, file: string): Promise<Measured<{ datasetId: 
 
 async function ask(buyer: Member, ...options: readonly string[]): Promise<string> {
   const conditions = ['--column', 'sensor 1', '--unit', 'bar', '--between', '0', '1000'];
-  return (await buyer.cli('requirement', 'publish', ...conditions, '--price', '1', ...options)).requestId;
+  return (await buyer.cli('request', 'publish', ...conditions, '--price', '1', ...options)).requestId;
 }
 
 async function buy(buyer: Member, offerId: string): Promise<Measured[]> {

@@ -9,10 +9,10 @@ const program = commandLine();
 
 /** Returns the words that name no command or option. */
 function unknownWords(args: readonly string[], command = program): string[] {
-  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(args[0] ?? ''));
+  const below = command.commands.find((each) => each.name() === args[0]);
   if (below !== undefined) return unknownWords(args.slice(1), below);
   if (command.commands.length > 0 && /^[a-z]/.test(args[0] ?? '')) return args.slice(0, 1);
-  return args.filter((word) => word.startsWith('--') && !command.options.some(({ short, long }) => [short, long].includes(word)));
+  return args.filter((word) => word.startsWith('--') && !command.options.some(({ long }) => long === word));
 }
 
 test('every command and option that the pages mention exists', () => {

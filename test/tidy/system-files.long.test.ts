@@ -45,7 +45,7 @@ test('actionlint finds no problem in the workflows', () => {
 
 test('fish completes commands and options', async () => {
   const { output } = await vouchsafe(['completion', 'fish']);
-  const asked = "complete -C 'vouchsafe network members re'; complete -C 'vouchsafe pkg list --net'";
+  const asked = "complete -C 'vouchsafe network validators re'; complete -C 'vouchsafe member list --net'";
   expect(printedBy('fish', '--no-config', '-c', output + asked)).toBe('remove\nreplace\n--network-home\n');
 });
 
@@ -53,6 +53,6 @@ test('zsh completes a command when the user presses Tab', async () => {
   const { output } = await vouchsafe(['completion', 'zsh']);
   const typing = `zmodload zsh/zpty; export SCRIPT=$1; zpty user zsh -f
     zpty -w user 'autoload compinit; compinit -D -u; eval $SCRIPT; vouchsafe() { echo "ran: $*." }'
-    zpty -w user $'vouchsafe netw\\tmem\\tli\\t--js\\t; exit'; zpty -r user; true`;
-  expect(printedBy('zsh', '-f', '-c', typing, 'zsh', output)).toContain('ran: network members list --json.');
+    zpty -w user $'vouchsafe netw\\tval\\tli\\t--js\\t; exit'; zpty -r user; true`;
+  expect(printedBy('zsh', '-f', '-c', typing, 'zsh', output)).toContain('ran: network validators list --json.');
 });

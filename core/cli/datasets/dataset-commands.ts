@@ -4,7 +4,6 @@
  */
 
 import { Command, Option } from 'commander';
-import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
@@ -154,9 +153,6 @@ export function datasetCommand(): Command {
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <request>', "id of a buyer's request; columns that have no unit in the file get their units from that request")
-    .addOption(ignoredOption('--scale <column=places...>', 'every decimal place is kept'))
-    .addOption(ignoredOption('--width <column=bits...>'))
-    .addOption(ignoredOption('--keyword <words...>'))
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) owns the dataset, by number', '0')
     .action(importActions.importFiles);
@@ -187,9 +183,9 @@ export function datasetCommand(): Command {
   onDataset(dataset, 'copy', "copy a dataset, and fill in its missing units from a buyer's request")
     .requiredOption('--for <request>', 'id of the request')
     .action(datasetActions.copy);
-  onDataset(dataset, 'discard', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
-    .alias('remove')
-    .action(datasetActions.remove);
+  onDataset(dataset, 'discard', 'delete a dataset that is not recorded on the chain; the file that you imported stays').action(
+    datasetActions.remove,
+  );
   addTidyingCommands(dataset);
   onDataset(
     dataset,

@@ -20,7 +20,7 @@ import { type HomeOptions, type PassphraseOptions, withMember } from '../homes/u
 import { argumentInvalid, id32, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
 import { counted } from '../output/formats.ts';
-import { addResult, print, printFields, printMessage, warn, warnIgnored, warnUnlessJson } from '../output/output.ts';
+import { addResult, print, printFields, printMessage, warn, warnUnlessJson } from '../output/output.ts';
 import { describePrecision } from '../output/precision-text.ts';
 import { type ImportFlags, parseImportOptions, readingLines, warnOfRepeatedColumns } from './import-flags.ts';
 import { withFiles } from './input-files.ts';
@@ -79,9 +79,6 @@ export interface ImportCommandOptions extends HomeOptions, ImportFlags {
   readonly original?: boolean;
   readonly name?: string;
   readonly pseudonym: string;
-  readonly scale?: readonly string[];
-  readonly width?: readonly string[];
-  readonly keyword?: readonly string[];
 }
 
 /** Imports one or more files into a single dataset. */
@@ -168,9 +165,6 @@ export async function buildImportRequest(
   const importOptions = withFlags(optionsOfPreset(chosen), options);
 
   const requestId = options.for === undefined ? undefined : id32(options.for, 'request');
-  warnIgnored('--scale', options.scale, 'every decimal place is kept');
-  warnIgnored('--width', options.width, 'all numbers have the same width');
-  warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use listing add --keyword');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
 
   // The files are checked here, so that an error names a missing file as the user typed it.

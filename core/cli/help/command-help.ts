@@ -3,7 +3,7 @@
  * names its further groups with commander's `optionsGroup`, and an empty heading returns to the plain "Options:".
  */
 import { type Command, Help, type Option } from 'commander';
-import { fullName, ownSubcommands } from './command-names.ts';
+import { fullName } from './command-names.ts';
 import { examples } from './examples.ts';
 
 export const otherSetUpsHeading = 'For other set-ups:';
@@ -60,7 +60,7 @@ export function arrangeHelp(command: Command): void {
       command.help();
     });
   }
-  for (const below of ownSubcommands(command)) arrangeHelp(below);
+  for (const below of command.commands) arrangeHelp(below);
 }
 
 /** A command's own headings keep their order, in the place of the empty name. */

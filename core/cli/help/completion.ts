@@ -31,21 +31,12 @@ export function completionCommand(program: Command): Command {
 function completionsOf(command: Command, path: string): Completions[] {
   const help = command.createHelp();
   const visible = help.visibleCommands(command).filter((child) => command.commands.includes(child));
-  const words = [...visible.flatMap(offeredNames), ...(command.registeredArguments[0]?.argChoices ?? [])];
+  const words = [...visible.map((child) => child.name()), ...(command.registeredArguments[0]?.argChoices ?? [])];
   const options = help.visibleOptions(command).flatMap(({ flags }) => flags.match(/--[\w-]+/g) ?? []);
   return [
     { path, words: words.join(' '), options: options.join(' ') },
-    ...command.commands.flatMap((child) => [child.name(), ...child.aliases()].flatMap((name) => completionsOf(child, `${path} ${name}`))),
+    ...command.commands.flatMap((child) => completionsOf(child, `${path} ${child.name()}`)),
   ];
-}
-
-/**
- * Returns a command's name and aliases for completion.
- * An alias that starts with the same letter as the name is left out, because Tab would stop where the two differ.
- */
-function offeredNames(command: Command): string[] {
-  const name = command.name();
-  return [name, ...command.aliases().filter((alias) => alias[0] !== name[0])];
 }
 
 /**

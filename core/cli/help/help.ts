@@ -1,5 +1,5 @@
 /** The two pages of the top-level help. `--help` is for newcomers, and `--help-all` lists every command by who needs it. */
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { assert } from '../../base/assert.ts';
 import { homeVariable, passphraseFileVariable } from '../input/shared-options.ts';
 import { arrangeHelp, otherSetUpsHeading } from './command-help.ts';
@@ -87,9 +87,4 @@ export function addHelpPages(program: Command): void {
     });
     program.addHelpText('after', environment).help();
   });
-}
-
-/** An option that is accepted only so that scripts keep working. docs/commands.md lists it, but help and completion do not. */
-export function ignoredOption(flags: string, reason?: string): Option {
-  return new Option(flags, reason === undefined ? 'has no effect' : `has no effect: ${reason}`).hideHelp();
 }

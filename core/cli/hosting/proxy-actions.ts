@@ -35,7 +35,7 @@ export async function init(options: HomeOptions & ReachOptions & { readonly netw
 }
 
 export interface ChangeOptions extends HomeOptions {
-  readonly proxy?: readonly string[];
+  readonly storageNode?: readonly string[];
   readonly retire?: readonly string[];
   readonly threshold?: string;
 }
@@ -43,7 +43,7 @@ export interface ChangeOptions extends HomeOptions {
 /** Adds or retires storage nodes. This deploys a new market contract with the changed set of nodes. */
 export async function change(options: ChangeOptions): Promise<void> {
   const wanted = {
-    join: await Promise.all((options.proxy ?? []).map(proxyFileAt)),
+    join: await Promise.all((options.storageNode ?? []).map(proxyFileAt)),
     retire: options.retire ?? [],
     threshold: options.threshold === undefined ? undefined : wholeNumber(options.threshold, '--threshold'),
   };

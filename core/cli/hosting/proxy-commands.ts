@@ -15,7 +15,6 @@ const home = 'folder of the storage node';
 
 export function proxyCommand(): Command {
   const proxy = new Command('storage-node')
-    .alias('proxy')
     .description('run a storage node, which keeps encrypted files and re-encrypts their keys for buyers')
     .enablePositionalOptions()
     .option('--home <folder>', home)

@@ -5,7 +5,6 @@
  */
 
 import { Command } from 'commander';
-import { alsoUnder } from '../help/command-names.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { metricsOption } from './metrics-option.ts';
@@ -51,8 +50,6 @@ export function addServiceCommands(program: Command): void {
     .argument('<dataset>', 'id of a dataset')
     .argument('<other>', 'id of the other dataset')
     .action(actions.compare);
-  const member = memberCommand();
-  alsoUnder(pkg, member, ['list', 'approve', 'refuse', 'revoke', 'revoke-pseudonym', 'name', 'role']);
   operatorCommand(
     program,
     'judge',
@@ -64,7 +61,7 @@ export function addServiceCommands(program: Command): void {
       "act on the result now: pay the owner or refund the buyer; otherwise the network decides after the buyer's time to confirm has ended",
     )
     .action(actions.judge);
-  for (const command of [member, validator, pkg, proxyCommand()]) program.addCommand(command);
+  for (const command of [memberCommand(), validator, pkg, proxyCommand()]) program.addCommand(command);
 }
 
 function memberCommand(): Command {

@@ -25,6 +25,7 @@ const kindOfName: Readonly<Record<string, IdKind>> = {
  */
 const exceptions: Readonly<Record<string, Readonly<Record<string, IdKind>>>> = {
   'catalogue show': { dataset: 'entry' },
+  'listing show': { dataset: 'entry' },
   'listing remove': { dataset: 'ownEntry' },
   'listing approve': { listing: 'ownEntry' },
   'terms show': { id: 'dataset' },

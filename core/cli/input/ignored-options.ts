@@ -5,7 +5,7 @@
  * {@link warnIfTyped} if that depends on more than the other options. Destructuring or copying the options counts as reading them.
  */
 import type { Command, Option } from 'commander';
-import { fullName, ownSubcommands } from '../help/command-names.ts';
+import { fullName } from '../help/command-names.ts';
 import { invocation } from '../invocation.ts';
 import { warn, warnIgnored } from '../output/output.ts';
 
@@ -35,7 +35,7 @@ export const dependencies: Readonly<Record<string, readonly Dependency[]>> = {
   ],
   'member approve': [{ flags: ['--no-wait'], needs: '--coins' }],
   'network create': [
-    { flags: ['--chain-id', '--groups', '--members'], notWith: '--chain' },
+    { flags: ['--chain-id', '--groups', '--group-size'], notWith: '--chain' },
     { flags: ['--confirmations'], needs: '--chain' },
   ],
   'network settlement': [{ flags: ['--note'], needs: '--paid' }],
@@ -63,7 +63,7 @@ export function warnOfIgnoredOptions(program: Command): void {
   program.hook('preAction', (_, command) => {
     const own = typed.filter((each) => each.command === command && command.getOptionValueSource(each.option.attributeName()) === 'cli');
     const options = new Set(own.map(({ option }) => option));
-    invocation().typedFlags = new Map([...options].map((option) => [flagOf(option), spellingOf(option)]));
+    invocation().typedFlags = new Set([...options].map(flagOf));
     warnOfMisplaced(typed, command);
     warnOfOverridden(own, command);
     warnOfDependencies(command);
@@ -79,8 +79,7 @@ export function warnOfIgnoredOptions(program: Command): void {
 export function warnIfTyped(flags: readonly string[], reason: string): void {
   const { typedFlags } = invocation();
   for (const flag of flags) {
-    const spelling = typedFlags?.get(flag);
-    if (spelling !== undefined) warnIgnored(spelling, true, reason);
+    if (typedFlags?.has(flag)) warnIgnored(flag, true, reason);
     typedFlags?.delete(flag);
   }
 }
@@ -90,12 +89,9 @@ export const collect = (text: string, earlier: readonly string[] = []): string[]
 
 const flagOf = (option: Option) => option.long ?? option.flags;
 
-/** Returns both names of an option that has two, because commander does not say which one was typed. */
-const spellingOf = (option: Option) => (option.short === undefined ? flagOf(option) : `${option.short} (${option.long})`);
-
 function recordOptions(command: Command, typed: TypedOption[]): void {
   for (const option of command.options) command.on(`option:${option.name()}`, (text?: string) => typed.push({ command, option, text }));
-  for (const below of ownSubcommands(command)) recordOptions(below, typed);
+  for (const below of command.commands) recordOptions(below, typed);
 }
 
 /** A group such as `pkg` is a command too, and keeps the options that stand in front of its subcommand. */
@@ -113,13 +109,14 @@ function warnOfOverridden(typed: readonly TypedOption[], command: Command): void
     const last = typed.findLast((other) => other.option.attributeName() === key) as TypedOption;
     if (last.option !== option) return `${flagOf(option)} has no effect: ${flagOf(last.option)} comes after it.`;
     if (last.text === text || Array.isArray(command.getOptionValue(key))) return [];
-    return `An earlier ${spellingOf(option)} has no effect: only the last one counts.`;
+    return `An earlier ${flagOf(option)} has no effect: only the last one counts.`;
   });
   for (const line of new Set(lines)) warn(line);
 }
 
 function warnOfDependencies(command: Command): void {
-  const typed = new Set(invocation().typedFlags?.keys());
+  // `warnIfTyped` changes the original set.
+  const typed = new Set(invocation().typedFlags);
   for (const dependency of dependencies[fullName(command)] ?? []) {
     const { flags } = dependency;
     if ('needs' in dependency && !typed.has(dependency.needs)) warnIfTyped(flags, `it needs ${dependency.needs}`);

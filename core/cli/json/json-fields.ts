@@ -294,6 +294,10 @@ const ownEntry = {
 };
 const withPrice = 'The fields from `listingId` on exist only with a price. `price` is in [wei](manual/command-line.md#amounts).';
 const withEarnings = `${withPrice} \`earned\` is in wei too.`;
+const shownEntry = object(
+  { listed: flag, ...ownEntry, trackRecord: unchanged(trackRecordView.nullish()) },
+  `If \`listed\` is false, the listing has ended, or the fields show the entry that the dataset would get. ${withEarnings} \`trackRecord\` is null for a dataset, and while the chain does not answer.`,
+);
 const order = { ...orderView.shape, ownerName };
 const source = {
   ...sourceView.shape,
@@ -855,10 +859,8 @@ const declarations = {
   'catalogue list': list(entry, `${withPrice} A feed's \`datasetId\` is null.`),
   'listing add': object(ownEntry, withEarnings),
   'listing remove': object({ datasetId: datasetId.nullable(), removed: flag, listingId: listingId.optional() }),
-  'catalogue show': object(
-    { listed: flag, ...ownEntry, trackRecord: unchanged(trackRecordView.nullish()) },
-    `If \`listed\` is false, the listing has ended, or the fields show the entry that the dataset would get. ${withEarnings} \`trackRecord\` is null for a dataset, and while the chain does not answer.`,
-  ),
+  'catalogue show': shownEntry,
+  'listing show': shownEntry,
   'listing approve': object({ listingId, buyer: text, approved: flag }),
   'listing deposits': object(
     { limit: weiAndCoins, locked: weiAndCoins },

@@ -29,7 +29,7 @@ import { parseReach, type ReachOptions } from '../hosting/reach-options.ts';
 import { serveUntilStopped } from '../hosting/service-actions.ts';
 import { addressArgument, argumentInvalid, formatCoins, parseCoins, reasonArgument, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage, warnIgnored } from '../output/output.ts';
+import { addEntries, addResult, formatSeconds, print, printError, printFields, printMessage } from '../output/output.ts';
 import { auditorAccess } from './auditor-access.ts';
 import { fetchChainId } from './external-chain-id.ts';
 import { qualityKeyTexts } from './quality-key-action.ts';
@@ -41,10 +41,9 @@ interface CreateOptions extends HomeOptions, ReachOptions {
   readonly chainId: string;
   readonly confirmations: string;
   readonly groups: string;
-  readonly members: string;
-  readonly proxies: string;
+  readonly groupSize: string;
+  readonly storageNodes: string;
   readonly threshold: string;
-  readonly templates?: readonly string[];
   readonly firstPort: string;
   readonly founders?: string;
   readonly company?: string;
@@ -56,14 +55,13 @@ export async function create(options: CreateOptions): Promise<void> {
   const { founders, company } = options;
   if (founders === undefined && company !== undefined) throw argumentInvalid('--company needs --founders');
   const founding = founders === undefined ? undefined : { company, founders: founders.split(',').map((address) => address.trim()) };
-  warnIgnored('--templates', options.templates, 'every network supports all conditions');
   await newLockOf(options, 'New passphrase for the homes of the network: ');
 
   const plan = {
     name: options.name,
     chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await fetchChainId(options.chain),
-    groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.members, '--group-size')),
-    proxies: wholeNumber(options.proxies, '--storage-nodes'),
+    groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.groupSize, '--group-size')),
+    proxies: wholeNumber(options.storageNodes, '--storage-nodes'),
     threshold: wholeNumber(options.threshold, '--threshold'),
     firstPort: wholeNumber(options.firstPort, '--first-port'),
     ...reach,
@@ -130,7 +128,7 @@ async function upgradeWhileStarting(options: HomeOptions): Promise<void> {
  */
 export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult('network upgrade', { upgraded: false });
-  if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
+  if ((options.storageNode ?? options.retire ?? options.threshold) !== undefined) return change(options);
   if (await isUpgraded(options.home)) return print('The network is already at version 2.');
   await upgradeHere(options);
   addResult('network upgrade', { upgraded: true });

@@ -6,7 +6,6 @@
 
 import { Command } from 'commander';
 import { networkDefaults } from '../../base/defaults.ts';
-import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { metricsOption } from '../hosting/metrics-option.ts';
 import { homeVariableOnlyIf } from '../input/shared-options.ts';
@@ -37,10 +36,9 @@ export function networkCommand(): Command {
     .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
     .option('--confirmations <number>', 'on an existing chain: the number of later blocks that make a transaction final', '0')
     .option('--groups <number>', 'number of validator groups of the new chain, at least 4', '4')
-    .option('--group-size, --members <number>', 'validators in each group, at least 3', '3')
-    .option('--storage-nodes, --proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', String(networkDefaults.proxies))
+    .option('--group-size <number>', 'validators in each group, at least 3', '3')
+    .option('--storage-nodes <number>', 'number of storage nodes, at least 2 * threshold - 1', String(networkDefaults.proxies))
     .option('--threshold <number>', 'number of storage nodes needed to deliver data', String(networkDefaults.threshold))
-    .addOption(ignoredOption('--templates <names...>', 'every network supports all conditions'))
     .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
     .option('--certificate <file>', 'certificate chain for --host (PEM); by default the network creates its own certificate authority')
     .option('--private-key <file>', 'private key of the certificate (PEM)')
@@ -61,7 +59,7 @@ export function networkCommand(): Command {
     'add or retire storage nodes, which creates a new market contract for future trades; this command also upgrades a network of version 1',
     'folder of the network; its validators must be running',
   )
-    .option('--storage-node, --proxy <files...>', 'add running storage nodes, using the files that `storage-node init` wrote')
+    .option('--storage-node <files...>', 'add running storage nodes, using the files that `storage-node init` wrote')
     .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
     .option('--threshold <number>', 'number of storage nodes needed to deliver data in new trades (default: unchanged)')
     .action(actions.upgrade);
@@ -72,7 +70,6 @@ export function networkCommand(): Command {
     .action(actions.fund);
   network.addCommand(validatorsCommand());
   command('chain-nodes', 'list or change the servers (chain nodes) through which members and services read the blockchain')
-    .alias('nodes')
     .option('--add <urls...>', 'add running nodes of this chain')
     .option('--remove <urls...>', 'remove these nodes from the network file')
     .option('--agreement <number>', 'on an external chain: how many nodes must give the same answer; choose a majority of them, or 1')

@@ -10,9 +10,9 @@ import { lazyActions } from '../lazy-actions.ts';
 const actions = lazyActions(() => import('./validator-list-actions.ts'));
 
 export function validatorsCommand(): Command {
-  const validators = new Command('validators')
-    .alias('members')
-    .description('list and change the validators: the services that store the blockchain and vote on its new blocks');
+  const validators = new Command('validators').description(
+    'list and change the validators: the services that store the blockchain and vote on its new blocks',
+  );
   const command = (name: string, description: string) => homeCommand(validators, name, description, { home: 'folder of the network' });
   command('list', 'list the validators by group').action(actions.list);
   command('add', 'add a validator that `validator init` created; start it first, so that it has all blocks')

@@ -6,7 +6,6 @@
 import { Command, Option } from 'commander';
 import { licenceNames } from '../../base/licences.ts';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
-import { alsoUnder } from '../help/command-names.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addOrderCommands } from '../subscriptions/subscription-commands.ts';
@@ -24,9 +23,7 @@ export function catalogueCommands(): Command[] {
     .addOption(new Option('--kind <kind>', 'only datasets, or only feeds').choices(['dataset', 'feed']))
     .option('--alive', 'only listings that test at least one column for a stuck sensor')
     .action(actions.list);
-  homeCommand(catalogue, 'show', 'show a listing, or how one of your datasets appears or would appear in the catalogue')
-    .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
-    .action(actions.show);
+  addShowCommand(catalogue);
   homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
     .argument('<owner>', 'address of the owner, from the catalogue or an offer')
     .action(actions.sales);
@@ -73,8 +70,7 @@ export function catalogueCommands(): Command[] {
   )
     .option('--limit <coins>', 'the maximum for all deposits together (initially 100)')
     .action(actions.deposits);
-  alsoUnder(listing, catalogue, ['show']);
-  alsoUnder(catalogue, listing, ['add', 'remove', 'approve', 'deposits']);
+  addShowCommand(listing);
   addOrderCommands(catalogue);
 
   const terms = new Command('terms').description("attach terms of use to a dataset, or read another owner's terms");
@@ -88,4 +84,11 @@ export function catalogueCommands(): Command[] {
     .argument('<id>', 'the hash of the terms, from an offer or the catalogue, or the id of one of your datasets')
     .action(actions.showTerms);
   return [catalogue, listing, terms];
+}
+
+/** Buyers look for this command under `catalogue`, and owners under `listing`. */
+function addShowCommand(group: Command): void {
+  homeCommand(group, 'show', 'show a listing, or how one of your datasets appears or would appear in the catalogue')
+    .argument('<dataset>', 'id of your dataset, or the id or link of a listing')
+    .action(actions.show);
 }

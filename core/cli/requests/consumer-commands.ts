@@ -5,7 +5,6 @@
 
 import { Command } from 'commander';
 import { requestDefaults } from '../../base/defaults.ts';
-import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { collect } from '../input/ignored-options.ts';
 import { lazyActions } from '../lazy-actions.ts';
@@ -15,15 +14,11 @@ const own = lazyActions(() => import('./request-actions.ts'));
 const open = lazyActions(() => import('./open-request-actions.ts'));
 
 export function requirementCommand(): Command {
-  const requirement = new Command('request').alias('requirement').description('publish requests for data, and see their offers');
+  const requirement = new Command('request').description('publish requests for data, and see their offers');
   withConditions(
     homeCommand(requirement, 'publish', 'publish a request that describes the data you need; no money is locked until you buy'),
   )
-    .addOption(ignoredOption('--scale <places>', 'every decimal place counts'))
-    .addOption(ignoredOption('--width <bits>'))
     .requiredOption('--price <coins>', 'the price that you pay for one offer')
-    .addOption(ignoredOption('--offers <number>', 'the price is locked when you buy'))
-    .addOption(ignoredOption('--bond <coins>', "the owner's deposit is a tenth of the price"))
     .option('--days <number>', 'days until the deadline', String(requestDefaults.days))
     .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
     .option(
@@ -31,9 +26,6 @@ export function requirementCommand(): Command {
       'for large datasets: owners need not prove every reading in advance; you get a refund if the delivered data differs from what the owner recorded',
     )
     .option('--named-owners', "buy only from owners with a confirmed name, which the network's operators have checked")
-    .addOption(ignoredOption('--grant-hours <number>'))
-    .addOption(ignoredOption('--deliver-hours <number>'))
-    .addOption(ignoredOption('--confirm-hours <number>'))
     .option('--pseudonym <index>', 'which of your accounts (pseudonyms) publishes the request, by number', '0')
     .action(own.publish);
   const onRequest = (name: string, description: string) =>
@@ -41,7 +33,6 @@ export function requirementCommand(): Command {
   onRequest('continue', 'resume publishing a request after an interruption').action(own.resume);
   homeCommand(requirement, 'list', 'list your requests').action(own.list);
   homeCommand(requirement, 'browse', 'list the open requests of all buyers')
-    .alias('open')
     .option('--can-meet', 'list only the requests that one of your datasets meets, the best fit first')
     .action(open.listOpen);
   onRequest('offers', 'list the offers made for a request').action(async (id, options) =>

@@ -38,8 +38,6 @@ export interface ConditionOptions extends SlotOptions {
   readonly example?: string;
   readonly provingMinutes?: string;
   readonly title?: string;
-  readonly scale?: string;
-  readonly width?: string;
   readonly keyword: readonly string[];
 }
 
@@ -53,15 +51,10 @@ export interface PlannedRequest {
 
 export interface PublishOptions extends HomeOptions, ConditionOptions {
   readonly price: string;
-  readonly offers?: string;
-  readonly bond?: string;
   readonly days: string;
   readonly exclusiveUntil?: string;
   readonly checkOnDelivery?: boolean;
   readonly namedOwners?: boolean;
-  readonly grantHours?: string;
-  readonly deliverHours?: string;
-  readonly confirmHours?: string;
   readonly pseudonym: string;
 }
 
@@ -158,12 +151,6 @@ export async function readRequirement(
   onUnknownKeys: (problem: string) => void = refuse,
   example?: Example,
 ): Promise<Requirement> {
-  warnIgnored('--scale', options.scale, 'all decimal places are compared');
-  warnIgnored('--width', options.width, 'all numbers have the same width');
-  warnIgnored('--offers', options.offers, 'you can buy any number of offers, and the price is locked each time you buy');
-  warnIgnored('--bond', options.bond, "the owner's deposit is a tenth of the price");
-  for (const step of ['grant', 'deliver', 'confirm'] as const)
-    warnIgnored(`--${step}-hours`, options[`${step}Hours`], 'the market sets the time limits');
   const asked = await parseConditions(options, onUnknownKeys, example ?? (await loadExample(options)));
   const requirement = validateRequirement({
     ...asked,

@@ -19,7 +19,7 @@ import type { UnsealedOptions } from '../datasets/unsealed-option.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../input/arguments.ts';
 import { command } from '../output/command-hints.ts';
-import { addEntries, addResult, print, printMessage, setExitCode, warnIgnored } from '../output/output.ts';
+import { addEntries, addResult, print, printMessage, setExitCode } from '../output/output.ts';
 import { partiesOf, partyNames } from '../output/party-names.ts';
 import { printProgress } from '../output/progress.ts';
 import * as version1 from '../version-1/commands.ts';
@@ -36,7 +36,6 @@ interface OfferOptions extends HomeOptions, UnsealedOptions {
   readonly acceptUnits?: boolean;
   readonly acceptOverlap?: boolean;
   readonly preview?: PreviewLevel;
-  readonly shortWindows?: boolean;
 }
 
 /** Converts the column numbers in `--columns`, which start at 1, to positions that start at 0. */
@@ -102,7 +101,6 @@ export function check(requestId: string, datasetId: string, options: OfferOption
 /** Proves that a dataset meets a request, and offers the dataset. */
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
   const { home, acceptUnits = false, acceptOverlap = false, acceptUnsealed, preview } = options;
-  warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   return withMember({ ...options, willSign: true }, async (call) => {
     const { asked, dryRun, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots, acceptUnits);

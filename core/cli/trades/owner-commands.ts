@@ -5,7 +5,6 @@
 
 import { Command, Option } from 'commander';
 import { acceptUnsealedOption } from '../datasets/unsealed-option.ts';
-import { ignoredOption } from '../help/help.ts';
 import { homeCommand } from '../homes/home-command.ts';
 import { lazyActions } from '../lazy-actions.ts';
 import { addProtectionCommand, onOffer } from './trade-commands.ts';
@@ -36,7 +35,6 @@ export function offerCommand(): Command {
     .option('--accept-units', 'make the offer even if Vouchsafe is unsure that your units match those of the request')
     .addOption(acceptUnsealedOption())
     .addOption(previewOption('let the buyer see a chart, or also up to 20 rows, before paying'))
-    .addOption(ignoredOption('--short-windows'))
     .action(offerActions.make);
   onOffer(offer, 'preview', 'show the preview of an offer that you got or made').action(async (offerId, options) =>
     (await import('./preview-actions.ts')).showPreview(offerId, options),

@@ -18,7 +18,7 @@ const LATER_DATASETS = 20;
 const constant = { times: 1.5 };
 const fewCalls = { most: 10 };
 const lists = {
-  owner: ['status', 'statement', 'request open', 'offer list', 'dataset list', 'catalogue list', 'feed list'],
+  owner: ['status', 'statement', 'request browse', 'offer list', 'dataset list', 'catalogue list', 'feed list'],
   buyer: ['status', 'statement', 'request list', 'purchase list', 'subscription list'],
 };
 
@@ -88,7 +88,7 @@ export async function newMember(scene: Scene): Promise<void> {
   const { programs, note } = scene;
   await timed(scene, "A new member's application", () => join(scene, 'new'));
   const what = "A new member's first index";
-  const { seconds, bytes } = await timed(scene, what, () => programs.start('new', ['request', 'open']).cost());
+  const { seconds, bytes } = await timed(scene, what, () => programs.start('new', ['request', 'browse']).cost());
   note(what, seconds, 's', { perSale: 0.0009 });
   note(what, bytes / 1e6, 'MB fetched', { order: 'linear' });
   note(what, weigh(programs.at('new')).bytes / 1e6, 'MB', { perSale: 0.00108 });
@@ -98,7 +98,7 @@ export async function newMember(scene: Scene): Promise<void> {
 export async function crowd(scene: Scene): Promise<void> {
   const names = Array.from({ length: CROWD }, (_, number) => `crowd-${number}`);
   for (const name of names) await join(scene, name);
-  await timed(scene, `${CROWD} new members at once`, () => Promise.all(names.map((name) => scene.programs.run(name, 'request', 'open'))));
+  await timed(scene, `${CROWD} new members at once`, () => Promise.all(names.map((name) => scene.programs.run(name, 'request', 'browse'))));
 }
 
 export async function restore(scene: Scene): Promise<void> {
@@ -108,7 +108,7 @@ export async function restore(scene: Scene): Promise<void> {
   await makeOpeningCheap(programs.at('restored'), lock.passphrase);
   copyIndex(programs, 'restored');
   // This checks the copied index.
-  await programs.run('restored', 'request', 'open');
+  await programs.run('restored', 'request', 'browse');
   const what = 'Restoring the owner from the phrase, after its index';
   const command = programs.start('restored', ['identity', 'restore', '--json', '--background']);
   note(what, (await timed(scene, what, command.cost)).seconds, 's', { order: 'constant' });

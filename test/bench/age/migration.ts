@@ -46,7 +46,7 @@ async function buildIndexes(programs: Programs, note: Note): Promise<[Program, P
   note("The first start of a node's validators after 0.2.0", usageOf({ pid: alder.role('validators') }).seconds, 's');
   await birch.says('"service":"validator"', 6);
   rmSync(programs.at('owner', INDEX));
-  const { seconds, bytes } = await programs.start('owner', ['request', 'open']).cost();
+  const { seconds, bytes } = await programs.start('owner', ['request', 'browse']).cost();
   note('The index of a restored member', seconds, 's');
   note('The index of a restored member', bytes / 1e6, 'MB fetched', { order: 'linear' });
   for (const company of companies) for (const home of serviceHomes) copyIndex(programs, join(company, home));

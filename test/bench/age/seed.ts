@@ -64,7 +64,7 @@ export async function approve(programs: Programs, company: string, id: string): 
 async function admit(programs: Programs, name: string): Promise<string> {
   const { applicationId, phrase } = await programs.run(name, 'join', '--network', programs.at('Alder/network.json'), '--name', name);
   await makeOpeningCheap(programs.at(name), lock.passphrase);
-  for (const company of companies) await programs.run(company, 'pkg', 'approve', applicationId, '--coins', '500');
+  for (const company of companies) await programs.run(company, 'member', 'approve', applicationId, '--coins', '500');
   await programs.run(name, 'identity', 'enrol', '--count', '1');
   return phrase;
 }

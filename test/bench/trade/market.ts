@@ -32,7 +32,7 @@ export async function startMarket(folder: string) {
       const home = join(folder, `member-${++members}`);
       const cli = (...args: string[]) => responseOf([...args, '--home', home]);
       const { applicationId } = await cli('join', '--network', join(network, 'network.json'), '--name', 'Ada');
-      await responseOf(['pkg', 'approve', applicationId, '--network-home', network]);
+      await responseOf(['member', 'approve', applicationId, '--network-home', network]);
       const { pseudonyms } = await cli('identity', 'enrol', '--count', '1');
       await responseOf(['network', 'fund', pseudonyms[0].address, '20', '--home', network]);
       return { home, cli };

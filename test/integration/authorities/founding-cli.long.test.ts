@@ -62,7 +62,7 @@ test('founds a network although the command is killed twice', async () => {
 
 test("enrols a member who uses an invited company's network file and is approved only by the two invited companies", async () => {
   const { applicationId } = await json(`join --network ${at('Cedar/network.json')} --name Ada`, 'Ada');
-  for (const company of ['Birch', 'Cedar']) await json(`pkg approve ${applicationId}`, company);
+  for (const company of ['Birch', 'Cedar']) await json(`member approve ${applicationId}`, company);
   expect((await json('identity enrol --count 1', 'Ada')).pseudonyms).toHaveLength(1);
 });
 
@@ -73,8 +73,8 @@ test("an authority can be set to use its own company's validator as its only sou
     'node',
   );
   await start('node', 1, ['validator']);
-  const { key } = (await json('network members list', 'Birch')).at(-1);
-  await json(`network members replace ${key} ${file}`, 'Birch', 1);
+  const { key } = (await json('network validators list', 'Birch')).at(-1);
+  await json(`network validators replace ${key} ${file}`, 'Birch', 1);
   await approve('Cedar');
   // The new validator must first copy the chain.
   await vi.waitFor(() => json(`authorities node http://127.0.0.1:${rpcPort}`, 'Birch'), { timeout: 300_000, interval: 5000 });

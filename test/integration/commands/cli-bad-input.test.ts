@@ -38,8 +38,8 @@ describe('the command line', () => {
     running.set(kind, services);
     await Promise.all(
       kinds[kind].map(async (homes) => {
-        const [name] = (homes[0] as string).split('-');
-        services.push(await serve([name as string, '--home', ...homes.map((home) => join(network(), home))], homes.length, operator));
+        const command = { validators: 'validator', pkg: 'pkg', proxies: 'storage-node' }[kind];
+        services.push(await serve([command, '--home', ...homes.map((home) => join(network(), home))], homes.length, operator));
       }),
     );
   };
@@ -95,7 +95,7 @@ describe('the command line', () => {
   async function enrolled(folder: string, roles: readonly string[]): Promise<string> {
     const joined = await succeeds(`join --home ${folder} --network ${file()} --name Somebody --roles ${roles.join(' ')}`);
     const id = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
-    expect((await vouchsafe(['pkg', 'approve', id, '--network-home', network()], operator)).code).toBe(0);
+    expect((await vouchsafe(['member', 'approve', id, '--network-home', network()], operator)).code).toBe(0);
     return /(0x[0-9a-f]{40})/.exec(await succeeds(`identity enrol --count 1 --home ${folder}`))?.[1] as string;
   }
   let address: string;
@@ -155,7 +155,7 @@ describe('the command line', () => {
 
   test('copies a dataset with the unit of a request, but only if the unit is missing', async () => {
     const idIn = (output: string) => /0x[0-9a-f]{64}/.exec(output)?.[0];
-    const request = idIn(await succeeds(`requirement publish --column depth --unit m --between 0 9 --price 1 --home ${home()}`));
+    const request = idIn(await succeeds(`request publish --column depth --unit m --between 0 9 --price 1 --home ${home()}`));
     const dataset = idIn(await succeeds(`dataset import ${csv('time,depth\n2024-01-01,1\n')} --home ${home()}`));
     const copied = await succeeds(`dataset copy ${dataset} --for ${request} --home ${home()}`);
     expect(copied).toContain('column 2 "depth": number, m');
@@ -165,7 +165,7 @@ describe('the command line', () => {
   test('reports an offline chain at each step, and resumes when the chain is back', async () => {
     const dataset = /dataset (0x[0-9a-f]{64})/.exec(await succeeds(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('validators', async () => {
-      await isRefused(`requirement open --home ${home()}`, 'CHAIN_UNREACHABLE');
+      await isRefused(`request browse --home ${home()}`, 'CHAIN_UNREACHABLE');
       // A proxy reads the chain to check the account that signed an upload. So the upload is the first step that fails.
       await isRefused(`dataset publish ${dataset} --home ${home()}`, 'CHAIN_UNREACHABLE');
     });
@@ -183,8 +183,8 @@ describe('the command line', () => {
   test("refuses a step that the pseudonym's role does not allow, before making any proof", async () => {
     const ownerOnly = join(homes, 'owner-only');
     await enrolled(ownerOnly, ['owner']);
-    await isRefused(`requirement publish --column value --between 0 3 --price 5 --home ${ownerOnly}`, 'IDENTITY_NOT_LIVE');
-    expect(await succeeds(`requirement list --home ${ownerOnly}`)).toContain('No request yet');
+    await isRefused(`request publish --column value --between 0 3 --price 5 --home ${ownerOnly}`, 'IDENTITY_NOT_LIVE');
+    expect(await succeeds(`request list --home ${ownerOnly}`)).toContain('No request yet');
   });
 
   test('reports a port in use, stops cleanly, and starts once the port is free', async () => {
@@ -255,10 +255,10 @@ describe('the command line', () => {
     await isRefused(`activity 5x --home ${home()}`, 'ARGUMENT_INVALID');
     await isRefused(`offer revoke 0x5 --home ${home()}`, 'ARGUMENT_INVALID');
     await isRefused(`purchase fetch 5 --home ${home()}`, 'OFFER_UNKNOWN');
-    await isRefused(`requirement offers 0x${'5'.repeat(64)} --home ${home()}`, 'REQUIREMENT_UNKNOWN');
+    await isRefused(`request offers 0x${'5'.repeat(64)} --home ${home()}`, 'REQUIREMENT_UNKNOWN');
     await isRefused(`identity enrol --count 33 --home ${home()}`, 'IDENTITY_BATCH_INVALID');
     await isRefused(`identity withdraw --to 0x12 --home ${home()}`, 'ARGUMENT_INVALID');
-    await isRefused(`requirement publish --column x --between 5 3 --price 1 --home ${home()}`, 'REQUIREMENT_IMPOSSIBLE');
+    await isRefused(`request publish --column x --between 5 3 --price 1 --home ${home()}`, 'REQUIREMENT_IMPOSSIBLE');
   });
 
   test('`join` refuses a home folder that already contains unrelated files, and leaves the folder unchanged', async () => {
@@ -305,7 +305,7 @@ describe('the command line', () => {
   });
 
   test("refuses a folder without a network, and a transfer that exceeds the operator's balance", async () => {
-    await isRefused(`pkg list --network-home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
+    await isRefused(`member list --network-home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
     await isRefused(`network fund ${address} 5 --home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
     await isRefused(`network fund ${address} 9999999999999 --home ${network()}`, 'CHAIN_INSUFFICIENT_FUNDS', operator.passphrase);
   });

@@ -48,7 +48,7 @@ test('creates and runs a network that logs one JSON value per line', async () =>
   expect(log).toContainEqual({ time, event: 'ready', data: { service: 'pkg', url: shown.pkg.url } });
   expect(await network('members list')).toHaveLength(12);
   expect(await json(`network misbehaviour --network ${file}`)).toEqual([]);
-  expect(await operator('pkg list')).toEqual([]);
+  expect(await operator('member list')).toEqual([]);
   expect(await json(`verify --block 1 --genesis ${at('net/genesis.json')} --node ${shown.chain.rpcUrls[0]}`)).toMatchObject({
     block: 1,
     final: true,
@@ -61,13 +61,13 @@ test('enrols members, and keeps their recovery phrases out of standard error', a
     const { applicationId, phrase } = await person(`join --network ${at('net/network.json')} --name Somebody`);
     expect(phrase.split(' ')).toHaveLength(24);
     expect(messages).not.toContain(phrase);
-    expect(await operator(`pkg approve ${applicationId}`)).toEqual({ applicationId, state: 'approved' });
-    const admit = () => operator(`pkg approve ${applicationId} --coins 5 --no-wait`);
+    expect(await operator(`member approve ${applicationId}`)).toEqual({ applicationId, state: 'approved' });
+    const admit = () => operator(`member approve ${applicationId} --coins 5 --no-wait`);
     expect(await admit()).toMatchObject({ coins: '5', needsRepeat: true });
-    const waiting = begin(['pkg', 'approve', applicationId, '--coins', '5', '--network-home', at('net')], { passphrase });
+    const waiting = begin(['member', 'approve', applicationId, '--coins', '5', '--network-home', at('net')], { passphrase });
     onTestFinished(() => waiting.end('SIGTERM'));
     await waiting.says('Waiting for the member to enrol');
-    await vi.waitFor(() => operator('pkg list'), 60_000);
+    await vi.waitFor(() => operator('member list'), 60_000);
     const { pseudonyms, startingCoins } = await person('identity enrol --count 1');
     expect(startingCoins).toBe('5');
     const [{ address }] = pseudonyms;
@@ -81,13 +81,13 @@ test('enrols members, and keeps their recovery phrases out of standard error', a
     roles: ['owner', 'consumer'],
     pseudonyms: [{ index: 0, coins: '20', toWithdraw: '0' }],
   });
-  for (const line of ['dataset list', 'offer list', 'requirement list', 'requirement open', 'purchase list'])
+  for (const line of ['dataset list', 'offer list', 'request list', 'request browse', 'purchase list'])
     expect(await ada(line), line).toEqual([]);
 });
 
 test('offers data for a request', async () => {
-  const { requestId } = await carl('requirement publish --column level --between 0 10 --price 5 --check-on-delivery');
-  expect(await ada('requirement open')).toMatchObject([
+  const { requestId } = await carl('request publish --column level --between 0 10 --price 5 --check-on-delivery');
+  expect(await ada('request browse')).toMatchObject([
     { requestId, price: '5', deadline: time, exclusiveUntil: null, checkOnDelivery: true },
   ]);
   writeFileSync(at('terms.txt'), 'Do not resell.');
@@ -96,18 +96,18 @@ test('offers data for a request', async () => {
   expect(await ada(`dataset publish ${datasetId} --no-proofs`)).toMatchObject({ datasetId, state: 'ready' });
   expect(await ada(`offer check ${requestId} ${datasetId} --columns 1`, 1)).toMatchObject({ holds: false });
   const { terms } = await ada(`terms set ${datasetId} --file ${at('terms.txt')}`);
-  const listing = await ada(`catalogue add ${datasetId}`);
+  const listing = await ada(`listing add ${datasetId}`);
   expect(await carl('catalogue list')).toMatchObject([{ ...listing, rows: 3, terms }]);
   expect(await carl(`terms show ${terms}`)).toEqual({ terms, text: 'Do not resell.' });
   const made = await ada(`offer make ${requestId} ${datasetId}`);
   Object.assign(ids, { requestId, datasetId, offerId: made.offerId });
   expect(made).toMatchObject({ holds: true, deposit: '0.5', state: 'open', dueAt: time });
-  expect(await carl(`requirement offers ${requestId}`)).toMatchObject([{ ...ids, columns: [{ title: 'level' }], checkOnDelivery: true }]);
+  expect(await carl(`request offers ${requestId}`)).toMatchObject([{ ...ids, columns: [{ title: 'level' }], checkOnDelivery: true }]);
 });
 
 test('buys the data, and does not print the purchase’s secret keys', async () => {
   const { offerId } = ids;
-  const [{ terms }] = await carl(`requirement offers ${ids.requestId}`);
+  const [{ terms }] = await carl(`request offers ${ids.requestId}`);
   expect(await carl(`purchase accept ${offerId} --terms ${terms}`)).toEqual({
     ownerName: null,
     ...ids,
@@ -137,11 +137,11 @@ test('buys the data, and does not print the purchase’s secret keys', async () 
 
 test('gives each amount of a listing in wei and in coins, and names both prices if they differ', async () => {
   const price = { price: '2500000000000000000', priceCoins: '2.5' };
-  const listing = await ada(`catalogue add ${ids.datasetId} --price 2.5 --check-on-delivery`);
+  const listing = await ada(`listing add ${ids.datasetId} --price 2.5 --check-on-delivery`);
   expect(listing).toMatchObject({ ...price, earned: '0', earnedCoins: '0' });
   expect(await carl('catalogue list')).toMatchObject([price]);
   expect(await carl(`catalogue show ${listing.listingId.slice(0, 8)}`)).toMatchObject(price);
-  expect(await ada('catalogue deposits --limit 3')).toEqual({
+  expect(await ada('listing deposits --limit 3')).toEqual({
     limit: '3000000000000000000',
     limitCoins: '3',
     locked: '0',

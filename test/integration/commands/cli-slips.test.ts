@@ -81,7 +81,7 @@ describe('a record in a home', () => {
     await store.write(`dataset-${id.slice(2)}`, { ...work, name: 'x'.repeat(300), keywords: ['k'.repeat(3000)] });
     await store.close();
     expect(await does(['dataset', 'list', '--home', home])).toContain(id);
-    await does(['dataset', 'remove', id, '--home', home]);
+    await does(['dataset', 'discard', id, '--home', home]);
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
@@ -103,7 +103,7 @@ describe("a network's folder", () => {
   async function keyFrom(network: string): Promise<{ status: number; complains: boolean }> {
     const { network: described } = readNetworkFile(readFileSync(join(network, 'network.json'), 'utf8'));
     const [files] = Object.values(described.circuits);
-    const proxy = begin(['proxy', '--home', join(network, 'proxy-1')], { passphrase });
+    const proxy = begin(['storage-node', '--home', join(network, 'proxy-1')], { passphrase });
     try {
       await proxy.says('ready: ');
       const { status, body } = await fetch(`${described.proxies[0]?.url}/v1/keys/${files?.provingKey.sha256.slice(2)}`);

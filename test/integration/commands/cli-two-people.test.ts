@@ -28,7 +28,7 @@ describe('two people with two homes', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  const moreThanAsked = (before = '') => new RegExp(`^${before}The buyer gets more than was asked for:\n(?: {2}.*\n)+To offer only .*\n$`);
+  const moreThanAsked = /^The buyer gets more than was asked for:\n(?: {2}.*\n)+To offer only .*\n$/;
 
   /** Simulates a person's computer, with its own cache and passphrase. An environment variable names the cache, so people take turns. */
   function person(name: string, passphrase: string) {
@@ -78,14 +78,14 @@ describe('two people with two homes', () => {
     const carl = person('carl', 'a passphrase of Carl');
     const file = `--network ${at('elsewhere', 'network.json')}`;
     expect(await ada.does(`join ${file} --name Ada --roles owner`)).toMatch(/Write these 24 words down/);
-    await carl.does(`join ${file} --name Carl --roles consumer`);
+    await carl.does(`join ${file} --name Carl --roles buyer`);
     const rita = person('rita', 'a passphrase of Rita');
     expect(await rita.does(`join ${file} --name Rita`)).toMatch(/^Unlike the app, this command applies for both roles/);
     await carl.isRefused('identity enrol', 'PKG_NOT_APPROVED');
-    const applications = await network(`pkg list --network-home ${at('network')}`);
+    const applications = await network(`member list --network-home ${at('network')}`);
     const decide = async (step: string, name: string, state: string) => {
       const id = new RegExp(`^(0x[0-9a-f]{32})  pending .*${name}`, 'm').exec(applications)?.[1];
-      expect(await network(`pkg ${step} ${step === 'refuse' ? id?.slice(0, 10) : id} --network-home ${at('network')}`)).toBe(
+      expect(await network(`member ${step} ${step === 'refuse' ? id?.slice(0, 10) : id} --network-home ${at('network')}`)).toBe(
         `${id} is ${state}\n`,
       );
     };
@@ -98,45 +98,35 @@ describe('two people with two homes', () => {
       addresses.push(address);
     }
 
-    // The README of the released version shows these arguments, up to and including --price. They must keep working.
     const published = await carl.does(
-      'requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
+      'request publish --column value --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
         '--time-from 2013-12-01T00:00:00Z --time-to 2014-01-01T00:00:00Z --min-days 1',
-      /^--scale has no effect: .*\n$/,
     );
     const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
-    expect(await carl.does(`requirement continue ${requirement.slice(0, 8)}`)).toMatch(/^Open since block \d+\./m);
-    expect(await carl.does('requirement list')).toMatch(
-      new RegExp(`^${requirement}  published  value: .*the mean at least 50.*; time: .*\n$`),
-    );
-    const seen = await ada.does('requirement open');
+    expect(await carl.does(`request continue ${requirement.slice(0, 8)}`)).toMatch(/^Open since block \d+\./m);
+    expect(await carl.does('request list')).toMatch(new RegExp(`^${requirement}  published  value: .*the mean at least 50.*; time: .*\n$`));
+    const seen = await ada.does('request browse');
     expect(seen).toContain('value');
     expect(seen).toMatch(new RegExp(`^${requirement}  5 coins, until `));
     await carl.does('request check --column value --max-flat 60', /^This request has quality tests, but no minimum of rows\./m);
-    await ada.isRefused('requirement publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
-    expect(await carl.does(`requirement fund ${requirement} 1`)).toContain('not needed');
-    expect(await carl.does(`requirement reclaim ${requirement}`)).toContain('not needed');
+    await ada.isRefused('request publish --column value --between 0 110 --price 5', 'IDENTITY_NOT_LIVE');
+    expect(await carl.does(`request fund ${requirement} 1`)).toContain('not needed');
+    expect(await carl.does(`request reclaim ${requirement}`)).toContain('not needed');
 
-    const imported = await ada.does(
-      `dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0 --width value=32 --keyword heat`,
-      /^--width has no effect: .*\n--keyword has no effect: .*\n$/,
-    );
+    const imported = await ada.does(`dataset import ${at('data.csv')} --for ${requirement} --pseudonym 0`);
     const dataset = /^dataset (0x[0-9a-f]{64})$/m.exec(imported)?.[1] as string;
     await ada.isRefused(`offer make ${requirement} ${dataset}`, 'DATASET_NOT_READY');
     expect(await ada.does(`dataset publish ${dataset}`)).toContain('Every reading is proved');
     await ada.does(`listing add ${dataset} --accept-unsealed`, /^--accept-unsealed has no effect: the command did not need it.*\n$/);
     await ada.does(`listing remove ${dataset}`);
-    const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`, moreThanAsked());
+    const checked = await ada.does(`offer check ${requirement.slice(0, 8)} ${dataset.slice(2, 8)}`, moreThanAsked);
     expect(checked).toContain('The data meets the request.');
-    const made = await ada.does(
-      `offer make ${requirement} ${dataset} --short-windows`,
-      moreThanAsked('--short-windows has no effect: .*\n'),
-    );
+    const made = await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked);
     const offer = /^offer (\d+)$/m.exec(made)?.[1] as string;
     expect(made).toContain('Verified by the contract.');
     await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
     expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
-    expect(await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked())).toContain(`offer ${offer}\n`);
+    expect(await ada.does(`offer make ${requirement} ${dataset}`, moreThanAsked)).toContain(`offer ${offer}\n`);
     // Neither person has access to the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
@@ -146,7 +136,7 @@ describe('two people with two homes', () => {
     await carl.isRefused(`purchase fetch ${offer}`, 'CHAIN_UNREACHABLE');
     services = await startServices();
 
-    expect(await carl.does(`requirement offers ${requirement}`)).toContain(`${offer}  verified, 300 rows stated by ${addresses[0]}`);
+    expect(await carl.does(`request offers ${requirement}`)).toContain(`${offer}  verified, 300 rows stated by ${addresses[0]}`);
     expect(await carl.does(`purchase fetch ${offer}`)).toContain(`vouchsafe purchase accept ${offer} --home ${at('carl')}`);
     expect(await carl.does('identity show')).toMatch(new RegExp(`${addresses[1]} {2}(20|19\\.9\\d*) coins`));
     await carl.isRefused(`purchase save ${offer} ${at('received.csv')}`, 'PURCHASE_NOT_RECEIVED');
@@ -172,14 +162,14 @@ describe('two people with two homes', () => {
     for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
     expect(claimed).toBe(`claim: final in block ${/(\d+) {2}Ended .*\nnow: paid/.exec(activity)?.[1]}\n`);
 
-    expect(await carl.does(`requirement offers ${requirement}`)).not.toMatch(/withdraw/i);
+    expect(await carl.does(`request offers ${requirement}`)).not.toMatch(/withdraw/i);
 
     // To a proof, 2,400 ppm is 0.0024, which lies between 0 and 1000.
-    const plain = /^requirement (\S+)$/m.exec(await carl.does('requirement publish --column CO2 --between 0 1000 --price 1'))?.[1];
+    const plain = /^requirement (\S+)$/m.exec(await carl.does('request publish --column CO2 --between 0 1000 --price 1'))?.[1];
     const doubted = await ada.run(`offer make ${plain} ${dataset}`);
     expect(doubted.output).toContain('DOUBT  CO2: the greatest value at most 1000 (1000000000 ppm); found: 2400 ppm');
     expect(doubted.code).toBe(1);
-    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`, moreThanAsked())).toContain('Verified by the contract.');
+    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`, moreThanAsked)).toContain('Verified by the contract.');
 
     const settlement = `network settlement --home ${at('network')}`;
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];

@@ -79,7 +79,7 @@ test('a home can be read when its disk is full or read-only', async () => {
     for (const args of [
       ['identity', 'phrase'],
       ['dataset', 'list'],
-      ['requirement', 'list'],
+      ['request', 'list'],
     ])
       expect(await run([...args, '--home', copy])).toMatchObject({ code: 0, errors: '' });
     expect((await run(['purchase', 'list', '--home', copy])).output).toContain('The next step is unknown');
@@ -130,7 +130,7 @@ describe('a backup', () => {
     const homes = validators.map((name) => join(net(), name));
     running.set('validators', await serve(['validator', '--home', ...homes], homes.length, { passphrase }));
     await start('pkg', 'pkg', net());
-    for (const name of ['proxy-1', 'proxy-2', 'proxy-3']) await start('proxy', name, net());
+    for (const name of ['proxy-1', 'proxy-2', 'proxy-3']) await start('storage-node', name, net());
   });
   afterAll(async () => {
     for (const service of running.values()) await service.stop();
@@ -140,7 +140,7 @@ describe('a backup', () => {
     const bea = join(folder, 'bea');
     const joined = await does(['join', '--home', bea, '--network', join(net(), 'network.json'), '--name', 'Bea']);
     const application = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
-    await does(['pkg', 'approve', application, '--network-home', net()]);
+    await does(['member', 'approve', application, '--network-home', net()]);
     const address = /pseudonym 0 {2}(0x[0-9a-f]{40})/.exec(await does(['identity', 'enrol', '--home', bea]))?.[1] as string;
     await does(['network', 'fund', address, '5', '--home', net()]);
     expect(await publishes(bea)).toContain('ready');
@@ -155,8 +155,8 @@ describe('a backup', () => {
       expect(await withBackup(args, [ofBackup, passphrase])).toMatchObject({ code: 0, errors: '' });
     }
     await start('pkg', 'pkg', other());
-    await start('proxy', 'proxy-1', other());
-    expect(await does(['pkg', 'list', '--network-home', other()])).toContain(`${application}  approved`);
+    await start('storage-node', 'proxy-1', other());
+    expect(await does(['member', 'list', '--network-home', other()])).toContain(`${application}  approved`);
     await does(['network', 'fund', address, '2', '--home', other()]);
     expect(await does(['identity', 'show', '--home', bea])).toMatch(/pseudonym 0 .* 7 coins/);
     // Publishing a dataset shows that both restored services work. `dataset publish` checks a key from the PKG against the network's
@@ -188,6 +188,6 @@ describe('a backup', () => {
     expect(restored).toMatchObject({ code: 0, errors: '' });
     expect(restored.output).toContain(`vouchsafe network start --home ${third}`);
     expect(readdirSync(third).toSorted()).toEqual(['artifacts', 'genesis.json', 'network.json', 'operator', 'pkg', 'proxy-1']);
-    expect(await does(['pkg', 'list', '--network-home', third])).toContain('approved');
+    expect(await does(['member', 'list', '--network-home', third])).toContain('approved');
   });
 });

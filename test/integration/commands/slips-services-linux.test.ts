@@ -104,7 +104,7 @@ describe('a proxy that hangs', () => {
     const { network } = readNetworkFile(readFileSync(join(home, 'network.json'), 'utf8'));
     const clients = network.proxies.map((proxy) => new ProxyClient({ ...proxy, clock: systemClock, random: systemRandom }));
     for (const { index } of network.proxies) {
-      const args = ['build/cli/main.js', 'proxy', '--home', join(home, `proxy-${index}`), '--passphrase-fd', '0'];
+      const args = ['build/cli/main.js', 'storage-node', '--home', join(home, `proxy-${index}`), '--passphrase-fd', '0'];
       const child = spawn(process.execPath, args, {
         cwd: fileURLToPath(new URL('../../..', import.meta.url)),
         env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },

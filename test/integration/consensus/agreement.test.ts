@@ -146,5 +146,5 @@ test('a member joins while the first node refuses everything', async () => {
   await openHome.membership.enrol(1);
   await openHome.close();
   expect(await memberAt(openHome.home, run).cli('status')).toMatchObject({ chain: 'current', verification: 'agreed' });
-  expect(await memberAt(home, run).cli('network', 'nodes')).toMatchObject({ agreement: 2 });
+  expect(await memberAt(home, run).cli('network', 'chain-nodes')).toMatchObject({ agreement: 2 });
 });

@@ -139,7 +139,7 @@ afterAll(async () => {
 describe('one authority', { timeout: 300_000 }, () => {
   test("needs only the operator's signature to remove a chain node", async () => {
     const { rpcUrls } = network.chain;
-    const { output } = await vouchsafe(['network', 'nodes', '--home', alder, '--remove', rpcUrls[11] as string, '--json'], lock);
+    const { output } = await vouchsafe(['network', 'chain-nodes', '--home', alder, '--remove', rpcUrls[11] as string, '--json'], lock);
     expect(JSON.parse(output)).toMatchObject({ changed: true, nodes: rpcUrls.slice(0, 11), behind: [] });
   });
 

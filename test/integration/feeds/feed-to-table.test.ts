@@ -118,7 +118,7 @@ test('an order waits while a delivery beyond the budget is on offer, and buys it
   await sendLines(source, `press heat=22 ${startOf(2).getTime() / 1000}`);
   await expect.poll(() => owner.cli('feed', 'show', 'Press'), patiently).toMatchObject({ subscribers: [{ openOffers: 1 }] });
   const { datasetId } = await draft(owner);
-  const { link } = await owner.cli('catalogue', 'add', datasetId, '--price', '1');
+  const { link } = await owner.cli('listing', 'add', datasetId, '--price', '1');
   const buy = (seconds: string) => buyer.cli('catalogue', 'buy', link, '--price', '1', '--wait', seconds);
   expect(await buy('0')).toMatchObject({ order: 'waiting', reason: expect.stringContaining('open deliveries of a subscription') });
 

@@ -105,7 +105,7 @@ test('only the confirmed partner gets the chosen rows, without any coins', async
   expect(attempts).toContainEqual(expect.objectContaining({ name: 'Lab Limited', canBeConfirmed: true }));
   expect(attempts).toContainEqual(expect.objectContaining({ name: 'Lab Ltd', canBeConfirmed: false }));
   expect(await plant.tries('share', 'confirm', 'Maker', '--code', forwarded.code)).toMatchObject(failure('SHARE_CONFIRMED'));
-  expect(await plant.tries('catalogue', 'approve', link, attempts[0].address)).toMatchObject(failure('LISTING_IS_SHARED'));
+  expect(await plant.tries('listing', 'approve', link, attempts[0].address)).toMatchObject(failure('LISTING_IS_SHARED'));
   const [{ requestId }] = await eve.cli('catalogue', 'orders');
   const sold = (await eve.cli('catalogue', 'show', link)).datasetId;
   expect(await plant.tries('offer', 'make', requestId, sold)).toMatchObject(failure('DATASET_SEALED'));
@@ -231,15 +231,15 @@ test('a restored backup delivers nothing until the owner confirms again, and rev
 
 test('after the owner refuses a buyer, an unlisted listing keeps its other buyers, and new pseudonyms need approval', async () => {
   await plant.stop();
-  const { link, listingId } = await plant.cli('catalogue', 'add', datasetId, '--price', '0', '--unlisted');
+  const { link, listingId } = await plant.cli('listing', 'add', datasetId, '--price', '0', '--unlisted');
   const order = (person: Person, ...options: string[]) => person.cli('catalogue', 'buy', link, '--wait', '0', ...options);
   await order(lab);
   const { requestId } = await order(eve);
   const { buyers } = await plant.cli('catalogue', 'show', listingId);
-  await plant.cli('catalogue', 'approve', listingId, buyers[1].buyer, '--refuse');
+  await plant.cli('listing', 'approve', listingId, buyers[1].buyer, '--refuse');
   await eve.cli('catalogue', 'cancel', requestId);
   await order(eve, '--pseudonym', '1');
-  expect(await plant.cli('catalogue', 'add', datasetId, '--price', '1')).toMatchObject({
+  expect(await plant.cli('listing', 'add', datasetId, '--price', '1')).toMatchObject({
     link,
     needsApproval: true,
     buyers: [{ state: 'admitted', isActive: true }, { state: 'refused' }, { state: 'asking' }],

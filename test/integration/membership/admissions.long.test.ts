@@ -29,7 +29,7 @@ let mia: OpenHome, max: OpenHome;
 const run = ({ home }: Company, ...args: string[]) => vouchsafe([...args, args[0] === 'pkg' ? '--network-home' : '--home', home], net.lock);
 const approve = (company: Company, ...args: string[]) => run(company, 'authorities', 'approve', ...args);
 const decide = (company: Company, outcome: string, { membership }: OpenHome, ...args: string[]) =>
-  run(company, 'pkg', outcome, membership.applicationId(), ...args);
+  run(company, 'member', outcome, membership.applicationId(), ...args);
 const accountOf = (person: OpenHome) => person.keysOf(0).account.address;
 const coinsOf = async (person: OpenHome) => formatCoins(await provider.getBalance(accountOf(person)));
 /** Gets the majority's signatures, as an enrolment or a renewal does. It pays no fee. */
@@ -101,7 +101,7 @@ test("an invitation counts as one company's approval and starting coins, even if
   await net.start(a.pkg);
   const companies = [{ state: 'approved' }, { state: 'pending' }, { state: 'pending' }];
   expect(await ida.membership.application()).toMatchObject({ state: 'pending', companies });
-  expect((await run(b, 'pkg', 'list')).output).not.toContain('Ida Ltd');
+  expect((await run(b, 'member', 'list')).output).not.toContain('Ida Ltd');
   for (const company of [b, c]) await decide(company, 'approve', ida, '--coins', '7');
   await getEnrolment(ida);
   await expect.poll(() => coinsOf(ida), patiently).toBe('7');
@@ -194,7 +194,7 @@ test('a new company adopts the members that a majority has approved, and is aske
 });
 
 test('a revocation also ends the approval of a company that knows none of the pseudonyms', { timeout }, async () => {
-  const id = await propose(b, 'pkg', 'revoke', max.membership.applicationId(), '--reason', 'Left');
+  const id = await propose(b, 'member', 'revoke', max.membership.applicationId(), '--reason', 'Left');
   const remarks = ['According to Company B, the account belongs to "Max".', 'Reason given by Company B: "Left"'];
   await expect.poll(() => proposal(d, id), patiently).toMatchObject({ remarks });
   await approve(d, id);

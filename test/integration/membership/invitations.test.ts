@@ -24,7 +24,7 @@ const invite = (name: string, ...options: string[]) => host.tries('node', 'invit
 const invitationFor = async (name: string) =>
   (await host.cli('node', 'invitations')).find(({ invitee }: { invitee: string }) => invitee === name);
 const pkg = async (...args: string[]) =>
-  JSON.parse((await vouchsafe(['pkg', ...args, '--network-home', host.home, '--json'], lock)).output);
+  JSON.parse((await vouchsafe(['member', ...args, '--network-home', host.home, '--json'], lock)).output);
 
 async function join(name: string, file: string, ...options: string[]) {
   const person = scene.personAt(name);

@@ -30,7 +30,7 @@ const cli = (home: string, ...args: string[]) => memberAt(join(net.folder, home)
 const request = (name = NAME, ...args: string[]) => cli('owner', 'identity', 'name', name, '--pseudonym', '0', ...args);
 const refusal = async (home: string, name: string) =>
   (await vouchsafe(['identity', 'name', name, '--pseudonym', '0', '--home', join(net.folder, home)], net.lock)).errors;
-const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('pkg', ...args, '--network-home', home);
+const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', home);
 const listedAt = async (company: Company) => (await pkg(company, 'list')).find(({ name }: { name: string }) => name === 'owner');
 /** Returns the number of valid signatures of each name that the buyer sees. */
 const seen = () =>

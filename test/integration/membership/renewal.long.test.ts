@@ -52,7 +52,7 @@ test('after 16 months on a network of the second preview, trading renews both me
     const member = memberAt(join(folder, name), { passphrase });
     const { applicationId } = await member.cli('join', '--network', join(home, 'network.json'), '--name', name);
     await makeOpeningCheap(member.home, passphrase);
-    await jsonCli(released)('pkg', 'approve', applicationId, '--network-home', home);
+    await jsonCli(released)('member', 'approve', applicationId, '--network-home', home);
     const { pseudonyms } = await member.cli('identity', 'enrol', '--count', '2');
     await jsonCli(released)('network', 'fund', pseudonyms[0].address, '20', '--home', home);
     return member;
@@ -61,7 +61,7 @@ test('after 16 months on a network of the second preview, trading renews both me
   const carl = await admit('Carl');
   const dataset = await draft(ada);
   await ada.cli('dataset', 'publish', dataset.datasetId);
-  await ada.cli('catalogue', 'add', dataset.datasetId, '--title', 'Cooling');
+  await ada.cli('listing', 'add', dataset.datasetId, '--title', 'Cooling');
 
   await services.stop();
   setClock(Date.now() + MONTHS_16_MS);

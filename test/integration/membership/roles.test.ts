@@ -22,7 +22,7 @@ let ada: MemberProgram;
 let adaId: Hex;
 
 const cli = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).cli('identity', ...args);
-const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('pkg', ...args, '--network-home', home);
+const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', home);
 const ask = (again = false) => ada.call('identity.addRole', { role: 'consumer', again });
 const rolesOnChain = async () =>
   Promise.all((await ownAddresses(net.owner)).map(async (address) => (await net.owner.chain.entity(address))?.roles));

@@ -96,9 +96,9 @@ describe('two profiles of the app', () => {
     expect(await vault.ask('identity.get', {})).toMatchObject({ state: 'not-applied', pseudonyms: [] });
     const applied = await vault.ask('identity.apply', { realName: name, contact: `${name}@example.org`, roles: [role] });
     expect(applied.state).toBe('pending');
-    const { output } = await vouchsafe(['pkg', 'list', '--network-home', at('network')], { passphrase });
+    const { output } = await vouchsafe(['member', 'list', '--network-home', at('network')], { passphrase });
     const application = new RegExp(`^(0x[0-9a-f]{32})  pending .*${name}`, 'm').exec(output)?.[1] as string;
-    await vouchsafe(['pkg', 'approve', application, '--network-home', at('network')], { passphrase });
+    await vouchsafe(['member', 'approve', application, '--network-home', at('network')], { passphrase });
     const { pseudonyms } = await vault.ask('identity.enrol', { count: 1 });
     expect(await vault.ask('identity.get', {})).toMatchObject({ state: 'enrolled', isRenewalDue: false });
     await vouchsafe(['network', 'fund', pseudonyms[0]?.address as string, '20', '--home', at('network')], { passphrase });

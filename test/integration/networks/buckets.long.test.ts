@@ -158,7 +158,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     const older = await record('older.csv');
     const place = ['--endpoint', bucket.endpoint, '--region', bucket.region, '--bucket', bucket.name, '--credentials-fd', '3'];
     const lines = [passphrase, bucket.accessKeyId, bucket.secretAccessKey].join('\n');
-    const choose = () => vouchsafe(['proxy', 'storage', 's3', '--home', home, ...place], { passphrase: lines });
+    const choose = () => vouchsafe(['storage-node', 'storage', 's3', '--home', home, ...place], { passphrase: lines });
     expect((await choose()).errors).toContain('HOME_IN_USE');
     await net.stop(home);
     const chosen = await choose();

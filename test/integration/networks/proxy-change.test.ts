@@ -52,7 +52,7 @@ const events: string[] = [];
 const at = (...names: string[]) => join(net.folder, ...names);
 const run = (...args: string[]) => vouchsafe(args, { passphrase: net.lock.passphrase });
 const init = (name: string, ...args: string[]) =>
-  run('proxy', 'init', '--home', at(name), '--network', at('network', 'network.json'), ...args);
+  run('storage-node', 'init', '--home', at(name), '--network', at('network', 'network.json'), ...args);
 const upgrade = (...args: string[]) => run('network', 'upgrade', '--home', at('network'), ...args);
 
 async function recorded(name: string, rows: number): Promise<Hex> {
@@ -104,9 +104,9 @@ test('running services and members discover the new market automatically', async
   expect((await init('acme', '--port', String(first))).errors).toContain('HOME_EXISTS');
   expect(readdirSync(at('acme', 'artifacts'))).toEqual(expect.arrayContaining(readdirSync(at('network', 'artifacts'))));
   const retired = net.network.proxies.slice(0, 3).map(({ url }) => url);
-  const change = ['--proxy', at('acme', 'proxy.json'), '--proxy', at('globex', 'proxy.json'), '--retire', ...retired];
+  const change = ['--storage-node', at('acme', 'proxy.json'), '--storage-node', at('globex', 'proxy.json'), '--retire', ...retired];
   expect((await upgrade(...change)).errors).toContain('SERVICE_UNREACHABLE');
-  expect((await upgrade('--proxy', at('acme', 'service.json'))).errors).toContain('is not a proxy.json');
+  expect((await upgrade('--storage-node', at('acme', 'service.json'))).errors).toContain('is not a proxy.json');
 
   for (const name of ['acme', 'globex']) await net.start(at(name));
   expect(await upgrade(...change)).toMatchObject({ code: 0, output: expect.stringContaining('All services have the new file') });
@@ -160,7 +160,7 @@ test('a dataset cannot be offered on the new market until its exclusive offer on
 test('the purchase fails if the owner replaced the offer after the buyer saw it in the list of offers', async () => {
   const offerId = await offered(newRequest, reserved);
   await buyer.close();
-  expect((await run('requirement', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
+  expect((await run('request', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
   buyer = await net.reopen('buyer');
   await takeBack(owner, String(offerId));
   vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 4, period: null });

@@ -27,7 +27,7 @@ test('a running network follows a new schedule and new quotas, and reports both 
     const secrets = { passphrase: `${passphrase}\n${passphrase}` };
     const fd = ['--backup-passphrase-fd', '3'];
     try {
-      const quota = ['proxy', 'quota', '--home', join(home, 'proxy-1'), '--total'];
+      const quota = ['storage-node', 'quota', '--home', join(home, 'proxy-1'), '--total'];
       expect(await json([...quota, '2GB'])).toMatchObject({ totalBytes: 2e9, perPseudonymBytes: 64 * 2 ** 30 });
       expect((await vouchsafe([...quota, '500'])).code).not.toBe(0);
       await json(['backup', 'schedule', 'set', '--home', home, '--folder', folder, '--keep', '3', ...fd], secrets);
@@ -41,6 +41,6 @@ test('a running network follows a new schedule and new quotas, and reports both 
     }
     const [name = ''] = readdirSync(folder).filter((file) => file.startsWith('network-'));
     expect(await json(['backup', 'restore', join(folder, name), '--home', restored, ...fd], secrets)).toMatchObject({ kind: 'network' });
-    expect(await json(['proxy', 'quota', '--home', join(restored, 'proxy-1')])).toMatchObject({ totalBytes: 2e9 });
+    expect(await json(['storage-node', 'quota', '--home', join(restored, 'proxy-1')])).toMatchObject({ totalBytes: 2e9 });
     expect(await json(['backup', 'schedule', 'show', '--home', restored])).toMatchObject({ scheduled: false });
   }));

@@ -72,7 +72,7 @@ test('moves to another name, pays starting coins by itself, and serves a trade w
   expect(await invite()).toMatchObject({ code: 0, errors: '' });
   await cli('node', 'move', '--host', '127.0.0.1');
   expect((await invite()).errors).toContain(`former address ${new URL(maker.card.url).host}`);
-  const validators: { host: string }[] = await cli('network', 'members', 'list');
+  const validators: { host: string }[] = await cli('network', 'validators', 'list');
   expect(validators.map(({ host }) => host)).toEqual(new Array(12).fill('127.0.0.1'));
 
   const company = { home: maker.home, program: run };

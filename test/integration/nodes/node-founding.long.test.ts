@@ -40,7 +40,7 @@ async function startNodes<const Names extends string[]>(...names: Names) {
 async function admit(name: string, companies: readonly [TestNode, TestNode]) {
   const member = memberAt(join(companies[0].home, '..', name), run);
   const { applicationId } = await member.cli('join', '--network', join(companies[0].home, 'network.json'), '--name', name);
-  for (const { home } of companies) await jsonCli(run)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', home);
+  for (const { home } of companies) await jsonCli(run)('member', 'approve', applicationId, '--coins', '20', '--network-home', home);
   await member.cli('identity', 'enrol', '--count', '1');
   return member;
 }

@@ -96,7 +96,7 @@ afterAll(async () => {
 
 test('a storage node that refuses every file does not count as working', async () => {
   await untilWell();
-  const setQuota = (total: string) => vouchsafe(['proxy', 'quota', '--total', total, '--home', join(cedar.home, 'proxy-1')]);
+  const setQuota = (total: string) => vouchsafe(['storage-node', 'quota', '--total', total, '--home', join(cedar.home, 'proxy-1')]);
   expect(await setQuota('1MB')).toMatchObject({ code: 0 });
   await status().toMatchObject({ switchOff: { answer: 'no' }, findings: finding('storage-full', 'Cedar') });
   await metrics().toMatchObject({ trading_possible: 1, tolerates_company_failure: 0, spare_storage_nodes: 0, 'storage-full Cedar': 1 });
@@ -207,7 +207,7 @@ test('a member enrols on the chain that is two years ahead', async () => {
   const ada = { home: join(folder, 'ada') };
   const { applicationId } = await run(ada, 'join', '--network', join(alder.home, 'network.json'), '--name', 'Ada');
   for (const { home } of [alder, birch, cedar]) {
-    const { code, errors } = await vouchsafe(['pkg', 'approve', applicationId, '--network-home', home], { passphrase: nodePassphrase });
+    const { code, errors } = await vouchsafe(['member', 'approve', applicationId, '--network-home', home], { passphrase: nodePassphrase });
     expect(code, errors).toBe(0);
   }
   expect((await run(ada, 'identity', 'enrol', '--count', '1')).pseudonyms).toHaveLength(1);

@@ -353,7 +353,7 @@ test('the operator revokes a pseudonym that has replayed its lost enrolment', as
   const home = await stranger.open();
   onTestFinished(() => home.close());
   const entity = async () => (await home.index.tablesDespiteLoss()).tables.item('entity', stranger.address);
-  const operatorTypes = (...words: string[]) => vouchsafe(['pkg', ...words, '--network-home', net.home], lock);
+  const operatorTypes = (...words: string[]) => vouchsafe(['member', ...words, '--network-home', net.home], lock);
   expect(await entity()).toMatchObject({ revoked: false });
   expect((await operatorTypes('list')).output).not.toContain('stranger');
   expect(await operatorTypes('revoke-pseudonym', stranger.address)).toMatchObject({ output: `${stranger.address} is revoked\n` });

@@ -117,7 +117,7 @@ test('members on older releases can trade while the quorum needs the fifth group
   await stop(first);
   const otto = await admit(home, current, 'Otto', older);
   await sell(rita, otto, await draft(rita));
-  expect(await jsonCli(released)('network', 'members', 'list', '--home', home)).toHaveLength(15);
+  expect(await jsonCli(released)('network', 'validators', 'list', '--home', home)).toHaveLength(15);
 });
 
 test('only the dead group can be removed, and then another one may fail', async () => {

@@ -66,7 +66,7 @@ async function offer(owner: CliMember, buyer: CliMember): Promise<string> {
   const { datasetId } = await draft(owner);
   const request = ['--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '1', '--check-on-delivery'];
   await owner.cli('dataset', 'publish', datasetId, '--no-proofs');
-  const { requestId } = await buyer.cli('requirement', 'publish', ...request);
+  const { requestId } = await buyer.cli('request', 'publish', ...request);
   return (await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2')).offerId;
 }
 

@@ -198,8 +198,8 @@ test('the buyer reclaims the money locked for a requirement without offers', asy
   expect((await buyer.credit(address)) - before).toBe(2n * PRICE);
 });
 
-test('`requirement continue` recognises a request that version 1 published', async () => {
+test('`request continue` recognises a request that version 1 published', async () => {
   await buyer.close();
-  const { code, output } = await vouchsafe(['requirement', 'continue', net.contents.unused, '--home', buyer.home], lock);
+  const { code, output } = await vouchsafe(['request', 'continue', net.contents.unused, '--home', buyer.home], lock);
   expect([code, output]).toEqual([0, expect.stringContaining('before the network was upgraded')]);
 });

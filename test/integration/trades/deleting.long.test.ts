@@ -205,7 +205,7 @@ test('the command finishes a deletion during which both it and a storage node we
   const [home, slowHome] = net.services.proxies as [string, string];
   const inOwnProcess = async (proxy: string) => {
     await net.stop(proxy);
-    const started = begin(['proxy', '--home', proxy], run);
+    const started = begin(['storage-node', '--home', proxy], run);
     onTestFinished(() => started.end('SIGKILL'));
     await started.says('ready: ');
     return started;

@@ -245,31 +245,39 @@ test('the commands list, show, change and end a listing', async () => {
   const datasetId = await imported();
   await owner.close();
   const cli = async (...args: string[]) => {
-    const { code, output, errors } = await vouchsafe(['catalogue', ...args, '--home', join(net.folder, 'owner')], net.lock);
+    const { code, output, errors } = await vouchsafe([...args, '--home', join(net.folder, 'owner')], net.lock);
     expect(code, errors).toBe(0);
     return args.includes('--json') ? JSON.parse(output) : output;
   };
-  const { link, listingId } = await cli('add', datasetId, '--price', '5', '--unlisted', '--preview', 'chart', '--json');
-  expect(await cli('add', datasetId, '--price', '6', '--json')).toMatchObject({ link, version: 2, admits: 'link', preview: 'chart' });
-  expect(await cli('show', link)).toContain('Price: 6 coins');
-  expect(await cli('list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
-  expect(await cli('approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
-  expect(await cli('deposits', '--limit', '3', '--json')).toEqual({
+  const { link, listingId } = await cli('listing', 'add', datasetId, '--price', '5', '--unlisted', '--preview', 'chart', '--json');
+  expect(await cli('listing', 'add', datasetId, '--price', '6', '--json')).toMatchObject({
+    link,
+    version: 2,
+    admits: 'link',
+    preview: 'chart',
+  });
+  expect(await cli('listing', 'show', link)).toContain('Price: 6 coins');
+  expect(await cli('catalogue', 'list', '--max-price', '0', '--json')).toMatchObject([{ price: '0', version: 4 }]);
+  expect(await cli('listing', 'approve', datasetId, addressOf(eve), '--refuse', '--json')).toMatchObject({ listingId, approved: false });
+  expect(await cli('listing', 'deposits', '--limit', '3', '--json')).toEqual({
     limit: String(3n * COIN),
     locked: '0',
     limitCoins: '3',
     lockedCoins: '0',
   });
-  expect(await cli('remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
+  expect(await cli('listing', 'remove', datasetId, '--json')).toEqual({ datasetId, listingId, removed: true });
 
   const path = join(net.folder, 'private.csv');
   writeFileSync(path, 'time,heat,secret\n2026-01-01T00:00Z,1,7\n2026-01-01T00:01Z,2,8\n');
   const typed = (...args: string[]) => vouchsafe([...args, '--home', join(net.folder, 'owner'), '--json'], net.lock);
   const partly: string = JSON.parse((await typed('dataset', 'import', path, '--columns', 'time', 'heat')).output).datasetId;
-  expect((await typed('catalogue', 'add', partly, '--price', '1')).errors).toMatch(/original file "private.csv".*"secret".*--no-original/s);
-  await cli('remove', partly);
-  const without = await typed('catalogue', 'add', partly, '--price', '1', '--no-original');
+  expect((await typed('listing', 'add', partly, '--price', '1')).errors).toMatch(/original file "private.csv".*"secret".*--no-original/s);
+  await cli('listing', 'remove', partly);
+  const without = await typed('listing', 'add', partly, '--price', '1', '--no-original');
   expect([without.code, without.errors.includes('original file')]).toEqual([0, false]);
-  expect(await cli('remove', partly, '--json')).toMatchObject({ listingId: JSON.parse(without.output).listingId, removed: true });
+  expect(await cli('listing', 'remove', partly, '--json')).toMatchObject({
+    listingId: JSON.parse(without.output).listingId,
+    removed: true,
+  });
   owner = await programOf(await net.reopen('owner'));
 }, 600_000);

@@ -26,7 +26,7 @@ let requestId: string;
 let partId: string;
 const bought: string[] = [];
 
-const operate = (...args: string[]) => jsonCli(net.lock)('pkg', ...args, '--network-home', join(net.folder, 'network'));
+const operate = (...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', join(net.folder, 'network'));
 
 async function textOf({ home }: CliMember, ...args: string[]): Promise<string> {
   const { output, errors } = await vouchsafe([...args, '--home', home], net.lock);
@@ -54,7 +54,7 @@ afterAll(() => net.end());
 
 test('an unnamed owner sees who asks for named owners, and makes no offer', async () => {
   ({ requestId } = await buyer.cli('request', 'publish', ...conditions, '--named-owners'));
-  expect(await gateway.cli('request', 'open')).toMatchObject([{ buyerName, requirement: { named: true } }]);
+  expect(await gateway.cli('request', 'browse')).toMatchObject([{ buyerName, requirement: { named: true } }]);
   expect(await textOf(gateway, 'request', 'show', requestId)).toMatch(/Requested by Insurer AG.*only from owners with a confirmed name/s);
   const { datasetId } = await draft(gateway);
   ({ datasetId: partId } = await gateway.cli('dataset', 'cut', datasetId, '--round', 'Temperature=1'));
@@ -63,7 +63,7 @@ test('an unnamed owner sees who asks for named owners, and makes no offer', asyn
 });
 
 test('a description cannot pass for a confirmed name', async () => {
-  const { link } = await gateway.cli('catalogue', 'add', partId, '--price', '1', '--check-on-delivery', '--description', recorded);
+  const { link } = await gateway.cli('listing', 'add', partId, '--price', '1', '--check-on-delivery', '--description', recorded);
   expect((await textOf(buyer, 'catalogue', 'list')).match(/^Recorded by.*/gm)).toEqual(['Recorded by an unnamed member']);
   expect(await textOf(buyer, 'catalogue', 'buy', link, '--owner-name', ownerName)).toContain('OWNER_NAME_DIFFERS');
   expect(await buyer.cli('catalogue', 'orders')).toEqual([]);
@@ -126,7 +126,7 @@ test('text from an unnamed owner cannot start a new line in the terminal or in t
   writeFileSync(termsFile, `None.\n\n${recorded}`);
   const { terms } = await owner.cli('terms', 'set', datasetId, '--file', termsFile);
   const texts = ['--title', recorded, '--description', 'Deadline: 2h', '--preview', 'chart'];
-  const { link } = await owner.cli('catalogue', 'add', datasetId, '--price', '1', '--check-on-delivery', ...texts);
+  const { link } = await owner.cli('listing', 'add', datasetId, '--price', '1', '--check-on-delivery', ...texts);
   const listing = await textOf(buyer, 'catalogue', 'show', link);
   expect(listing).toMatch(/> Deadline: 2h.*Column "Recorded by/s);
   const asked = await buyer.cli('request', 'publish', ...conditions);

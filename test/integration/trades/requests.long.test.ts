@@ -179,8 +179,8 @@ test('shows requests offline, from the index or else from the copies of a releas
   expect(await seenOffline()).toEqual(['Mild']);
 });
 
-test('`requirement open` reports a forged description in place of its request, and stores no copies', async () => {
-  expect(await cli('owner', 'requirement open', 1)).toMatchObject([
+test('`request browse` reports a forged description in place of its request, and stores no copies', async () => {
+  expect(await cli('owner', 'request browse', 1)).toMatchObject([
     { requestId: ids.warm, price: '1' },
     { requestId: ids.mild },
     { requestId: ids.forged, error: { code: 'REQUIREMENT_CONTRADICTS_CHAIN' } },
@@ -190,12 +190,12 @@ test('`requirement open` reports a forged description in place of its request, a
 
 test("has a command for each step of an owner's screens", async () => {
   const match = { datasetId: ids.cool, name: 'cool', verdict: 'meets', ready: true, columns: [2] };
-  expect((await cli('owner', 'requirement open --can-meet'))[0]).toMatchObject({ requestId: ids.mild, match });
-  expect(await cli('owner', `requirement matches ${ids.mild}`)).toMatchObject([match, { verdict: 'fails' }]);
-  expect(await cli('owner', `requirement wanted ${ids.cool}`)).toEqual([{ datasetId: ids.cool, requests: 1 }]);
+  expect((await cli('owner', 'request browse --can-meet'))[0]).toMatchObject({ requestId: ids.mild, match });
+  expect(await cli('owner', `request matches ${ids.mild}`)).toMatchObject([match, { verdict: 'fails' }]);
+  expect(await cli('owner', `request wanted ${ids.cool}`)).toEqual([{ datasetId: ids.cool, requests: 1 }]);
   expect(await cli('owner', `catalogue show ${ids.cool}`)).toMatchObject({ title: 'cool', listed: false, terms: null });
   const { terms } = await cli('owner', `terms set ${ids.cool} --licence CC0-1.0`);
-  expect(await cli('owner', `catalogue add ${ids.cool} --title Boiler`)).toMatchObject({ title: 'Boiler', rows: 20, terms });
+  expect(await cli('owner', `listing add ${ids.cool} --title Boiler`)).toMatchObject({ title: 'Boiler', rows: 20, terms });
   expect(await cli('owner', `catalogue show ${ids.cool}`)).toMatchObject({ title: 'Boiler', listed: true });
   expect(await buyer.call('catalogue.list', { search: 'boiler state' })).toMatchObject({ items: [{ datasetId: ids.cool }], total: 1 });
   expect(await buyer.call('catalogue.list', { datasetId: ids.hot })).toEqual({ items: [], total: 0 });
@@ -206,22 +206,22 @@ test("has a command for each step of a buyer's screens", async () => {
   const refusal = async (line: string) => (await cli('buyer', line, 1)).error.code;
   const [{ owner: address }] = await cli('buyer', 'catalogue list');
   expect(await cli('buyer', `catalogue sales ${address}`)).toEqual({ owner: address, paid: 1, buyers: 1, atFault: 0 });
-  expect(await cli('buyer', 'requirement past warm')).toMatchObject([{ requestId: ids.warm, price: '1', paid: 1 }]);
-  expect(await cli('buyer', 'requirement prices --column temperature --between 0 5')).toMatchObject({ sales: 1, median: '1' });
-  expect(await cli('buyer', 'requirement check --column level --between 0 5')).toMatchObject({ possible: true });
-  expect(await cli('buyer', 'requirement check --column level --between 5 0', 1)).toMatchObject({ possible: false });
+  expect(await cli('buyer', 'request past warm')).toMatchObject([{ requestId: ids.warm, price: '1', paid: 1 }]);
+  expect(await cli('buyer', 'request prices --column temperature --between 0 5')).toMatchObject({ sales: 1, median: '1' });
+  expect(await cli('buyer', 'request check --column level --between 0 5')).toMatchObject({ possible: true });
+  expect(await cli('buyer', 'request check --column level --between 5 0', 1)).toMatchObject({ possible: false });
   const samples = ['cool.csv', 'hot.csv'].map((name) => join(net.folder, name)).join(' ');
-  expect(await cli('buyer', `requirement check --column temperature --between 0 50 --sample ${samples}`, 1)).toMatchObject({
+  expect(await cli('buyer', `request check --column temperature --between 0 50 --sample ${samples}`, 1)).toMatchObject({
     samples: [{ holds: true }, { holds: false }],
   });
-  const publish = 'requirement publish --column level --between 0 5 --price 1';
+  const publish = 'request publish --column level --between 0 5 --price 1';
   expect(await refusal(`${publish} --exclusive-until 2020-01-01`)).toBe('ARGUMENT_INVALID');
   expect(await refusal(`${publish} --pseudonym 7`)).toBe('ARGUMENT_INVALID');
-  expect(await refusal(`requirement discard ${ids.mild}`)).toBe('REQUIREMENT_NOT_A_DRAFT');
-  expect(await refusal(`requirement close ${ids.draft}`)).toBe('REQUIREMENT_UNKNOWN');
-  expect(await cli('buyer', `requirement discard ${ids.draft}`)).toEqual({ requestId: ids.draft, discarded: true });
-  expect(await refusal(`requirement continue ${ids.draft}`)).toBe('REQUIREMENT_UNKNOWN');
-  expect(await cli('buyer', `requirement close ${ids.mild}`)).toEqual({ requestId: ids.mild, closed: true });
+  expect(await refusal(`request discard ${ids.mild}`)).toBe('REQUIREMENT_NOT_A_DRAFT');
+  expect(await refusal(`request close ${ids.draft}`)).toBe('REQUIREMENT_UNKNOWN');
+  expect(await cli('buyer', `request discard ${ids.draft}`)).toEqual({ requestId: ids.draft, discarded: true });
+  expect(await refusal(`request continue ${ids.draft}`)).toBe('REQUIREMENT_UNKNOWN');
+  expect(await cli('buyer', `request close ${ids.mild}`)).toEqual({ requestId: ids.mild, closed: true });
   await net.wait(2);
-  expect(await cli('buyer', `requirement show ${ids.mild}`)).toMatchObject({ state: 'closed', mine: true, offers: 0, deposit: '0.1' });
+  expect(await cli('buyer', `request show ${ids.mild}`)).toMatchObject({ state: 'closed', mine: true, offers: 0, deposit: '0.1' });
 });

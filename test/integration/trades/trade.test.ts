@@ -637,7 +637,7 @@ describe('terms of use', () => {
     writeFileSync(at('terms.txt'), `\ufeff${text.replace('\n', '\r\n')}\r\n`);
     await owner.close();
     expect((await run('owner', 'terms', 'set', datasetId, '--file', at('terms.txt'))).output).toContain(termsHash(text));
-    expect((await run('owner', 'catalogue', 'add', datasetId, '--title', 'Oven\n2')).code).toBe(0);
+    expect((await run('owner', 'listing', 'add', datasetId, '--title', 'Oven\n2')).code).toBe(0);
     owner = await net.reopen('owner');
     const offerId = String(await offered(await asked()));
     await buyer.close();
@@ -1043,7 +1043,7 @@ test('a buyer saves all purchases of a request as one table, and learns which ar
   await net.wait(8 * DAY);
   await advanceBuying(buyer, refunded, { buy: true, confirm: false });
   await buyer.close();
-  const { output } = await vouchsafe(['requirement', 'export', requestId, at('all.csv'), '--home', at('buyer'), '--json'], net.lock);
+  const { output } = await vouchsafe(['request', 'export', requestId, at('all.csv'), '--home', at('buyer'), '--json'], net.lock);
   buyer = await net.reopen('buyer');
   const seller = owner.keysOf(0).account.address;
   expect(JSON.parse(output)).toMatchObject({ rows: 6, purchases: [{ purchase: 1, offerId: String(first), seller }, {}, {}] });

@@ -26,7 +26,7 @@ export async function admit(network: string, operator: Run, name: string, progra
   const member = memberAt(join(dirname(network), name), program);
   const { applicationId } = await member.cli('join', '--network', join(network, 'network.json'), '--name', name);
   await makeOpeningCheap(member.home, program.passphrase ?? '');
-  await jsonCli(operator)('pkg', 'approve', applicationId, '--network-home', network);
+  await jsonCli(operator)('member', 'approve', applicationId, '--network-home', network);
   const { pseudonyms } = await member.cli('identity', 'enrol', '--count', '1');
   await jsonCli(operator)('network', 'fund', pseudonyms[0].address, '20', '--home', network);
   return member;
@@ -51,17 +51,17 @@ export async function sell(
 ): Promise<void> {
   const request = ['--title', 'Kühlung', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '2'];
   const [{ requestId }] = await Promise.all([
-    buyer.cli('requirement', 'publish', ...request, ...asking),
+    buyer.cli('request', 'publish', ...request, ...asking),
     owner.cli('dataset', 'publish', datasetId, ...recording),
   ]);
   writeFileSync(`${file}.terms`, 'For maintenance only.');
   const { terms } = await owner.cli('terms', 'set', datasetId, '--file', `${file}.terms`);
-  await owner.cli('catalogue', 'add', datasetId, '--title', 'Cooling');
+  await owner.cli('listing', 'add', datasetId, '--title', 'Cooling');
   expect(await buyer.cli('catalogue', 'list')).toContainEqual(expect.objectContaining({ datasetId, title: 'Cooling', terms }));
-  expect(await owner.cli('requirement', 'open')).toContainEqual(expect.objectContaining({ requestId }));
+  expect(await owner.cli('request', 'browse')).toContainEqual(expect.objectContaining({ requestId }));
 
   const { offerId } = await owner.cli('offer', 'make', requestId, datasetId, '--columns', '2');
-  expect(await buyer.cli('requirement', 'offers', requestId)).toMatchObject([
+  expect(await buyer.cli('request', 'offers', requestId)).toMatchObject([
     { offerId, terms, extent: { rows: 40 }, columns: [{ unit: '[degF]', rounded: true }] },
   ]);
   await buyer.cli('purchase', 'accept', offerId, '--terms', terms);

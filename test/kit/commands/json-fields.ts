@@ -47,9 +47,9 @@ function faultsOf(entry: object, schema: z.ZodType): string[] {
 
 const program = commandLine();
 
-/** Returns the name of the command that the words choose in any spelling, or undefined if they choose none that prints JSON. */
+/** Returns the name of the command that the words choose, or undefined if they choose none that prints JSON. */
 function nameOf(args: readonly string[], command = program): string | undefined {
-  const below = command.commands.find((each) => [each.name(), ...each.aliases()].includes(args[0] ?? ''));
+  const below = command.commands.find((each) => each.name() === args[0]);
   if (below !== undefined) return nameOf(args.slice(1), below);
   return Object.hasOwn(jsonFields, fullName(command)) ? fullName(command) : undefined;
 }

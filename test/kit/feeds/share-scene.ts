@@ -89,7 +89,7 @@ export async function startShareScene() {
     async restartStorageNodes(program: Run) {
       await this.stopStorageNodes();
       if (program.checkout !== undefined) for (const home of folders.proxies) dropMailboxes(home);
-      for (const home of folders.proxies) services.push(await serve(['proxy', '--home', home], 1, program));
+      for (const home of folders.proxies) services.push(await serve(['storage-node', '--home', home], 1, program));
     },
     /** Makes a new home from the recovery phrase of `member`. Its history is not restored yet. */
     async withPhraseOf(member: CliMember, name: string) {

@@ -12,7 +12,7 @@ import { commandLine } from '../../../core/cli/command-line.ts';
 import { fullName } from '../../../core/cli/help/command-names.ts';
 import { jsonFields } from '../../../core/cli/json/json-fields.ts';
 import { projectRoot, readProjectFile } from '../../tidy/project.ts';
-import { fieldsOf, spellings, unwrapped } from '../../unit/core/cli/command-reference.ts';
+import { fieldsOf, unwrapped } from '../../unit/core/cli/command-reference.ts';
 import { schemaOf } from '../commands/json-fields.ts';
 
 /** Each field except `aliases` is a list of words with spaces between them, which keeps the snapshot small. */
@@ -58,6 +58,16 @@ export function describeInterface(program = commandLine()): PublicInterface {
     return [path.replace('.', PROGRAM), names.join(' ')];
   });
   return { version: release, commands: Object.fromEntries(commands), exports: Object.fromEntries(modules) };
+}
+
+/** Returns every spelling of every command below `parent`. */
+function spellings(parent: Command, before = ''): { spelling: string; command: Command }[] {
+  return parent.commands.flatMap((command) =>
+    [command.name(), ...command.aliases()].flatMap((word) => [
+      { spelling: before + word, command },
+      ...spellings(command, `${before}${word} `),
+    ]),
+  );
 }
 
 function describeCommand(command: Command, aliases: readonly string[]): CommandInterface {

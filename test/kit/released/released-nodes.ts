@@ -59,7 +59,7 @@ export async function admitAtNodes(companies: readonly [Company, ...Company[]], 
   const { applicationId } = await member.cli('join', '--network', join(first.home, 'network.json'), '--name', name);
   await makeOpeningCheap(member.home, program.passphrase ?? '');
   for (const company of companies)
-    await jsonCli(company.program)('pkg', 'approve', applicationId, '--coins', '20', '--network-home', company.home);
+    await jsonCli(company.program)('member', 'approve', applicationId, '--coins', '20', '--network-home', company.home);
   await member.cli('identity', 'enrol', '--count', '1');
   return member;
 }

@@ -4,7 +4,6 @@ import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
 import { otherSetUps } from '../../../../core/cli/help/command-help.ts';
-import { ownSubcommands } from '../../../../core/cli/help/command-names.ts';
 import { examples } from '../../../../core/cli/help/examples.ts';
 import { vouchsafe } from '../../../kit/commands/command-line.ts';
 import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
@@ -19,19 +18,12 @@ it('every command has a help text, and those of the program, a group and a comma
   // docs/commands.md has the texts of all commands, so this snapshot needs only the layouts. Run vitest with -u to update both.
   const all = helpOf(commandLine());
   expect(all.filter((text) => !text.includes('Usage: vouchsafe'))).toEqual([]);
-  const shown = all.filter((text) => /^Usage: vouchsafe (?:COMMAND|request\||request publish)/m.test(text));
+  const shown = all.filter((text) => /^Usage: vouchsafe (?:COMMAND|request \[|request publish)/m.test(text));
   await expect(shown.join('\n')).toMatchFileSnapshot('./help.txt');
 });
 
 it('docs/commands.md is current', async () => {
   await expect(commandReference(commandLine())).toMatchFileSnapshot('../../../../docs/commands.md');
-});
-
-it('lists what has no effect in the reference, but not in the help', () => {
-  const { commands } = commandLine();
-  const shown = commands.flatMap(helpOf).filter((text) => !text.startsWith('Usage: vouchsafe request fund'));
-  expect(shown.join()).not.toMatch(/has\s+no\s+effect/);
-  expect(commandReference(commandLine())).toContain('| `--bond <coins>` | has no effect');
 });
 
 it('--help fits 50 lines of 80 columns, and begins with the trade', () => {
@@ -69,49 +61,6 @@ it('--help-all lists every command', async () => {
 
 it('suggests a command that --help leaves out', async () => {
   expect((await vouchsafe(['ceremonie'])).errors).toContain('Did you mean ceremony?');
-});
-
-it.each([
-  ['network validators list', 'network members list', '--home'],
-  ['network chain-nodes', 'network nodes', '--home'],
-  ['member list', 'pkg list', '--network-home'],
-  ['listing deposits', 'catalogue deposits', '--home'],
-  ['storage-node quota', 'proxy quota', '--home'],
-  ['request browse', 'request open', '--home'],
-  ['dataset discard 123', 'dataset remove 123', '--home'],
-])('"%s" has the same help, error and exit status as "%s"', async (name, alias, homeOption) => {
-  for (const [options, code, text] of [
-    ['--help', 0, '\nCommon options:\n'],
-    [`${homeOption} nowhere --json`, 1, '"remedy"'],
-  ] as const) {
-    const ended = await vouchsafe(`${name} ${options}`.split(' '));
-    expect(ended).toMatchObject({ code, output: expect.stringContaining(text) });
-    expect(await vouchsafe(`${alias} ${options}`.split(' '))).toEqual(ended);
-  }
-});
-
-it('takes --json between the two words of an alias', async () => {
-  const { output } = await vouchsafe(['pkg', '--json', 'list', '--network-home', 'nowhere']);
-  expect(JSON.parse(output)).toHaveProperty('error.code');
-});
-
-it.each([
-  ['create --group-size 5 --storage-nodes=7', { members: '5', proxies: '7' }],
-  ['upgrade --storage-node a.json b.json --proxy c.json', { proxy: ['a.json', 'b.json', 'c.json'] }],
-])('reads both spellings of an option into one value: network %s', async (line, values) => {
-  const program = commandLine();
-  let options: unknown;
-  for (const { command } of runnableCommands(program))
-    command.action(() => {
-      options = command.opts();
-    });
-  await program.parseAsync(`network ${line} --home net`.split(' '), { from: 'user' });
-  expect(options).toMatchObject(values);
-});
-
-it.each(['request', 'requirement'])('accepts the spelling "%s", also with hidden commands and options', async (word) => {
-  expect(await chosenBy(`${word} publish --price 1 --bond 1 --home ada`)).toBe('request publish');
-  expect(await chosenBy(`${word} fund 0x01 1 --home ada`)).toBe('request fund');
 });
 
 it.each(['--help', 'dataset --help', 'dataset import', 'network mistyped'])('loads only the command definitions for: %s', async (line) => {
@@ -189,5 +138,5 @@ async function chosenBy(line: string): Promise<string | undefined> {
 }
 
 function helpOf(command: Command): string[] {
-  return [command.helpInformation(), ...ownSubcommands(command).flatMap(helpOf)];
+  return [command.helpInformation(), ...command.commands.flatMap(helpOf)];
 }

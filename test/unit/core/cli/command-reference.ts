@@ -3,27 +3,17 @@
 import { type Command, Help, type Option } from 'commander';
 import { z } from 'zod';
 import { otherSetUps, otherSetUpsHeading } from '../../../../core/cli/help/command-help.ts';
-import { fullName, ownSubcommands } from '../../../../core/cli/help/command-names.ts';
+import { fullName } from '../../../../core/cli/help/command-names.ts';
 import { examples } from '../../../../core/cli/help/examples.ts';
 import { commandGroups } from '../../../../core/cli/help/help.ts';
 import { type CommandName, jsonFields } from '../../../../core/cli/json/json-fields.ts';
 
 /** Returns the commands that do something, by their full names. A mere group of commands has no `--json`. */
 export function runnableCommands(parent: Command): { name: string; command: Command }[] {
-  return ownSubcommands(parent).flatMap((command) => {
+  return parent.commands.flatMap((command) => {
     const isGroup = command.commands.length > 0 && command.options.every(({ long }) => long === '--help-all');
     return [...(isGroup ? [] : [{ name: fullName(command), command }]), ...runnableCommands(command)];
   });
-}
-
-/** Returns every spelling of every command below `parent`. */
-export function spellings(parent: Command, before = ''): { spelling: string; command: Command }[] {
-  return parent.commands.flatMap((command) =>
-    [command.name(), ...command.aliases()].flatMap((word) => [
-      { spelling: before + word, command },
-      ...spellings(command, `${before}${word} `),
-    ]),
-  );
 }
 
 const code = (text: string) => `\`${text}\``;
@@ -117,7 +107,6 @@ function isForOtherSetUps(command: Command): boolean {
 
 export function commandReference(program: Command): string {
   const commands = runnableCommands(program);
-  const all = spellings(program);
   const below = (first: string) => commands.filter(({ name }) => name.split(' ')[0] === first);
   const links = (first: string) => below(first).map(({ name }) => link(name));
   // `offer list` has only the common options.
@@ -131,13 +120,11 @@ export function commandReference(program: Command): string {
   };
 
   function section({ name, command }: { name: string; command: Command }): string[] {
-    const aliases = all.filter((each) => each.command === command && each.spelling !== name);
     const description = `${command.description().replace(/^./, (first) => first.toUpperCase())}.`;
     return [
       `## ${name}`,
       isForOtherSetUps(command) ? `${description} This is for [other set-ups](operate/other-set-ups.md).` : description,
       usage(name, command),
-      ...aliases.map(({ spelling }) => `Also spelled ${code(`vouchsafe ${spelling}`)}.`),
       ...optionParagraphs(name, command, commonRows, firstWith),
       examples[name] === undefined ? '' : `Example: ${code(`vouchsafe ${name} ${examples[name]}`)}`,
       jsonParagraph(name, firstWith),
@@ -147,12 +134,12 @@ export function commandReference(program: Command): string {
   const paragraphs = [
     '# Commands',
     'This page is generated from the code by `npm test -- test/unit/core/cli/command-line.test.ts -u`. Do not edit it.',
-    'It lists every command with its options and the fields of its JSON. [The command line](manual/command-line.md) teaches the commands, and explains environment variables, JSON values, errors and exit codes. [The glossary](manual/glossary.md) explains the terms. Parentheses after a JSON field list the fields of its object, or of each entry of its list. In an example, replace each word in capitals. All spellings of a command or option behave alike.',
+    'It lists every command with its options and the fields of its JSON. [The command line](manual/command-line.md) teaches the commands, and explains environment variables, JSON values, errors and exit codes. [The glossary](manual/glossary.md) explains the terms. Parentheses after a JSON field list the fields of its object, or of each entry of its list. In an example, replace each word in capitals.',
     ...commandGroups.flatMap(({ heading, names }) => [heading, names.map((first) => `- ${links(first).join(', ')}`).join('\n')]),
     '## Common options',
     'Every command takes `--json` and `--help`. A command that takes `--home`, or requires `--network-home`, also takes the two options for the passphrase, unless its section says otherwise. A section repeats one of these options only if it has another meaning there.',
     table('option', commonRows),
-    '`--help` leaves out what has no effect, and what only [other set-ups](operate/other-set-ups.md) need. A help that leaves out something for other set-ups offers `--help-all`, which shows it.',
+    '`--help` leaves out what only [other set-ups](operate/other-set-ups.md) need. A help that leaves out something for other set-ups offers `--help-all`, which shows it.',
     ...commandGroups.flatMap(({ names }) => names.flatMap(below).flatMap(section)),
   ];
   return `${paragraphs.filter(Boolean).join('\n\n')}\n`;

@@ -1,4 +1,4 @@
-/** Tests the options of `requirement publish`. */
+/** Tests the options of `request publish`. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -46,15 +46,6 @@ test.each(['2026-01-01', '2026-01-01T00:00:00', '2026-01-01T01:00:00+01:00'])('r
   const encoded = async (from: string) => encodeSlots((await asked(`--time-from ${from} --time-to 2026-02-01T00:00:00Z`)).requirement);
   expect(await encoded(time)).toEqual(await encoded('2026-01-01T00:00:00Z'));
 });
-
-test.each(['--scale 0', '--width 32', '--offers 1', '--bond 2', '--grant-hours 1', '--deliver-hours 1', '--confirm-hours 1'])(
-  'ignores %s, and prints a warning on standard error',
-  async (option) => {
-    const { requirement, warnings } = await asked(option);
-    expect(warnings).toMatch(new RegExp(`^${option.split(' ')[0]} has no effect: .*\n$`));
-    expect(requirement).toEqual((await asked('--min-rows 1')).requirement);
-  },
-);
 
 test.each([
   ['--time-from', { fact: 'earliest', atLeast: '2026-01-01T00:00:00Z' }],

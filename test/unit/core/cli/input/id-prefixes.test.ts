@@ -30,19 +30,15 @@ test.each([
   ['view dataset abcd', '0xabcd-dataset'],
   ['view feed abcd', 'abcd'],
   ['catalogue show abcd', '0xabcd-entry'],
-  ['catalogue approve abcd 0x1234', '0xabcd-ownEntry', '0x1234'],
   ['listing approve abcd 0x1234', '0xabcd-ownEntry', '0x1234'],
   ['listing show abcd', '0xabcd-entry'],
   ['listing remove abcd', '0xabcd-ownEntry'],
-  ['catalogue remove abcd', '0xabcd-ownEntry'],
   ['catalogue buy abcd --terms 0x1234', '0xabcd-listing', '0x1234'],
   ['network fund 0xabcd 1000', '0xabcd', '1000'],
   ['network settlement --paid abcd', '0xabcd-application'],
-  ['network members remove abcd', '0xabcd-validator'],
   ['network validators remove abcd', '0xabcd-validator'],
   ['dataset delete 123', '123'],
   ['purchase fetch 1234', '1234'],
-  ['pkg revoke abcd', '0xabcd-application'],
   ['member revoke abcd', '0xabcd-application'],
   ['pkg compare abcd 1234', 'abcd', '1234'],
   ['authorities approve abcd --refuse', '0xabcd-proposal'],
@@ -52,9 +48,9 @@ test.each([
   expect(await received(line)).toEqual(expect.arrayContaining(expected));
 });
 
-const approvals = ['member', 'pkg'].flatMap((group) => [`${group} approve ID`, `${group} name ID Ada`, `${group} role ID owner`]);
+const approvals = ['authorities approve ID', 'member approve ID', 'member name ID Ada', 'member role ID owner'];
 
-test.each(['authorities approve ID', ...approvals])('%s needs 32 digits', async (line) => {
+test.each(approvals)('%s needs 32 digits', async (line) => {
   await expect(received(line.replace('ID', `0x${'a'.repeat(31)}`))).rejects.toThrow('needs 32 digits');
 });
 
