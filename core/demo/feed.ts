@@ -43,7 +43,7 @@ export function playFeed(plan: Pick<StoryPlan, 'folder' | 'lock'>, listener: Sto
   return withPrograms(plan.lock, listener, async (startProgram) => {
     listener.stage(1, 'Join the network');
     const owner = await startProgram(await setUpMember(plan, 'owner', 'Ada Owner', entityRoles.owner, listener));
-    const buyer = await startProgram(await setUpMember(plan, 'consumer', 'Carl Consumer', entityRoles.consumer, listener));
+    const buyer = await startProgram(await setUpMember(plan, 'consumer', 'Carl Buyer', entityRoles.consumer, listener));
     await sellFeed(plan.folder, owner, buyer, listener);
   });
 }

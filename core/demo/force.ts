@@ -37,7 +37,7 @@ export async function forceRefusals(
 
     const weaker = { ...requirement, slots: requirement.slots.map((slot) => ({ ...slot, claims: [] })) };
     const refusal = await refusalOf(sendSale(owner, requestId, datasetId, positions, await prove(weaker)));
-    listener.check(`the contract refuses a true proof of a weaker requirement: ${refusal}`, refusal.startsWith('ProofInvalid'));
+    listener.check(`the contract refuses a true proof of weaker conditions: ${refusal}`, refusal.startsWith('ProofInvalid'));
   } finally {
     await owner.close();
   }

@@ -49,7 +49,7 @@ export class DataNotFitting extends Error {
   override name = 'DataNotFitting';
 
   constructor(trial: Trial, requestId: Hex, datasetId: Hex, positions: readonly number[]) {
-    super('the data does not meet the requirement');
+    super('the data does not meet the request');
     this.trial = trial;
     this.requestId = requestId;
     this.datasetId = datasetId;

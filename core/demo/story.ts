@@ -26,7 +26,7 @@ type DemoFolder = Pick<StoryPlan, 'folder' | 'lock'>;
 export async function playStory(plan: StoryPlan, listener: StoryListener): Promise<void> {
   listener.stage(0, 'Join the network');
   listener.done('Ada owns sensor data, and Carl wants to buy some. Only the key service learns their real names.');
-  const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Consumer' };
+  const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Buyer' };
   const owner = await setUpMember(plan, 'owner', names.owner, entityRoles.owner, listener);
   let consumer: OpenHome | undefined;
   try {

@@ -47,6 +47,14 @@ export function messagesInSource(): MessagesInSource {
   return { templates, loose };
 }
 
+/** Returns the string literals and the templates of a source file. */
+export function stringsIn(file: string): string[] {
+  return nodesOf(file, readProjectFile(file)).flatMap((node) => {
+    if (node.type === 'TemplateLiteral') return [templateOf(node)];
+    return node.type === 'Literal' && typeof node.value === 'string' ? [node.value] : [];
+  });
+}
+
 function nodesOf(file: string, text: string): Node[] {
   return within(parseAst(text, { lang: file.endsWith('x') ? 'tsx' : 'ts' }));
 }

@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { listed, say, sentenceOf, verbatim } from '../../core/base/sentence.ts';
 import { inLanguage } from '../../electron/language.ts';
-import { messagesInSource } from './messages-in-source.ts';
-import { readProjectFile } from './project.ts';
+import { messagesInSource, stringsIn } from './messages-in-source.ts';
+import { projectFiles, readProjectFile } from './project.ts';
 
 const { templates, loose } = messagesInSource();
 const german = JSON.parse(readProjectFile('electron/texts/de.json')) as Record<string, string>;
@@ -34,6 +34,28 @@ describe('sentences', () => {
   test('have the same placeholders in both languages', () => {
     const different = Object.entries(german).filter(([template, text]) => placeholders(template) !== placeholders(text));
     expect(different).toEqual([]);
+  });
+});
+
+describe('users read "request" and "buyer", and not the names in the code,', () => {
+  // A word that is joined to other text by a dot, a slash, a hyphen or a backtick is a name, such as that of an operation.
+  const codeName = /(?<![\w`./{-])(?:requirement|consumer)s?(?![\w`/}-]|\.\w)/i;
+  const hasCodeName = (text: string) => codeName.test(text);
+  const filesIn = (pattern: RegExp) => projectFiles().filter((file) => pattern.test(file) && hasCodeName(readProjectFile(file)));
+
+  test('in errors and notices', () => {
+    expect([...templates.keys()].filter(hasCodeName)).toEqual([]);
+  });
+
+  test('in the help and the output of commands', () => {
+    const strings = filesIn(/^core\/(?:cli|demo)\/.*\.ts$/).flatMap(stringsIn);
+    // A single word is a value in JSON or in a request to the program.
+    expect(strings.filter((text) => text.includes(' ') && hasCodeName(text))).toEqual([]);
+  });
+
+  test('on the screens', () => {
+    const texts = filesIn(/^renderer\/texts\/en\//).flatMap((file) => Object.values<string>(JSON.parse(readProjectFile(file))));
+    expect(texts.filter(hasCodeName)).toEqual([]);
   });
 });
 

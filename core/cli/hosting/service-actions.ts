@@ -19,7 +19,7 @@ import { type Running, startService } from '../../program/launch/service-home.ts
 import { isFailedTest, isFalseColumn, TESTS_WITHOUT_COLUMNS } from '../../trade/rules/failed-tests.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from '../input/arguments.ts';
-import { roleArgument, roleLabel } from '../input/role-names.ts';
+import { roleArgument, roleLabel, rolesText } from '../input/role-names.ts';
 import { withOperator } from '../network/with-operator.ts';
 import { command } from '../output/command-hints.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog, printMessage } from '../output/output.ts';
@@ -150,7 +150,7 @@ export async function listApplications(options: OperatorOptions): Promise<void> 
     for (const application of applications) {
       const { applicationId, state, roles, name, contact, pseudonyms, publicName, publicNameState } = application;
       const { requestedRole, requestedRoleState } = application;
-      print(`${applicationId}  ${state.padEnd(8)}  ${roles.join('+') || 'no role'}  ${name} <${contact}>  ${pseudonyms} pseudonyms`);
+      print(`${applicationId}  ${state.padEnd(8)}  ${rolesText(roles)}  ${name} <${contact}>  ${pseudonyms} pseudonyms`);
       if (requestedRole !== null) print(`  further role ${roleLabel(requestedRole)} is ${requestedRoleState}`);
       if (publicName === null) continue;
       print(`  public name ${JSON.stringify(publicName)} is ${publicNameState}`);

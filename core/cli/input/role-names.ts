@@ -12,16 +12,16 @@ export function namesOfRoles(roles: number): string[] {
   return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
 }
 
-/** Formats roles for display. */
-export function rolesText(roles: number): string {
-  return namesOfRoles(roles).join('+') || 'no role';
+/** Formats the JSON names of roles for display. */
+export function rolesText(roles: readonly string[]): string {
+  return roles.map(roleLabel).join('+') || 'no role';
 }
 
-/** Parses a role that the user has typed. */
+/** Parses a role that the user has typed. A script may also pass on the role's name from JSON. */
 export function roleArgument(name: string): RoleName {
   const role = roleName.safeParse(name === 'buyer' ? 'consumer' : name).data;
   if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are owner and buyer`);
   return role;
 }
 
-export const roleLabel = (role: RoleName) => (role === 'consumer' ? 'buyer' : role);
+export const roleLabel = (role: string) => (role === 'consumer' ? 'buyer' : role);

@@ -10,6 +10,7 @@ import { canReplaceValidators } from '../../network/node/restore.ts';
 import { documentFile } from '../../platform/home/home-store.ts';
 import { readNewPassphrase, readPassphrase } from '../../platform/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../program/backup/backup.ts';
+import { kindLabel } from '../../program/operations/history.ts';
 import type { RestoreProgress } from '../../program/recovery/restore/restore.ts';
 import { backlogDocument, backlogWarning } from '../../trade/datasets/restore-backlog.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../homes/unlock.ts';
@@ -107,7 +108,8 @@ export async function restoreIdentity(options: HomeOptions & { readonly backgrou
       (await import('../../program/member/reopening-program.ts')).restoreAndClose({ home, lock }, { inBackground, onProgress }),
   );
   addResult('identity restore', { restored: report.restored, missing: report.missing, pending: report.pending ?? 0 });
-  for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
+  for (const { kind, id, state, known } of report.restored)
+    print(`${kindLabel(kind)} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
   if (report.pending !== undefined)
     printMessage(

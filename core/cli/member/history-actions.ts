@@ -10,9 +10,10 @@ import { english } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
 import { suppliedMachineName } from '../../features/fleets/operations/invited-fleets.ts';
 import { describePrivateName } from '../../platform/operations/confirmed-names.ts';
-import { type ActivityView, activityKind } from '../../program/operations/history.ts';
+import { type ActivityView, activityKind, kindLabel } from '../../program/operations/history.ts';
 import { type HomeOptions, withMember } from '../homes/unlock.ts';
 import { addressArgument, argumentInvalid, offerIdArgument, wholeNumber } from '../input/arguments.ts';
+import { rolesText } from '../input/role-names.ts';
 import { command, shellWord } from '../output/command-hints.ts';
 import { addEntries, addResult, formatMs, formatSeconds, print } from '../output/output.ts';
 import { type PartyNames, partiesOf, partyNames } from '../output/party-names.ts';
@@ -58,7 +59,7 @@ export async function showActivity(typed: string, options: HomeOptions): Promise
 /** Lists the member's history, newest first. */
 export async function listHistory(options: ListOptions & { readonly kind?: string }): Promise<void> {
   const kind = activityKind.optional().safeParse(options.kind === 'request' ? 'requirement' : options.kind);
-  const kinds = activityKind.options.join(', ').replace('requirement', 'request');
+  const kinds = activityKind.options.map(kindLabel).join(', ');
   if (!kind.success) throw argumentInvalid(`--kind takes one of ${kinds}, not "${options.kind}"`);
   const asked = { ...parsePage(options), kind: kind.data };
   await withMember(options, async (call) => {
@@ -114,7 +115,7 @@ export async function listPeople(options: ListOptions): Promise<void> {
     addEntries('people list', items);
     for (const { address, name, unconfirmedName, confirmedName, mine, roles, trades } of items) {
       const label = describePrivateName({ name, unconfirmedName });
-      const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
+      const parts = [address, rolesText(roles).padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
       print(
         [...parts, confirmedName && `${confirmedName} (confirmed name)`, label && english(label), mine && '(yours)']
           .filter(Boolean)
@@ -140,6 +141,6 @@ export async function namePerson(typedAddress: string, typed: string | undefined
 export async function listOutbox(options: HomeOptions): Promise<void> {
   const steps = await withMember(options, (call) => call('outbox.list', {}));
   addEntries('outbox', steps);
-  for (const { name, state, since } of steps) print(`${state.padEnd(7)}  since ${formatMs(since)}  ${name}`);
+  for (const { name, state, since } of steps) print(`${state.padEnd(7)}  since ${formatMs(since)}  ${kindLabel(name)}`);
   print(steps.length === 0 ? 'No step is waiting.' : `To finish these steps, run: ${command('run', options.home)}`);
 }

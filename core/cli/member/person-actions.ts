@@ -258,7 +258,7 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
     const identity = await ask(() => call('identity.get', {}));
     const roles = identity instanceof AppError ? namesOfRoles(stored.roles) : identity.roles;
     addResult('identity show', { applicationId: null, state: 'delegate', roles, reason: null });
-    printFields({ delegate: name, roles: roles.join('+'), 'pays out to': payout });
+    printFields({ delegate: name, roles: rolesText(roles), 'pays out to': payout });
     if (identity instanceof AppError) throw identity;
     return printPseudonyms(identity, home);
   }
@@ -267,13 +267,15 @@ async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
   // Bypass `ask` if the application is missing or unconfirmed. An error must then end the command, and `ask` would catch it.
   const status = stored.applicationId === null ? await application() : await ask(application);
   if (status instanceof AppError) {
-    const { applicationId, roles } = stored;
-    addResult('identity show', { applicationId, state: null, roles: namesOfRoles(roles), reason: null });
+    const { applicationId } = stored;
+    const roles = namesOfRoles(stored.roles);
+    addResult('identity show', { applicationId, state: null, roles, reason: null });
     addError(status);
     printFields({ application: String(applicationId), state: `not known. ${status.text.what}`, roles: rolesText(roles) });
   } else {
-    const { applicationId, state, roles, reason } = status;
-    addResult('identity show', { applicationId, state, roles: namesOfRoles(roles), reason });
+    const { applicationId, state, reason } = status;
+    const roles = namesOfRoles(status.roles);
+    addResult('identity show', { applicationId, state, roles, reason });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     printCompanies(status);
     if (status.admissionProblem !== undefined) warn(english(status.admissionProblem.what));

@@ -16,10 +16,7 @@ const queueActions = lazyActions(() => import('./queue-actions.ts'));
 const withApplication = (command: Command) =>
   command
     .option('--contact <text>', 'how the operator reaches you', 'none given')
-    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both; consumer also means buyer', [
-      'owner',
-      'buyer',
-    ]);
+    .option('--roles <names...>', 'your roles: owner (you provide data), buyer (you receive data), or both', ['owner', 'buyer']);
 
 export function addPersonCommands(program: Command): void {
   homeCommand(
@@ -108,7 +105,7 @@ export function addPersonCommands(program: Command): void {
       .option('--limit <number>', 'list at most this many entries');
   const history = program.command('history').description('list or export the recorded events of your requests, datasets and trades');
   list(history, 'list your history, newest first')
-    .option('--kind <kind>', 'list only events of this kind: request (or requirement), offer, trade, data, money or identity')
+    .option('--kind <kind>', 'list only events of this kind: request, offer, trade, data, money or identity')
     .action(historyActions.listHistory);
   homeCommand(history, 'export', 'save your history as a CSV file')
     .argument('<file>', 'the file to write')

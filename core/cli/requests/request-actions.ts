@@ -80,7 +80,7 @@ async function reportDraft(call: Call, planned: PlannedRequest, drafted: Respons
   const { words, checkOnDelivery } = planned;
   const { requestId, terms, lacksCoins } = drafted;
   const checked = hasTests(words) ? await call('requirement.check', { words, checkOnDelivery }) : {};
-  print(`requirement ${requestId}`);
+  print(`request ${requestId}`);
   addResult('request publish', { ...reportChecks(planned, checked), checkOnDelivery });
   printTerms(terms, words);
   if (lacksCoins)

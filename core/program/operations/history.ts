@@ -30,6 +30,9 @@ import { requirementDescriptionView } from '../../trade/operations/requests.ts';
 export const activityKind = z.enum(['requirement', 'offer', 'trade', 'data', 'money', 'identity']);
 export type ActivityKind = z.infer<typeof activityKind>;
 
+/** Returns the kind of an item, or a name that begins with it, as users read it. JSON calls a request `requirement`. */
+export const kindLabel = (kind: string) => kind.replace(/^requirement/, 'request');
+
 export const eventView = z.strictObject({
   event: line(80),
   contract: line(40),

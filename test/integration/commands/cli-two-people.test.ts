@@ -102,7 +102,7 @@ describe('two people with two homes', () => {
       'request publish --column value --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
         '--time-from 2013-12-01T00:00:00Z --time-to 2014-01-01T00:00:00Z --min-days 1',
     );
-    const requirement = /^requirement (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
+    const requirement = /^request (0x[0-9a-f]{64})$/m.exec(published)?.[1] as string;
     expect(await carl.does(`request continue ${requirement.slice(0, 8)}`)).toMatch(/^Open since block \d+\./m);
     expect(await carl.does('request list')).toMatch(new RegExp(`^${requirement}  published  value: .*the mean at least 50.*; time: .*\n$`));
     const seen = await ada.does('request browse');
@@ -165,7 +165,7 @@ describe('two people with two homes', () => {
     expect(await carl.does(`request offers ${requirement}`)).not.toMatch(/withdraw/i);
 
     // To a proof, 2,400 ppm is 0.0024, which lies between 0 and 1000.
-    const plain = /^requirement (\S+)$/m.exec(await carl.does('request publish --column CO2 --between 0 1000 --price 1'))?.[1];
+    const plain = /^request (\S+)$/m.exec(await carl.does('request publish --column CO2 --between 0 1000 --price 1'))?.[1];
     const doubted = await ada.run(`offer make ${plain} ${dataset}`);
     expect(doubted.output).toContain('DOUBT  CO2: the greatest value at most 1000 (1000000000 ppm); found: 2400 ppm');
     expect(doubted.code).toBe(1);

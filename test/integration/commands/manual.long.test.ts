@@ -20,7 +20,7 @@ let printed = '';
 /** Where each placeholder comes from. The newest match counts. */
 const placeholders: Readonly<Record<string, RegExp>> = {
   CODE: /(?:the network's|Your) code: (\S+)$/gm,
-  REQUEST: /^requirement (0x[0-9a-f]{64})$/gm,
+  REQUEST: /^request (0x[0-9a-f]{64})$/gm,
   DATASET: /^dataset (0x[0-9a-f]{64})$/gm,
   OFFER: /^offer (\d+)$/gm,
 };

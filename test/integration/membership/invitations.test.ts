@@ -23,7 +23,7 @@ const contentOf = (file: string) => readJoiningFile(readFileSync(file, 'utf8'));
 const invite = (name: string, ...options: string[]) => host.tries('node', 'invite', '--for', name, '--out', fileOf(name), ...options);
 const invitationFor = async (name: string) =>
   (await host.cli('node', 'invitations')).find(({ invitee }: { invitee: string }) => invitee === name);
-const pkg = async (...args: string[]) =>
+const operate = async (...args: string[]) =>
   JSON.parse((await vouchsafe(['member', ...args, '--network-home', host.home, '--json'], lock)).output);
 
 async function join(name: string, file: string, ...options: string[]) {
@@ -47,11 +47,11 @@ test('a newcomer compares the code, and is a member with both roles', async () =
 
   expect(await join('acme', fileOf('Acme'))).toMatchObject(failure('NETWORK_CODE_NEEDED'));
   expect(await join('acme', fileOf('Acme'), '--network-code', '1234')).toMatchObject(failure('NETWORK_CODE_DIFFERS'));
-  expect([existsSync(scene.at('acme')), await pkg('list')]).toEqual([false, []]);
+  expect([existsSync(scene.at('acme')), await operate('list')]).toEqual([false, []]);
 
   const { applicationId, state, pseudonyms } = await join('acme', fileOf('Acme'), '--network-code', code);
   expect([state, pseudonyms.length]).toEqual(['approved', 4]);
-  expect(await pkg('list')).toMatchObject([{ name: 'Acme', roles: ['owner', 'consumer'], publicName: null }]);
+  expect(await operate('list')).toMatchObject([{ name: 'Acme', roles: ['owner', 'consumer'], publicName: null }]);
   expect(await invitationFor('Acme')).toMatchObject({ state: 'used', usedBy: { applicationId, name: 'Acme' }, refused: [] });
 });
 
@@ -69,9 +69,9 @@ test('a reused or withdrawn invitation leads to an ordinary application, and one
   expect(late.error.what).toContain('withdrawn');
 
   const ids = [second.applicationId, late.applicationId];
-  expect(await pkg('approve', ...ids, `0x${'00'.repeat(16)}`)).toMatchObject(failure('PKG_APPLICATION_UNKNOWN'));
-  expect((await pkg('list')).map(({ state }: { state: string }) => state)).toEqual(['approved', 'pending', 'pending']);
-  expect((await pkg('approve', ...ids)).applications).toEqual(ids.map((applicationId) => ({ applicationId, state: 'approved' })));
+  expect(await operate('approve', ...ids, `0x${'00'.repeat(16)}`)).toMatchObject(failure('PKG_APPLICATION_UNKNOWN'));
+  expect((await operate('list')).map(({ state }: { state: string }) => state)).toEqual(['approved', 'pending', 'pending']);
+  expect((await operate('approve', ...ids)).applications).toEqual(ids.map((applicationId) => ({ applicationId, state: 'approved' })));
 });
 
 test('a first enrolment is news for the background task, unless a form waits for it too', async () => {

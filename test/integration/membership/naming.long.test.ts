@@ -30,8 +30,8 @@ const cli = (home: string, ...args: string[]) => memberAt(join(net.folder, home)
 const request = (name = NAME, ...args: string[]) => cli('owner', 'identity', 'name', name, '--pseudonym', '0', ...args);
 const refusal = async (home: string, name: string) =>
   (await vouchsafe(['identity', 'name', name, '--pseudonym', '0', '--home', join(net.folder, home)], net.lock)).errors;
-const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', home);
-const listedAt = async (company: Company) => (await pkg(company, 'list')).find(({ name }: { name: string }) => name === 'owner');
+const operate = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', home);
+const listedAt = async (company: Company) => (await operate(company, 'list')).find(({ name }: { name: string }) => name === 'owner');
 /** Returns the number of valid signatures of each name that the buyer sees. */
 const seen = () =>
   withProgram('buyer', async ({ call }) => (await call('person.confirmed', { refresh: true })).map(({ confirmedBy }) => confirmedBy));
@@ -88,15 +88,15 @@ test('a dry run says what becomes public, and asks nobody', async () => {
 
 test('a majority refuses a name that one company has confirmed', async () => {
   await request('Quokka');
-  await pkg(a, 'name', applicationId, 'Quokka');
-  for (const company of [b, c, d]) await pkg(company, 'name', applicationId, 'Quokka', '--refuse', '--reason', 'Too short');
+  await operate(a, 'name', applicationId, 'Quokka');
+  for (const company of [b, c, d]) await operate(company, 'name', applicationId, 'Quokka', '--refuse', '--reason', 'Too short');
   expect(await request('Quokka')).toMatchObject({ state: 'refused', reason: 'Too short' });
 });
 
 test('three companies confirm the corrected name while two are offline, although each write fails once', async () => {
   for (const company of [d, e]) await net.stop(company.pkg);
   expect(await request()).toMatchObject({ state: 'pending', needed: 3 });
-  for (const company of [a, b, c]) await pkg(company, 'name', applicationId, NAME);
+  for (const company of [a, b, c]) await operate(company, 'name', applicationId, NAME);
   // The writes store the decisions, the signatures and the publication. Each attempt gets one write further.
   for (let writesLeft of [0, 1, 1])
     await withProgram('owner', async ({ call, member: { openHome } }) => {
@@ -139,7 +139,7 @@ test('an old copy of the home and a restore from the phrase find the name, and c
 test('the background work collects a spare signature', async () => {
   for (const company of [d, e]) await net.start(company.pkg);
   await expect.poll(() => listedAt(d), patiently).toMatchObject({ publicName: NAME, publicNameState: 'pending' });
-  await pkg(d, 'name', applicationId, NAME);
+  await operate(d, 'name', applicationId, NAME);
   await runOnce('restored');
   expect(await seen()).toEqual([4, 4]);
 });
@@ -163,7 +163,7 @@ test('after three replaced companies, everybody is told once, and one confirmati
   expect(notices.splice(0)).toEqual(['owner: Your name needs new confirmations', 'gateway: Your name needs new confirmations']);
   await expect.poll(() => net.approveAll([g]).then(() => listedAt(g)), patiently).toMatchObject({ publicNameState: 'pending' });
   await runOnce('owner');
-  await pkg(g, 'name', applicationId, NAME);
+  await operate(g, 'name', applicationId, NAME);
   await runOnce('owner');
   expect(await seen()).toEqual([3, 3]);
   expect(notices).toEqual(['owner: Your name is confirmed']);

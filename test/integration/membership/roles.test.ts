@@ -22,7 +22,7 @@ let ada: MemberProgram;
 let adaId: Hex;
 
 const cli = (home: string, ...args: string[]) => memberAt(join(net.folder, home), net.lock).cli('identity', ...args);
-const pkg = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', home);
+const operate = ({ home }: Company, ...args: string[]) => jsonCli(net.lock)('member', ...args, '--network-home', home);
 const ask = (again = false) => ada.call('identity.addRole', { role: 'consumer', again });
 const rolesOnChain = async () =>
   Promise.all((await ownAddresses(net.owner)).map(async (address) => (await net.owner.chain.entity(address))?.roles));
@@ -60,19 +60,19 @@ test('authorities without the route give a clear error, and leave no request', a
   });
   await expect(ask()).rejects.toMatchObject({ code: 'ROLES_UNSUPPORTED' });
   expect(await ada.call('identity.get', {})).not.toHaveProperty('roleRequest');
-  expect(await pkg(a, 'list')).toMatchObject([{ requestedRole: null }, { requestedRole: null }]);
+  expect(await operate(a, 'list')).toMatchObject([{ requestedRole: null }, { requestedRole: null }]);
 });
 
 test('one approval is not enough, and a refusal leaves the present role', async () => {
   await expect(net.owner.membership.requireLive(0, 'consumer')).rejects.toThrow('identity add-role');
-  await expect(pkg(a, 'role', adaId, 'buyer')).rejects.toThrow('has not asked');
+  await expect(operate(a, 'role', adaId, 'buyer')).rejects.toThrow('has not asked');
   expect(await ask()).toMatchObject({ state: 'pending', undecided: [a.name, b.name, c.name] });
-  expect((await pkg(a, 'list'))[0]).toMatchObject({ state: 'approved', roles: ['owner'], requestedRoleState: 'pending' });
-  await pkg(a, 'role', adaId, 'buyer');
-  await expect(pkg(a, 'role', adaId, 'buyer', '--refuse')).rejects.toThrow('already approved');
-  await pkg(b, 'role', adaId, 'buyer', '--refuse');
+  expect((await operate(a, 'list'))[0]).toMatchObject({ state: 'approved', roles: ['owner'], requestedRoleState: 'pending' });
+  await operate(a, 'role', adaId, 'buyer');
+  await expect(operate(a, 'role', adaId, 'buyer', '--refuse')).rejects.toThrow('already approved');
+  await operate(b, 'role', adaId, 'buyer', '--refuse');
   expect(await ask()).toMatchObject({ state: 'pending', undecided: [c.name] });
-  await pkg(c, 'role', adaId, 'buyer', '--refuse', '--reason', 'Call us first.');
+  await operate(c, 'role', adaId, 'buyer', '--refuse', '--reason', 'Call us first.');
   expect(await ask()).toMatchObject({ state: 'refused', reason: 'Call us first.' });
   expect(await ada.call('identity.addRole', { role: 'owner' })).toMatchObject({ state: 'added' });
   await enrolPseudonym();
@@ -95,7 +95,7 @@ test('a restore does not take over a role that only a minority has approved', as
 test('after a majority has approved, the background work gives the role to all pseudonyms and delegates', async () => {
   expect(await ask(true)).toMatchObject({ state: 'pending', undecided: [b.name, c.name] });
   maintainRoles(ada.member);
-  await pkg(c, 'role', adaId, 'buyer');
+  await operate(c, 'role', adaId, 'buyer');
   await expect.poll(() => notify.mock.calls.map(([event]) => event), patiently).toContain('notice');
   expect(notify).toHaveBeenCalledWith('roles', ['owner', 'consumer']);
   await ada.call('identity.renew', {});
@@ -111,10 +111,10 @@ test('a revoked member gains nothing, even with an approved role', async () => {
   const { address } = net.buyer.keysOf(0).account;
   await net.buyer.close();
   expect(await cli('buyer', 'add-role', 'owner')).toMatchObject({ role: 'owner', state: 'pending', reason: null });
-  for (const company of [a, b]) await pkg(company, 'role', id, 'owner');
+  for (const company of [a, b]) await operate(company, 'role', id, 'owner');
   await expect(net.withOperator((operator) => operator.decide(id, 'revoke', ''))).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
   expect(await cli('buyer', 'add-role', 'owner', '--again')).toMatchObject({ state: 'pending', undecided: [c.name] });
-  await expect(pkg(a, 'role', id, 'owner')).rejects.toThrow('Only an approved member');
+  await expect(operate(a, 'role', id, 'owner')).rejects.toThrow('Only an approved member');
   await net.approveAll();
   await expect.poll(() => net.owner.chain.entity(address), patiently).toMatchObject({ revoked: true, roles: 2 });
   await expect(cli('buyer', 'add-role', 'owner')).rejects.toThrow('revoked');

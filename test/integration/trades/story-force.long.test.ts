@@ -21,6 +21,6 @@ test('demo --force shows that unsuitable data gets no proof, and the contract re
   ]);
   expect(errors).toBe('');
   expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);
-  expect(output).toMatch(/checked: the contract refuses a true proof of a weaker requirement: ProofInvalid/);
+  expect(output).toMatch(/checked: the contract refuses a true proof of weaker conditions: ProofInvalid/);
   expect(code).toBe(1);
 });

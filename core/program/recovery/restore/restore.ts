@@ -18,6 +18,7 @@ import { restoreNames } from '../../../platform/member/membership/names/own-name
 import type { Keyed, Restored } from '../../../platform/rules/documents/restored.ts';
 import { backlogDocument, saveBacklog } from '../../../trade/datasets/restore-backlog.ts';
 import { unlockMemberHome } from '../../home/home-opening.ts';
+import { kindLabel } from '../../operations/history.ts';
 import { fetchBacklog, isOutage } from './backlog-fetch.ts';
 import { DatasetFetcher } from './dataset-fetcher.ts';
 import { endedDeliveries, firstDatasets, firstSales, shortHistory } from './selection.ts';
@@ -236,7 +237,7 @@ async function restoreEach<Item extends ChainItem>(
       signal?.throwIfAborted();
       // Without the chain, no further item can be restored. Other AppErrors affect only this item.
       if (!(error instanceof AppError) || error.code === 'CHAIN_UNREACHABLE') throw error;
-      miss(kind, id, `The ${kind} ${id}`, error.text.what);
+      miss(kind, id, `The ${kindLabel(kind)} ${id}`, error.text.what);
     }
   }
   onProgress?.({ step, done: found.length, total: found.length });
