@@ -21,6 +21,13 @@ test('every command and option that the pages mention exists', () => {
   expect(commands.filter((args) => unknownWords(args).length > 0).map((args) => args.join(' '))).toEqual([]);
 });
 
+test('every command and option that the systemd units run exists', () => {
+  const units = projectFiles().filter((file) => file.startsWith('scripts/package/linux/systemd/'));
+  const lines = units.flatMap((file) => readProjectFile(file).match(/(?<=exec vouchsafe ).+/g) ?? []);
+  expect(lines).not.toEqual([]);
+  expect(lines.flatMap((line) => unknownWords(line.split(' ')))).toEqual([]);
+});
+
 /** Returns the commands that have this option. */
 function commandsWith(flags: string, command = program, args: readonly string[] = []): string[] {
   const own = command.options.some((option) => option.flags === flags) ? [args.join(' ')] : [];
