@@ -20,5 +20,4 @@ export const chainCodes = {
   CHAIN_WITHOUT_VALIDATORS: 'This network uses an external chain, so it has no validators of its own.',
   CLOSING_NEEDS_CONFIRMATION: 'Restricting the chain to members could lock out those with an older version, so you must confirm it.',
   FEE_LIMIT_INVALID: 'The variable `VOUCHSAFE_FEE_LIMIT` is not an amount of coins.',
-  PROGRAM_OUTDATED: 'Only members may read this network, and your version of Vouchsafe is too old to prove your membership.',
 };

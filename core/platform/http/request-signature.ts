@@ -16,11 +16,6 @@ import { type RequestKey, signWithRequestKey, verifyRequestSignature } from '../
 
 /** The maximum difference between a signature's `created` time and the service's clock, in either direction. */
 export const signatureWindowMs = 5 * 60 * 1000;
-/**
- * By sending this header with each signed request, a program shows that it supports closed networks, whose chain can be read only with an
- * access token.
- */
-export const accessHeader = 'vouchsafe-access';
 const nonceBytes = 16;
 const signatureTag = 'vouchsafe';
 const signatureLabel = 'vouchsafe';

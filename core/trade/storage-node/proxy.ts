@@ -19,7 +19,7 @@ import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
 import type { ChainIndex } from '../../platform/chain/index/chain-index.ts';
 import { enableAutoVacuum, openServiceDatabase, throwIfDiskFull } from '../../platform/home/service-database.ts';
 import { CLOCK_POLL_MS, checkClock } from '../../platform/hosting/clock-jumps.ts';
-import { accessEnded, hasLostAccess, refuseOlderPrograms } from '../../platform/hosting/closed-network.ts';
+import { accessEnded, hasLostAccess } from '../../platform/hosting/closed-network.ts';
 import { type EntityTerms, RequestAuthentication } from '../../platform/hosting/request-authentication.ts';
 import type { Freshness } from '../../platform/hosting/service-chain.ts';
 import {
@@ -279,7 +279,6 @@ async function addProxy(
     return entity;
   };
   const authenticateParty = withAccess(party);
-  refuseOlderPrograms(app, isClosed);
   const { authenticatePeer, authenticateReader } = peerAuthentication(authentication, config.copying, authenticateParty);
   const orders = new DeletionOrders(database);
   const separate = combinedUsage(extensions.flatMap(({ store }) => store ?? []));

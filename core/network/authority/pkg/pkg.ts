@@ -6,7 +6,6 @@
 
 import type { FastifyInstance } from 'fastify';
 import type { ChainIndex } from '../../../platform/chain/index/chain-index.ts';
-import { refuseOlderPrograms } from '../../../platform/hosting/closed-network.ts';
 import type { RunningService } from '../../../platform/http/server/http-service.ts';
 import type { TransactionSender } from '../../../platform/rules/chain/chain.ts';
 import { tradeMessagesVersion } from '../../../platform/rules/market/messages.ts';
@@ -75,7 +74,6 @@ export async function startPkg(config: PkgConfig): Promise<RunningService> {
 
 /** Adds the routes and signing policies of all modules. Returns their background tasks. */
 async function addModules(app: FastifyInstance, context: AuthorityContext, config: PkgConfig): Promise<BackgroundTask[]> {
-  refuseOlderPrograms(app, () => context.followed.network.closed === true);
   addInfo(app, context, config.card);
   const tasks: BackgroundTask[] = [];
   app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: context.followed.text }));

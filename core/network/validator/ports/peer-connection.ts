@@ -1,10 +1,11 @@
 /**
- * One connection to an authenticated peer. Both sides first send a greeting with their protocol version and genesis hash. They exchange
+ * One connection to an authenticated peer. Both sides first send a greeting with their protocol number and genesis hash. They exchange
  * messages only if the greetings match. The send queue, the socket buffer and the incomplete incoming frame all have size limits.
  */
 import type { TLSSocket } from 'node:tls';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../../../base/codec.ts';
+import { protocol } from '../../../base/release.ts';
 import type { RateLimit, TokenBucket } from '../../../base/token-bucket.ts';
 import { decodeEnvelope, encodeEnvelope, envelopeBytesMax } from '../../../consensus/envelope-encoding.ts';
 import type { Envelope } from '../../../consensus/runtime.ts';
@@ -12,15 +13,10 @@ import { FrameQueue, FrameReader, frameOf } from './frames.ts';
 import type { PeerFaultCode } from './peer-faults.ts';
 
 const greetingTag = 'vouchsafe:peer';
-/** The version of the protocol between validators. */
-export const peerProtocolVersion = 1;
 const greetingBytes = 4 + greetingTag.length + 2 + 32;
 /** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
-/**
- * A keepalive is sent after this many idle timer ticks.
- * It must come well before the peer's timeout, which is only six ticks in older versions of Vouchsafe.
- */
+/** A keepalive is sent after this many idle timer ticks. It must come well before the peer's timeout. */
 const keepaliveTicks = 3;
 /** The largest frame whose decoded form is cached. It is enough for a heartbeat of the largest group of validators. */
 const repeatedBytesMax = 4_096;
@@ -167,7 +163,7 @@ export class PeerConnection {
     const { counters, genesisHash, allowance, nowMs, onGreeted, onEnvelope } = this.#options;
     if (!this.#isGreeted) {
       const greeting = decodeGreeting(frame);
-      if (greeting.version !== peerProtocolVersion) this.#end('PEER_OTHER_VERSION');
+      if (greeting.version !== protocol) this.#end('PEER_OTHER_VERSION');
       else if (greeting.genesisHash !== genesisHash) this.#end('PEER_OTHER_NETWORK');
       else {
         this.#isGreeted = true;
@@ -230,7 +226,7 @@ function partsIn({ messages }: Envelope): number {
   return parts;
 }
 
-export function encodeGreeting(genesisHash: Hex, version = peerProtocolVersion): Uint8Array {
+export function encodeGreeting(genesisHash: Hex, version = protocol): Uint8Array {
   return new Encoder().text(greetingTag).uint(version, 2).fixed(fromHex(genesisHash), 32).finish();
 }
 

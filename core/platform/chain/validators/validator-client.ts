@@ -145,6 +145,7 @@ export class ValidatorClient {
       clock: systemClock,
       random: systemRandom,
       timeoutMs,
+      isJsonRpc: true,
     });
   }
 

@@ -12,12 +12,14 @@ import { errorCodeShape } from '../../../base/error-code-shape.ts';
 import { tryParseJson } from '../../../base/json.ts';
 import { localizedTextShape } from '../../../base/localized-text-shape.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
+import { protocol } from '../../../base/release.ts';
 import { english, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
+import { isNewerProtocol, programOutdated, protocolHeaders, serviceOutdated, uncheckedPaths } from '../../rules/messages/protocol.ts';
 import { isAllowedUrl } from '../../rules/network/network-file.ts';
 import { despiteCut, linkDelayMs, noteReceived, roundTripMs } from '../../system/link.ts';
 import { sleep, unlessAborted } from '../../system/polling.ts';
 import { sendingMs, setResponseTimeout } from '../../system/timeout.ts';
-import { accessHeader, type RequestSigner, signRequest } from '../request-signature.ts';
+import { type RequestSigner, signRequest } from '../request-signature.ts';
 import { connectionFault, poorLinkFault } from './connection-reason.ts';
 import { type Destination, send } from './outgoing.ts';
 import { TooLateError } from './several-hosts.ts';
@@ -33,6 +35,8 @@ interface ServiceConnectionOptions extends Destination {
   readonly timeoutMs?: number | undefined;
   /** A pool of connections, instead of the shared one. */
   readonly agent?: Agent;
+  /** Set this for the chain's JSON-RPC, which has no protocol number. */
+  readonly isJsonRpc?: boolean;
 }
 
 interface ServiceRequest {
@@ -112,12 +116,13 @@ export class ServiceConnection {
   /**
    * Sends a request and returns the response, even if the response has an error status.
    * If the service is busy, we pause as long as it asks and send the request again, unless that would take too long in all.
-   * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
+   * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`, `PROGRAM_OUTDATED`, `SERVICE_OUTDATED`
    */
   async exchange(request: ServiceRequest): Promise<ServiceResponse> {
     const untilMs = performance.now() + Math.min(request.isPatient ? pauseMsMax : timeoutMsMax, this.#options.timeoutMs ?? pauseMsMax);
     for (;;) {
       const response = await this.#exchangeWithoutPause(request);
+      if (!this.#options.isJsonRpc && !uncheckedPaths.includes(request.path)) this.#requireSameProtocol(response);
       const pauseMs = pauseAskedBy(response);
       if (pauseMs === 0 || performance.now() + pauseMs > untilMs) return response;
       if (pauseMs >= slowMs) notifySlowService(this.#describePause(pauseMs));
@@ -125,6 +130,12 @@ export class ServiceConnection {
       // The caller has stopped waiting for this service, which is busy and not unreachable.
       if (request.signal?.reason instanceof TooLateError) return response;
     }
+  }
+
+  #requireSameProtocol(response: ServiceResponse): void {
+    const theirs = response.headers.get(protocolHeaders.response);
+    if (theirs === String(protocol) || (theirs === undefined && !isFromService(response))) return;
+    throw isNewerProtocol(theirs) ? programOutdated(this.serviceName) : serviceOutdated(this.serviceName, this.#base);
   }
 
   /**
@@ -185,7 +196,7 @@ export class ServiceConnection {
     const body = request.body ?? empty;
     const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
     const signed = request.signer && (await signRequest(unsigned, request.signer, clock, random));
-    const headers = signed === undefined ? unsigned.headers : { ...signed, [accessHeader]: '1' };
+    const headers = { ...(signed ?? unsigned.headers), [protocolHeaders.request]: String(protocol) };
     request.signal?.throwIfAborted();
     // We combine cancellation and timeouts by hand, because a signal from `AbortSignal.any` would stay in memory until its timeout, long
     // after the request.
@@ -376,6 +387,11 @@ const errorShape = z.object({
     remedy: localizedText,
   }),
 });
+
+/** Tells a service's response from that of a front, a web proxy or a web site. Our errors have a reason, and we never send a web page. */
+function isFromService({ status, headers, body }: ServiceResponse): boolean {
+  return status < 300 ? !headers.get('content-type')?.startsWith('text/html') : errorOf(body) !== null;
+}
 
 function errorOf(body: Uint8Array): z.infer<typeof errorShape>['error'] | null {
   return errorShape.safeParse(tryParseJson(new TextDecoder().decode(body))).data?.error ?? null;

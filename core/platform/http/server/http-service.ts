@@ -9,7 +9,9 @@ import { AppError, type ErrorText } from '../../../base/app-error.ts';
 import type { ErrorCode } from '../../../base/error-codes/index.ts';
 import { hostAndPort, urlHost } from '../../../base/hosts.ts';
 import type { Clock } from '../../../base/ports.ts';
+import { protocol } from '../../../base/release.ts';
 import { english, type LocalizedText, plainly, type Sentence, say } from '../../../base/sentence.ts';
+import { isNewerProtocol, programOutdated, protocolHeaders, serviceOutdated, uncheckedPaths } from '../../rules/messages/protocol.ts';
 import { hostToBind } from '../../system/ip-addresses.ts';
 import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
 import { type FrontUrls, frontUrlOf, isForwarded, isFrontAddress, trustInFront } from './forwarding.ts';
@@ -137,6 +139,7 @@ const commonStatuses: Readonly<Partial<Record<ErrorCode, number>>> = {
   REQUEST_ORIGIN_REFUSED: 403,
   CHAIN_ACCESS_REFUSED: 403,
   PROGRAM_OUTDATED: 403,
+  SERVICE_OUTDATED: 403,
   REQUEST_HOST_REFUSED: 421,
   REQUEST_TOO_LARGE: 413,
   REQUEST_RATE_LIMITED: 429,
@@ -189,10 +192,11 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
 
   const addressLimiter = new RateLimiter(limits.addressRate, options.clock);
   app.addHook('onRequest', async (request, reply) => {
-    reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff');
+    reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff').header(protocolHeaders.response, protocol);
     refuseForeign(request, baseUrlOf(request) !== undefined);
     const waitSeconds = addressLimiter.take(networkOf(request.ip));
     if (waitSeconds > 0) throw rateLimited(name, waitSeconds);
+    refuseOtherProtocol(request, name);
   });
   limitRequests(app, name, { total: limits.requestsInFlightMax, perAddress: limits.addressInFlightMax });
   app.setNotFoundHandler(() => {
@@ -262,6 +266,15 @@ function refuseForeign(request: FastifyRequest, isOwnHost: boolean): void {
       consequence: 'It was refused and changed nothing.',
       remedy: 'Remove the query string. This service does not accept query strings.',
     });
+}
+
+/** An unsigned read may omit the protocol number, so that ordinary tools can fetch what is public. */
+function refuseOtherProtocol(request: FastifyRequest, name: Sentence): void {
+  const { method, url, headers } = request;
+  const theirs = headers[protocolHeaders.request];
+  if (theirs === String(protocol) || uncheckedPaths.includes(url)) return;
+  if (theirs === undefined && headers.signature === undefined && (method === 'GET' || method === 'HEAD')) return;
+  throw isNewerProtocol(theirs) ? serviceOutdated(name, baseUrlOf(request) ?? request.host) : programOutdated(name);
 }
 
 /** Converts Fastify's own errors to AppErrors. */

@@ -4,6 +4,8 @@
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
+import { protocol } from '../../../base/release.ts';
+import { protocolHeaders } from '../../rules/messages/protocol.ts';
 import { type News, newsHeaders } from '../../rules/nodes/news.ts';
 import { ClientSlots } from './client-slots.ts';
 import { holdSlots, onResponseEnd } from './request-slots.ts';
@@ -36,6 +38,7 @@ export class WaitingRequests {
   }
 
   add({ headers }: IncomingMessage, response: ServerResponse, clientAddress: string): void {
+    response.setHeader(protocolHeaders.response, protocol);
     if (!holdSlots(this.#slots, clientAddress, response)) {
       response.writeHead(503, { connection: 'close' }).end();
       return;

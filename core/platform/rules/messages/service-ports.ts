@@ -12,6 +12,9 @@ import type { DeletionReceipt, SignedFragment } from './proxy-messages.ts';
 /** Codes of temporary service errors. */
 const temporaryServiceErrors: readonly ErrorCode[] = [
   'SERVICE_UNREACHABLE',
+  // Work waits for an update as it waits for the end of an outage.
+  'PROGRAM_OUTDATED',
+  'SERVICE_OUTDATED',
   'SERVICE_ANSWER_MALFORMED',
   'SERVICE_FAILED',
   'AUTHORITY_KEEPER_FAILED',

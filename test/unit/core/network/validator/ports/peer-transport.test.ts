@@ -1,4 +1,5 @@
 /** Tests connections between validators over loopback sockets: authentication, bans, and limits for slow or hostile peers. */
+
 import { generateKeyPairSync, type KeyObject, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectPlain, createServer, type Socket } from 'node:net';
@@ -8,6 +9,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { isAppError } from '../../../../../../core/base/app-error.ts';
 import { concatBytes, type Hex } from '../../../../../../core/base/bytes.ts';
 import { DecodeError } from '../../../../../../core/base/codec.ts';
+import { protocol } from '../../../../../../core/base/release.ts';
 import { decodeEnvelope, encodeEnvelope, envelopeBytesMax } from '../../../../../../core/consensus/envelope-encoding.ts';
 import { knownVotesMax, pastBlocksMax } from '../../../../../../core/consensus/limits.ts';
 import type { Message } from '../../../../../../core/consensus/rbft/message.ts';
@@ -19,7 +21,6 @@ import {
   inboundRate,
   observerRate,
   partCostBytes,
-  peerProtocolVersion,
 } from '../../../../../../core/network/validator/ports/peer-connection.ts';
 import { type PeerStatus, PeerTransport, type TransportLimits } from '../../../../../../core/network/validator/ports/peer-transport.ts';
 import { certifiedKey, publicKeyName, transportIdentity } from '../../../../../../core/network/validator/ports/transport-certificate.ts';
@@ -514,7 +515,7 @@ function plain(node: Node, text: string): Socket {
 describe('the greeting', () => {
   it.each([
     ['of another network', frameOf(encodeGreeting(`0x${'22'.repeat(32)}`)), 'PEER_OTHER_NETWORK'],
-    ['of another version', frameOf(encodeGreeting(genesisHash, peerProtocolVersion + 1)), 'PEER_OTHER_VERSION'],
+    ['of another version', frameOf(encodeGreeting(genesisHash, protocol + 1)), 'PEER_OTHER_VERSION'],
     ['that is an envelope', frameOf(encodeEnvelope(poll(1))[0]!), 'PEER_GARBAGE'],
     ['that is too long', frameOf(new Uint8Array(100)), 'PEER_GARBAGE'],
     ['that is empty', ping, 'PEER_GARBAGE'],
