@@ -96,8 +96,8 @@ export class PkgClient {
     return this.#network.enrolmentAddress;
   }
 
-  async info(signal?: AbortSignal): Promise<PkgInfo> {
-    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
+  async info(signal?: AbortSignal, { checksProtocol = false } = {}): Promise<PkgInfo> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal, checksProtocol }, pkgInfoSchema);
   }
 
   giveUpIfSilent(signal: AbortSignal): void {

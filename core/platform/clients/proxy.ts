@@ -91,8 +91,8 @@ export class ProxyClient implements SignedRequests {
     this.#connection = new ServiceConnection({ url, authority, serviceName: say`storage node ${index}`, clock, random, timeoutMs });
   }
 
-  async info(signal?: AbortSignal): Promise<ProxyInfo> {
-    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, proxyInfoSchema);
+  async info(signal?: AbortSignal, { checksProtocol = false } = {}): Promise<ProxyInfo> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal, checksProtocol }, proxyInfoSchema);
   }
 
   giveUpIfSilent(signal: AbortSignal): void {

@@ -20,7 +20,7 @@ import { poll, retry } from '../../platform/system/polling.ts';
 import { type TransferPorts, transferSchema } from './transfers.ts';
 
 const POLL_MS = 1000;
-const transientCodes: readonly ErrorCode[] = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY'];
+const transientCodes: readonly ErrorCode[] = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY', 'PROGRAM_OUTDATED', 'SERVICE_OUTDATED'];
 
 const promiseSchema = z.strictObject({
   version: z.literal(1),

@@ -4,6 +4,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import { hostsAndPorts } from '../../../base/hosts.ts';
 import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { connectionFault, firewallRemedy, poorLinkFault } from '../../http/connection/connection-reason.ts';
+import { isProtocolMismatch } from '../../rules/messages/protocol.ts';
 import { NodeBusyError } from './busy-responses.ts';
 import { accessErrorIn, isRefusedReader } from './chain-access.ts';
 
@@ -68,7 +69,7 @@ function noAccessError(reason: AppError): AppError {
   return new AppError(
     'CHAIN_UNREACHABLE',
     { what, consequence: 'The chain was not read. Transactions that are waiting to be sent are kept.', remedy },
-    { data: { isRefused }, cause: reason },
+    { data: { isRefused, ...(isProtocolMismatch(reason) && { needsUpdate: true }) }, cause: reason },
   );
 }
 

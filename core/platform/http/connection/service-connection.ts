@@ -54,6 +54,8 @@ interface ServiceRequest {
   readonly isSlow?: boolean;
   /** Set this for a piece of a transfer. The request then waits up to `pauseMsMax` for a busy service, instead of `timeoutMsMax`. */
   readonly isPatient?: boolean;
+  /** Set this to compare the protocol numbers even on a path that works with any number. */
+  readonly checksProtocol?: boolean;
   /** Size limit of the response. */
   readonly responseBytesMax?: number;
   readonly signal?: AbortSignal | undefined;
@@ -120,9 +122,10 @@ export class ServiceConnection {
    */
   async exchange(request: ServiceRequest): Promise<ServiceResponse> {
     const untilMs = performance.now() + Math.min(request.isPatient ? pauseMsMax : timeoutMsMax, this.#options.timeoutMs ?? pauseMsMax);
+    const checksProtocol = request.checksProtocol || !(this.#options.isJsonRpc || uncheckedPaths.includes(request.path));
     for (;;) {
       const response = await this.#exchangeWithoutPause(request);
-      if (!this.#options.isJsonRpc && !uncheckedPaths.includes(request.path)) this.#requireSameProtocol(response);
+      if (checksProtocol) this.#requireSameProtocol(response);
       const pauseMs = pauseAskedBy(response);
       if (pauseMs === 0 || performance.now() + pauseMs > untilMs) return response;
       if (pauseMs >= slowMs) notifySlowService(this.#describePause(pauseMs));

@@ -268,12 +268,12 @@ function refuseForeign(request: FastifyRequest, isOwnHost: boolean): void {
     });
 }
 
-/** An unsigned read may omit the protocol number, so that ordinary tools can fetch what is public. */
+/** An unsigned request may omit the protocol number, so that ordinary tools can fetch what is public. */
 function refuseOtherProtocol(request: FastifyRequest, name: Sentence): void {
-  const { method, url, headers } = request;
+  const { url, headers } = request;
   const theirs = headers[protocolHeaders.request];
   if (theirs === String(protocol) || uncheckedPaths.includes(url)) return;
-  if (theirs === undefined && headers.signature === undefined && (method === 'GET' || method === 'HEAD')) return;
+  if (theirs === undefined && headers.signature === undefined) return;
   throw isNewerProtocol(theirs) ? serviceOutdated(name, baseUrlOf(request) ?? request.host) : programOutdated(name);
 }
 

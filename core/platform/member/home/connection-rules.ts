@@ -12,6 +12,7 @@ import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import { connectionFault, firewallRemedy } from '../../http/connection/connection-reason.ts';
 import type { ConnectionPartView, ConnectionView } from '../../operations/connection.ts';
 import type { IndexStatus } from '../../rules/chain/chain-index.ts';
+import { isProtocolMismatch } from '../../rules/messages/protocol.ts';
 
 /** A success counts for this long. The chain is polled every 10 seconds, and the services are probed every minute. */
 export const VALID_MS = { chain: 30_000, service: 120_000 };
@@ -90,10 +91,12 @@ function rateService(
   }
 
   const why = noAnswerMessage(failing.join(', '));
-  const explained = failed.flatMap(({ failure }) => failure ?? []).find((failure) => !isSilence(failure));
+  const failures = failed.flatMap(({ failure }) => failure ?? []);
+  const explained = failures.find(isProtocolMismatch) ?? failures.find((failure) => !isSilence(failure));
   if (explained === undefined) return { state, answeredAtMs, failing, why, remedy: firewallRemedy };
   const { what, remedy } = explained.sentences;
-  return { state, answeredAtMs, failing, why: failed.length === 1 ? what : listed([why, what], ' '), remedy };
+  const explainsAll = failed.length === 1 || failures.every(isProtocolMismatch);
+  return { state, answeredAtMs, failing, why: explainsAll ? what : listed([why, what], ' '), remedy };
 }
 
 function isSilence({ code, cause }: AppError): boolean {

@@ -20,6 +20,8 @@ import type { NodeNews } from './node-news.ts';
 
 /** How long a view waits for new evidence. */
 const WAIT_MS = 3000;
+/** A host with another protocol number answers, but cannot work for us. */
+const probeOptions = { checksProtocol: true };
 
 interface ConnectionPorts {
   readonly network: Network;
@@ -143,12 +145,12 @@ export class Connection {
     const isEnough = () => false;
     await this.#ports.pkg
       .listed()
-      .ask((client, { url }, signal) => this.#note(`authority ${url}`, (ended) => client.info(ended), signal), isEnough);
+      .ask((client, { url }, signal) => this.#note(`authority ${url}`, (ended) => client.info(ended, probeOptions), signal), isEnough);
   }
 
   #probeStorage(client: ProxyClient, signal: AbortSignal): Promise<void> {
     const url = this.#ports.network.proxies[this.#storageNodes.indexOf(client)]?.url;
-    return this.#note(`storage ${url}`, (ended) => client.info(ended), signal);
+    return this.#note(`storage ${url}`, (ended) => client.info(ended, probeOptions), signal);
   }
 
   /** Sends one probe and records its outcome at once, so that a silent host does not delay the results of the others. */

@@ -35,7 +35,13 @@ interface Fetch extends ArtifactOptions {
 }
 
 /** These errors may pass. With any other error, a storage node shows that it has no usable compact form. */
-const interruptions: readonly ErrorCode[] = ['SERVICE_UNREACHABLE', 'SERVICE_BUSY', 'REQUEST_RATE_LIMITED'];
+const interruptions: readonly ErrorCode[] = [
+  'SERVICE_UNREACHABLE',
+  'SERVICE_BUSY',
+  'REQUEST_RATE_LIMITED',
+  'PROGRAM_OUTDATED',
+  'SERVICE_OUTDATED',
+];
 const diskFailures: readonly ErrorCode[] = ['DISK_FULL', 'DISK_NOT_WRITABLE'];
 /** With these errors, this computer cannot supply or rebuild a file. */
 const ownFailures: readonly ErrorCode[] = ['RESOURCES_MISSING', 'RESOURCES_CHANGED', 'CEREMONY_FAILED', 'CEREMONY_FILE_UNREADABLE'];

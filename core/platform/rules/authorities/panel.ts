@@ -7,6 +7,7 @@ import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { majorityOf } from '../../../base/quorums.ts';
 import { listed, say } from '../../../base/sentence.ts';
+import { isProtocolMismatch } from '../messages/protocol.ts';
 import { transientErrors } from '../messages/service-ports.ts';
 import type { AuthorityCard, Network } from '../network/network-file.ts';
 import { approvalsMissing } from './approvals.ts';
@@ -58,9 +59,13 @@ export function noMajority({ members, size, threshold }: Panel, { values, failur
   assert(values.size < threshold, 'a majority must be missing');
   const waiting = members.filter((member) => failures.get(member)?.code === 'AUTHORITIES_WAITING');
   if (values.size + waiting.length >= threshold) return approvalsMissing(waiting.map(({ name }) => name));
-  // A wrong clock is temporary too, but its error tells the user what to correct.
+  // A wrong clock and another protocol number are temporary too, but their errors tell the user what to correct.
   const refusals = [...failures.values()].filter(
-    ({ code }) => size === 1 || code === 'REQUEST_STALE' || (!transientErrors.includes(code) && code !== 'AUTHORITIES_WAITING'),
+    ({ code }) =>
+      size === 1 ||
+      code === 'REQUEST_STALE' ||
+      isProtocolMismatch({ code }) ||
+      (!transientErrors.includes(code) && code !== 'AUTHORITIES_WAITING'),
   );
   const [refusal] = largestGroup(refusals, ({ code }) => code);
   if (refusal !== undefined && refusals.length > size - threshold) return refusal;

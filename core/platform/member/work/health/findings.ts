@@ -49,8 +49,8 @@ export function ifConfirmed(working: Finding, parts: readonly ConnectionPartView
   return why ? { state: 'late', cause: 'unknown', why } : working;
 }
 
-export function errorFinding({ code, what, remedy }: ErrorView, state: Finding['state'] = 'stopped'): Finding {
-  if (code === 'CHAIN_UNREACHABLE') return offline;
+export function errorFinding({ code, what, remedy, data }: ErrorView, state: Finding['state'] = 'stopped'): Finding {
+  if (code === 'CHAIN_UNREACHABLE' && !data.needsUpdate) return offline;
   if (transientErrors.includes(code)) return { state: 'late', cause: 'offline', why: what, remedy };
   return { state, cause: 'error', why: what, remedy };
 }
