@@ -29,17 +29,11 @@ export async function show(text: string, options: HomeOptions): Promise<void> {
     return { dataset: found, removed: await removedReadingsOf(call, found), holders: await loadHolders(call, found.datasetId) };
   });
   const { datasetId, name, state, publishing, owner, rows, part, hasOriginal, recordedInBlock: block } = dataset;
-  // An older `vouchsafe run` that still holds the home does not send these fields.
-  const { overallState = state, overallOffers = dataset.offers, offerParts = [], tags = [], versions = [] } = dataset;
+  const { overallState, overallOffers, offerParts, tags, versions } = dataset;
   const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
   addResult('dataset show', {
     ...dataset,
     ...holders,
-    overallState,
-    overallOffers,
-    offerParts,
-    tags,
-    versions,
     removedReadings: removed,
     file,
     partOf: part?.sourceId,

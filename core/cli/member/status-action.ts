@@ -60,10 +60,9 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
 
   const { status, test, updatesNeeded, verification, entries, reconciliation } = answers;
   const { state, checkedAtMs } = answers.freshness;
-  const { addressesToAllow = [] } = status;
+  const { addressesToAllow } = status;
   addResult('status', {
     ...status,
-    addressesToAllow,
     alarms: answers.alarms,
     connectionTest: connectionTestFields(test),
     chain: state === 'unknown' ? 'offline' : state,

@@ -6,13 +6,14 @@
  */
 import { hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
 import type { Socket } from 'node:net';
+import { release } from '../../base/release.ts';
 import { aeadNonceBytes, aeadTagBytes } from '../../crypto/aead.ts';
 import { decodeCbor, encodeCbor } from '../system/cbor.ts';
 import { nodeAead } from '../system/node-aead.ts';
 import { setResponseTimeout } from '../system/timeout.ts';
 
 const protocol = Buffer.from('vouchrun');
-/** The last byte is the protocol's version. */
+/** The last byte is the handshake's version. */
 const greeting = Buffer.from(`${protocol}2`);
 const secretBytes = 32;
 const lengthBytes = 4;
@@ -22,7 +23,7 @@ const HANDSHAKE_MS = 60_000;
 
 type Side = 'client' | 'server';
 /**
- * Why a handshake has failed. The other side has disconnected or stalled (`silent`), speaks another version of the protocol
+ * Why a handshake has failed. The other side has disconnected or stalled (`silent`), is another release of Vouchsafe
  * (`other-version`), or cannot prove that it knows the key (`stranger`).
  */
 type HandshakeFailure = 'silent' | 'other-version' | 'stranger';
@@ -88,10 +89,14 @@ async function shakeHands(socket: Socket, read: Read, side: Side, homeKey: Uint8
   const salt = Buffer.concat(side === 'client' ? [own, other] : [other, own]);
   const otherSide = side === 'client' ? 'server' : 'client';
   const derive = (of: Side, use: string) => Buffer.from(hkdfSync('sha256', homeKey, salt, `vouchsafe:1:run:${of}:${use}`, secretBytes));
-  socket.write(derive(side, 'proof'));
-  const proof = await read(secretBytes);
-  if (proof === null) return 'silent';
-  return timingSafeEqual(proof, derive(otherSide, 'proof')) ? { own: derive(side, 'key'), other: derive(otherSide, 'key') } : 'stranger';
+  // Messages may change with each release, so both sides must be of the same one.
+  const releaseUse = `release:${release}`;
+  socket.write(Buffer.concat([derive(side, 'proof'), derive(side, releaseUse)]));
+  const proofs = await read(2 * secretBytes);
+  if (proofs === null) return 'silent';
+  if (!timingSafeEqual(proofs.subarray(0, secretBytes), derive(otherSide, 'proof'))) return 'stranger';
+  if (!timingSafeEqual(proofs.subarray(secretBytes), derive(otherSide, releaseUse))) return 'other-version';
+  return { own: derive(side, 'key'), other: derive(otherSide, 'key') };
 }
 
 function nonceOf(count: bigint): Buffer {

@@ -88,8 +88,8 @@ export const networkStatusView = z.strictObject({
    * Otherwise this member makes no proofs for that market.
    */
   hasKnownCircuits: z.boolean(),
-  /** The result of `network.addressesToAllow`. It is absent if `vouchsafe run` has version 0.4.0 or older. */
-  addressesToAllow: addressList.exactOptional(),
+  /** The result of `network.addressesToAllow`. */
+  addressesToAllow: addressList,
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
   threshold: z.int(),

@@ -31,12 +31,9 @@ export const previewView = z.strictObject({
        * The chart's points, each of which summarises consecutive rows.
        * Null for a column that is not a number, or that the preview has no room for.
        * `least` and `mean` are rounded down to a multiple of `grid`, and `greatest` is rounded up.
-       * `grid` is missing if an older `vouchsafe run` answers.
        */
       runs: z
-        .array(
-          z.strictObject({ time: figure, count: z.int(), least: figure, mean: figure, greatest: figure, grid: line(100).exactOptional() }),
-        )
+        .array(z.strictObject({ time: figure, count: z.int(), least: figure, mean: figure, greatest: figure, grid: line(100) }))
         .nullable(),
     }),
   ),
@@ -49,13 +46,13 @@ export type PreviewView = z.infer<typeof previewView>;
 export type PreviewRun = NonNullable<PreviewView['columns'][number]['runs']>[number];
 
 /** Returns the cell of the grid in which a run's exact mean lies, or null if the run hides its values. */
-export function meanCell({ mean, greatest, grid = '0' }: PreviewRun): readonly [from: number, to: number] | null {
+export function meanCell({ mean, greatest, grid }: PreviewRun): readonly [from: number, to: number] | null {
   return mean === null ? null : [Number(mean), Math.min(Number(mean) + Number(grid), Number(greatest))];
 }
 
 /** Returns the grids of the runs, finest first. Only joined previews can have several. */
 export function gridsOf(runs: readonly PreviewRun[]): number[] {
-  return [...new Set(runs.flatMap(({ grid }) => (grid === undefined ? [] : Number(grid))))].sort((left, right) => left - right);
+  return [...new Set(runs.map(({ grid }) => Number(grid)))].sort((left, right) => left - right);
 }
 
 export const previewOperations = {

@@ -14,7 +14,7 @@ import type { Documents } from '../../../platform/rules/documents/documents.ts';
 import { beginWait } from '../../../platform/system/waits.ts';
 import type { RestoreProgress } from '../../recovery/restore/restore.ts';
 import type { Restored } from '../reopening-program.ts';
-import { linkOver, otherVersion, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
+import { linkOver, type Reply, receivedError, runEnded, type SentError, type Warning } from './messages.ts';
 
 interface Watch<Progress> {
   readonly signal?: AbortSignal;
@@ -83,6 +83,14 @@ export async function reachRunning(
       await store.close();
     },
   };
+}
+
+function otherVersion(): AppError {
+  return new AppError('RUN_OTHER_VERSION', {
+    what: 'The `vouchsafe run` process for this home is of another version of Vouchsafe than this command.',
+    consequence: 'The step was not done.',
+    remedy: 'Restart `vouchsafe run` with this version of Vouchsafe, then repeat the command.',
+  });
 }
 
 function notTrusted(home: string): AppError {

@@ -44,11 +44,3 @@ export function runEnded(): AppError {
     remedy: 'Check the result with the matching list command. Then repeat this command if necessary.',
   });
 }
-
-export function otherVersion(): AppError {
-  return new AppError('RUN_OTHER_VERSION', {
-    what: 'The `vouchsafe run` process for this home is of another version of Vouchsafe, and does not support this command.',
-    consequence: 'The step was not done.',
-    remedy: 'Restart `vouchsafe run` with this version of Vouchsafe, then repeat the command.',
-  });
-}

@@ -23,7 +23,7 @@ import { operations } from '../../operations/table.ts';
 import { prepareForCommand } from '../program.ts';
 import { ReopeningProgram } from '../reopening-program.ts';
 import { type Log, loggingHost } from './log.ts';
-import { linkOver, otherVersion, type Reply, sentError, type Warning } from './messages.ts';
+import { linkOver, type Reply, sentError, type Warning } from './messages.ts';
 
 type Warn = (warning: Warning) => void;
 
@@ -129,7 +129,6 @@ function socketMethods(holder: ReopeningProgram, store: HomeStore, warn: Warn, l
       await holder.use(({ member }) => prepareForCommand(member));
     },
     async call({ name, request }: { name: OperationName; request: never }, context) {
-      if (!Object.hasOwn(operations, name)) throw otherVersion();
       if (operations[name].kind === 'action') log('command', { operation: name });
       return holder.use(({ call }) => call(name, request, { ...context, isCommand: true }));
     },

@@ -71,6 +71,16 @@ test('shows each side that the other has a different key', async () => {
   await expect.poll(() => ends).toEqual(['stranger']);
 });
 
+test('shows each side that the other is of a different release', async () => {
+  await echo();
+  vi.resetModules();
+  vi.doMock('../../../../../core/base/release.ts', () => ({ release: '99.0.0' }));
+  onTestFinished(() => void vi.doUnmock('../../../../../core/base/release.ts'));
+  const newer = await import('../../../../../core/platform/home/sealed-channel.ts');
+  expect(await newer.openChannel((await connectToHome(folder)) as Socket, 'client', key)).toBe('other-version');
+  await expect.poll(() => ends).toEqual(['other-version']);
+});
+
 test.each([
   ['vouchrun1', 'other-version'],
   ['something', 'stranger'],
