@@ -40,7 +40,7 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
   const view = error instanceof Error ? errorViewOf(error) : error;
   const { code, what, consequence, remedy, data } = view;
   if (code === 'CANCELLED') return onRetry === undefined ? null : <Cancelled view={view} onRetry={onRetry} />;
-  if (isOfflineNormal && isOutage(view)) return <NeedsNetwork view={view} onRetry={onRetry} />;
+  if (isOfflineNormal && isOutage(view) && !data.needsUpdate) return <NeedsNetwork view={view} onRetry={onRetry} />;
   if (code === 'AUTHORITIES_WAITING')
     return (
       <div role="status">

@@ -43,6 +43,11 @@ groups:
         for: 5m
         annotations:
           summary: "A service of {{ or $labels.company $labels.instance }} does not answer. Start it, and switch nothing else off."
+      - alert: VouchsafeUpdateNeeded
+        expr: vouchsafe_finding{code="other-protocol"} == 1
+        for: 5m
+        annotations:
+          summary: "A service of {{ or $labels.company $labels.instance }} runs a version that cannot work with ours. `vouchsafe node status` says who must update."
       - alert: VouchsafeNodeUnreachable
         expr: vouchsafe_finding{code="unreachable"} == 1
         for: 2m

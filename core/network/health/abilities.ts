@@ -30,6 +30,8 @@ export interface Endpoint {
 export interface ServiceSurvey {
   /** Whether each authority has its share of the master secret, keyed by its account. */
   readonly authorities: ReadonlyMap<Hex, boolean>;
+  /** The authorities and storage nodes whose protocol number differs from ours, keyed by account or signing key. */
+  readonly otherProtocols?: ReadonlyMap<Hex, 'older' | 'newer'>;
   /** The chain endpoints, by URL. */
   readonly endpoints: ReadonlyMap<string, Endpoint>;
   /**
@@ -84,7 +86,7 @@ export function authoritiesOf({ name, pkg, authorities }: Network): readonly Lis
 }
 
 export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities {
-  const reported = reportedAbilities(network, survey);
+  const reported = withProtocols(reportedAbilities(network, survey), survey);
   // Skip the check of ports if the network has only one node.
   // That node surveys itself over loopback, which says nothing about its public port.
   if (loneNodeOf(network) !== undefined) return reported;
@@ -106,6 +108,22 @@ export function abilitiesOf(network: Network, survey: ServiceSurvey): Abilities 
     endpoints: reported.endpoints.map(withReach),
     authorities: reported.authorities.map(withReach),
     storage: reported.storage.map(withReach),
+  };
+}
+
+/** A company runs one program for all its services. So if one of them has another protocol number, none of them can work with us. */
+function withProtocols(abilities: Abilities, { otherProtocols }: ServiceSurvey): Abilities {
+  const differing = [...abilities.authorities, ...abilities.storage].filter(({ key }) => otherProtocols?.has(key as Hex));
+  const rate = <Each extends Service>(service: Each): Each => {
+    const cause = differing.find(({ key, company }) => (company === null ? key === service.key : company === service.company));
+    const age = cause && otherProtocols?.get(cause.key as Hex);
+    return age === undefined ? service : { ...service, ...unable(problems.otherProtocol[age]) };
+  };
+  return {
+    groups: abilities.groups.map((group) => group.map(rate)),
+    endpoints: abilities.endpoints.map(rate),
+    authorities: abilities.authorities.map(rate),
+    storage: abilities.storage.map(rate),
   };
 }
 

@@ -27,7 +27,8 @@ export function companyStatuses(network: Network, survey: ServiceSurvey, ownAcco
     const isOfCompany = ({ company }: Pick<Service, 'company'>) => company === name || (company === null && members.length === 1);
     const isConfirmed = isMember(account) && everyService(abilities).filter(isOfCompany).every(works);
     const company = { name, url: node?.url ?? url, isOwn: account === ownAccount, isConfirmed, ...figures };
-    const answers = survey.authorities.has(account) || node?.storage.some((key) => survey.storage.has(key));
+    const answers =
+      survey.authorities.has(account) || survey.otherProtocols?.has(account) || node?.storage.some((key) => survey.storage.has(key));
     if (!answers && figures.height === null && !figures.validators?.running) return { ...company, state: 'offline', problems: [] };
     if (!isMember(account)) return { ...company, state: 'joining', problems: [] };
     const findings = warnings.filter(isOfCompany);

@@ -52,6 +52,18 @@ export const problems = {
     say`No service of this company answers.`,
     say`The company must start its node, or check its connection and its firewall.`,
   ),
+  otherProtocol: {
+    older: problem(
+      'other-protocol',
+      say`A service runs an older version of Vouchsafe than this computer, and the two cannot work together.`,
+      say`Its operator must update Vouchsafe, and restart the service.`,
+    ),
+    newer: problem(
+      'other-protocol',
+      say`A service runs a newer version of Vouchsafe than this computer, and the two cannot work together.`,
+      say`Update Vouchsafe on this computer, and restart its services.`,
+    ),
+  },
   validatorOffline: problem('service-offline', say`A validator is unreachable or behind.`, restart),
   endpointOffline: problem('service-offline', say`The chain endpoint does not answer.`, restart),
   authorityOffline: problem('service-offline', say`The authority does not answer.`, restart),

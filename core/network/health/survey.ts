@@ -36,7 +36,7 @@ export async function surveyServices(
   reached: Reached | undefined,
   local: readonly LocalValidator[],
 ): Promise<ServiceSurvey> {
-  const [authorities, ofAuthorities, { storage, readiness }, chain, own] = await Promise.all([
+  const [authorities, ofAuthorities, { storage, readiness }, chain, own, otherProtocols] = await Promise.all([
     responsesOf(authoritiesOf(network), async (card, signal) => {
       const status = await shareStatusOf(card, network, signal);
       return [card.account, status.account === card.account && status.hasShare];
@@ -45,10 +45,30 @@ export async function surveyServices(
     surveyStorage(network, clock),
     surveyChain(network, clock, local),
     surveyOwnReach(network, ownAccount),
+    surveyProtocols(network, clock),
   ]);
   const loneNode = loneNodeOf(network);
   const reach = loneNode && loneNode.account === ownAccount ? outsideReachOf(loneNode.url, reached, clock.nowMs()) : undefined;
-  return { authorities, storage, readiness: new Map([...ofAuthorities, ...readiness]), ...chain, own, reach };
+  return { authorities, storage, readiness: new Map([...ofAuthorities, ...readiness]), ...chain, own, reach, otherProtocols };
+}
+
+/** Finds the authorities and storage nodes that have another protocol number. */
+async function surveyProtocols(network: Network, clock: Clock): Promise<Map<Hex, 'older' | 'newer'>> {
+  const services: (Destination & { readonly key: Hex })[] = [
+    ...authoritiesOf(network).map((card) => ({ ...card, key: card.account })),
+    ...network.proxies.map((proxy) => ({ ...proxy, key: proxy.signingKey })),
+  ];
+  const differing = new Map<Hex, 'older' | 'newer'>();
+  await responsesOf(services, async ({ key, url, authority = network.authority }, signal) => {
+    const connection = new ServiceConnection({ url, authority, serviceName: verbatim(url), clock, random: systemRandom });
+    await connection.exchange({ method: 'GET', path: '/v1/info', checksProtocol: true, signal }).catch((error: unknown) => {
+      if (isAppError(error, 'SERVICE_OUTDATED')) differing.set(key, 'older');
+      else if (isAppError(error, 'PROGRAM_OUTDATED')) differing.set(key, 'newer');
+      else throw error;
+    });
+    return [key, true];
+  });
+  return differing;
 }
 
 /** Asks the other companies to connect to our node. A company that is alone has nobody to ask. */

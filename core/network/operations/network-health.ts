@@ -13,6 +13,7 @@ export const findingView = z.strictObject({
     'transactions-waiting',
     'company-offline',
     'service-offline',
+    'other-protocol',
     'unreachable',
     'not-reached',
     'clock',

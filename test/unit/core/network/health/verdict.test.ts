@@ -338,6 +338,15 @@ test('infers from the copy status of older releases whether a node is reachable,
   expect(companies()[0]).toMatchObject({ state: 'working', isConfirmed: false });
 });
 
+test('names the companies that have another protocol number, and counts none of their services', () => {
+  const { survey, codes, companies } = scene('abcd');
+  Object.assign(survey, { otherProtocols: new Map([['0xb', 'older']]) });
+  expect(codes()).toEqual(['b other-protocol']);
+  expect(companies()[1]).toMatchObject({ state: 'impaired', validators: { running: 0 }, storage: { running: 0 } });
+  Object.assign(survey, { otherProtocols: new Map([['0xb', 'older']]).set('0xc', 'newer') });
+  expect(codes()).toEqual(expect.arrayContaining(['all no-blocks', 'b other-protocol', 'c other-protocol']));
+});
+
 test('a stopped node is offline, and not behind a firewall', () => {
   const { survey, codes } = scene('abcd', 'a');
   survey.own = { account: '0xa', reachedBy: new Map([['0xb', false]]) };
