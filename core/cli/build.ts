@@ -64,17 +64,22 @@ async function buildForCheckout(): Promise<void> {
 }
 
 /** Writes `main.js`, `command-line.js`, the child programs and their chunks to `folder`, which must be inside the project. */
-export function bundleCommands(folder: string): Promise<void> {
-  return bundlePrograms(folder, ['core/cli/main.ts', 'core/cli/command-line.ts'], { codeSplitting: { groups: chunks } });
+export function bundleCommands(folder: string, plugins: readonly Plugin[] = []): Promise<void> {
+  return bundlePrograms(folder, ['core/cli/main.ts', 'core/cli/command-line.ts'], { codeSplitting: { groups: chunks } }, plugins);
 }
 
 /** Bundles the entry files, and the child programs that they start. The children have their own chunks, so they load less. */
-export async function bundlePrograms(folder: string, entries: readonly string[], output: OutputOptions = {}): Promise<void> {
-  await writeBundle(folder, entries, output);
-  await writeBundle(folder, childPrograms, { chunkFileNames: 'child-[name]-[hash].js' });
+export async function bundlePrograms(
+  folder: string,
+  entries: readonly string[],
+  output: OutputOptions = {},
+  plugins: readonly Plugin[] = [],
+): Promise<void> {
+  await writeBundle(folder, entries, output, plugins);
+  await writeBundle(folder, childPrograms, { chunkFileNames: 'child-[name]-[hash].js' }, plugins);
 }
 
-async function writeBundle(folder: string, entries: readonly string[], output: OutputOptions): Promise<void> {
+async function writeBundle(folder: string, entries: readonly string[], output: OutputOptions, plugins: readonly Plugin[]): Promise<void> {
   const bundle = await rolldown({
     input: entries.map((file) => join(root, file)),
     cwd: root,
@@ -84,7 +89,7 @@ async function writeBundle(folder: string, entries: readonly string[], output: O
     external: (id, importer = '') => importer.startsWith(core) && isPackage(id) && !bundledPackages.test(id),
     // Let the bundler drop this copy of `ws`. It is imported only by an ethers provider that Vouchsafe does not use.
     treeshake: { moduleSideEffects: [{ test: /node_modules.ws\b/, sideEffects: false }] },
-    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), precomputedJson()],
+    plugins: [sourceUrls(folder), bundledChildren(), plainHttp(), nativeBase64(), precomputedJson(), ...plugins],
   });
   await bundle.write({ dir: folder, format: 'esm', comments: { jsdoc: false }, ...output });
   await bundle.close();

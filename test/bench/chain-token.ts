@@ -16,6 +16,7 @@ import { chainToken } from '../../core/platform/rules/chain/chain-access.ts';
 import { sleep } from '../../core/platform/system/polling.ts';
 import { systemClock } from '../../core/platform/system/system-clock.ts';
 import { foundedState, paperCompany, withContent } from '../kit/nodes/plan-scene.ts';
+import { asService } from '../kit/services/protocol.ts';
 
 const READS = 3000;
 /** Keeps the reads below the rate limit of one address. */
@@ -27,10 +28,12 @@ const { file } = withContent(foundedState([maker, paperCompany('Birch')]), { clo
 gate.update({ networkFile: file, card: JSON.stringify(maker.card) });
 
 let tokens = 0;
-const issuer = createServer((_, response) => {
-  tokens++;
-  response.end(JSON.stringify({ version: 3, token: chainToken(maker.keys.requestKey, Date.now()) }));
-});
+const issuer = createServer(
+  asService((_, response) => {
+    tokens++;
+    response.end(JSON.stringify({ version: 3, token: chainToken(maker.keys.requestKey, Date.now()) }));
+  }),
+);
 await once(issuer.listen(0, '127.0.0.1'), 'listening');
 
 async function startEndpoint(withGate: ChainGate | undefined) {

@@ -13,7 +13,6 @@ import { networkFolders, smallestGroups } from '../../core/platform/network-file
 import { FOLLOW_MS } from '../../core/platform/network-file/followed-network.ts';
 import { freePorts } from '../../core/platform/system/free-ports.ts';
 import { begin, vouchsafe } from '../kit/commands/command-line.ts';
-import { projectRoot } from '../tidy/project.ts';
 import { figure } from './figures.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-silent-'));
@@ -26,7 +25,7 @@ const services: ReturnType<typeof begin>[] = [];
 async function run(line: string, home: string) {
   const args = [...line.split(' '), line.startsWith('member ') ? '--network-home' : '--home', at(home), '--json'];
   const { code, output, errors } = await vouchsafe(args, {
-    checkout: projectRoot,
+    fromSource: true,
     ...(!/^authorities (list|node)/.test(line) && { passphrase }),
   });
   if (code !== 0 && !output.includes('AUTHORITIES_WAITING')) throw new Error(`${line}: ${errors}`);

@@ -22,6 +22,7 @@ import { singleThreadedCurve } from '../../core/platform/proving/snarkjs-prover.
 import { systemClock } from '../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../core/platform/system/system-random.ts';
 import { serveCircuit } from '../kit/services/key-downloads.ts';
+import { asService } from '../kit/services/protocol.ts';
 import { createWorld } from '../kit/services/services-scene.ts';
 
 const circuit = 'small-readings';
@@ -113,7 +114,7 @@ test.each<[string, (response: ServerResponse) => unknown]>([
   ['a refusal', (response) => response.writeHead(400).end(refusal)],
 ])('takes the whole key if a storage node sends %s as the compact key', async (_, respond) => {
   const { storeWith, remote, key, expectComplete } = await startScene();
-  const server = createServer((_, response) => respond(response)).listen(0, '127.0.0.1');
+  const server = createServer(asService((_, response) => respond(response))).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

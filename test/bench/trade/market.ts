@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { ready, spawnService, stopService } from '../../../core/demo/service-processes.ts';
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { createStoryNetwork } from '../../kit/networks/story-network.ts';
-import { projectRoot } from '../../tidy/project.ts';
 
 export const passphrase = 'a passphrase of a benchmark';
 
@@ -45,7 +44,7 @@ export async function startMarket(folder: string) {
 }
 
 async function responseOf(args: readonly string[]) {
-  const { code, output, errors } = await vouchsafe([...args, '--json'], { passphrase, msMax: 3_600_000, checkout: projectRoot });
+  const { code, output, errors } = await vouchsafe([...args, '--json'], { passphrase, msMax: 3_600_000, fromSource: true });
   assert.equal(code, 0, `${args.join(' ')}: ${errors}`);
   return JSON.parse(output);
 }

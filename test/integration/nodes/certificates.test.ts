@@ -17,6 +17,7 @@ import { createNetwork } from '../../../core/program/operator/founding/creation.
 import { vouchsafe } from '../../kit/commands/command-line.ts';
 import { repeated, operatorKey as strangerKey } from '../../kit/networks/network-file.ts';
 import { type Site, startSite } from '../../kit/networks/trade-network.ts';
+import { asService } from '../../kit/services/protocol.ts';
 
 const strangerRoot = makeAuthority();
 const strangerIssuer = { host: 'localhost', certificate: strangerRoot.cert };
@@ -66,10 +67,13 @@ test('an authority asks its operator only if the file changes nothing but the ro
 
 test("a member refuses a stranger's network file, and sends an unknown server only the request for that file", async () => {
   const requests = new Set<string>();
-  const server = createServer(issueCertificate(strangerRoot, 'localhost'), (request, response) => {
-    requests.add(`${request.method} ${request.url}`);
-    response.end(JSON.stringify({ version: 2, file: changedFile({ authority: strangerIssuer }).text }));
-  });
+  const server = createServer(
+    issueCertificate(strangerRoot, 'localhost'),
+    asService((request, response) => {
+      requests.add(`${request.method} ${request.url}`);
+      response.end(JSON.stringify({ version: 2, file: changedFile({ authority: strangerIssuer }).text }));
+    }),
+  );
   await new Promise<void>((resolve) => server.listen(Number(new URL(first.network.pkg.url).port), '127.0.0.1', resolve));
   onTestFinished(() => server[Symbol.asyncDispose]());
   expect(await renewNetworkFile(site.folder, first)).toBeUndefined();

@@ -31,6 +31,7 @@ import { foundTestNode, nodePassphrase, type TestNode } from '../../kit/nodes/no
 import { askNode, callChain, observe } from '../../kit/nodes/stranger.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
 import { movableClock } from '../../kit/runner/shifted-clock.ts';
+import { accessHeaders } from '../../kit/services/protocol.ts';
 
 const DAY_MS = 24 * 3600_000;
 const patiently = { timeout: 120_000, interval: 500 };
@@ -52,7 +53,8 @@ async function signersOf(member: CliMember) {
 
 async function sendBytes(method: string, path: string, body: Uint8Array, headers: Record<string, string> = {}) {
   const ports = { clock: systemClock, random: systemRandom };
-  const connection = new ServiceConnection({ url: card.url, authority: card.authority.authority, serviceName: say`node`, ...ports });
+  const destination = { url: card.url, authority: card.authority.authority };
+  const connection = new ServiceConnection({ ...destination, serviceName: say`node`, isJsonRpc: true, ...ports });
   const response = await connection.exchange({ method, path, body, headers });
   return { status: response.status, text: new TextDecoder().decode(response.body) };
 }
@@ -160,7 +162,7 @@ test('a token request that was signed for a time chosen by the node is invalid a
     const { url, headers } = (message as { request: IncomingMessage }).request;
     const { signature, 'signature-input': input } = headers;
     if (url === '/authority/v3/chain-tokens' && input?.includes(pseudonym.keyId))
-      kept = { signature: String(signature), 'signature-input': String(input), 'vouchsafe-access': '1' };
+      kept = { signature: String(signature), 'signature-input': String(input), ...accessHeaders };
   };
   const laterMs = Date.now() + 30 * DAY_MS;
   const access = new ChainAccess(() => [pseudonym]).at({ url: `${card.url}/chain`, authority: card.authority.authority });

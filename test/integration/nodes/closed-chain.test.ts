@@ -25,6 +25,7 @@ import { askNode, callChain, observe, watchRoutes } from '../../kit/nodes/strang
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
 import { movableClock } from '../../kit/runner/shifted-clock.ts';
 import { certificate, writeCertificate } from '../../kit/services/certificate.ts';
+import { asService } from '../../kit/services/protocol.ts';
 
 const DAY_MS = 24 * 3600_000;
 const patiently = { timeout: 120_000, interval: 500 };
@@ -170,11 +171,6 @@ test("the validators' port shows a stranger only the height, also if it copies t
   expect((await vouchsafe([...outsider, '--home', join(folder, 'outsider')], run)).errors).toContain('only to the validators of its nodes');
 });
 
-test('a signed request from an older program gets an error that asks for an update', async () => {
-  const response = await askNode(card, 'POST', '/authority/v1/applications', { value: {}, headers: { signature: 'vouchsafe=:AA==:' } });
-  expect(response).toMatchObject({ status: 403, code: 'PROGRAM_OUTDATED', text: expect.stringContaining('Update Vouchsafe') });
-});
-
 test('an auditor verifies blocks until the operator takes the access back', async () => {
   const network = ['--network', join(maker.home, 'network.json')];
   expect((await verify(...network)).errors).toContain("ask the operator for an auditor's access file");
@@ -251,11 +247,14 @@ test('a member that is missing from a restored network reapplies automatically, 
 test('a host in a forged network file gets no signed request, even if its certificate matches that file', async () => {
   const requests: string[] = [];
   const files = writeCertificate(folder);
-  const impostor = createServer({ cert: readFileSync(files.certificate), key: readFileSync(files.privateKey) }, (request, response) => {
-    requests.push(`${request.method} ${request.url} ${request.headers.signature} ${request.headers.authorization}`);
-    if (request.method === 'GET') response.end(JSON.stringify(servedNetwork(strangersKey, forged)));
-    else response.writeHead(401, { 'www-authenticate': `Bearer now="${Date.now()}"` }).end();
-  });
+  const impostor = createServer(
+    { cert: readFileSync(files.certificate), key: readFileSync(files.privateKey) },
+    asService((request, response) => {
+      requests.push(`${request.method} ${request.url} ${request.headers.signature} ${request.headers.authorization}`);
+      if (request.method === 'GET') response.end(JSON.stringify(servedNetwork(strangersKey, forged)));
+      else response.writeHead(401, { 'www-authenticate': `Bearer now="${Date.now()}"` }).end();
+    }),
+  );
   await once(impostor.listen(0, 'localhost'), 'listening');
   onTestFinished(() => void impostor.close());
   const { network } = JSON.parse((await networkIn(maker.home)).text);

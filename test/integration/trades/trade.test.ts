@@ -78,7 +78,6 @@ import { loadedBy } from '../../kit/commands/loaded-modules.ts';
 import { stepsInReadme } from '../../kit/commands/manual-commands.ts';
 import { datasetMachine, takeBack } from '../../kit/networks/owner-steps.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
-import { projectRoot } from '../../tidy/project.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -281,7 +280,7 @@ function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
 test('a command that only reads the chain loads no code for files, proofs or background work', async () => {
   const show = ['identity', 'show', '--home', buyer.home];
   await buyer.close();
-  const sources = await loadedBy(show, { ...net.lock, checkout: projectRoot });
+  const sources = await loadedBy(show, { ...net.lock, fromSource: true });
   const chunks = await loadedBy(show, net.lock);
   const offlineChunks = await loadedBy(['dataset', 'list', '--home', buyer.home], net.lock);
   buyer = await net.reopen('buyer');

@@ -1,10 +1,10 @@
 /** Runs commands and services with the bundled command line. Also starts anvil (Foundry's local node) as an external chain. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { join, relative } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Terminal } from '../../../core/cli/invocation.ts';
 import { findBundle } from '../runner/bundle.ts';
@@ -55,8 +55,10 @@ export interface Run {
   /** Written to file descriptor 4, for `--phrase-fd 4`. */
   readonly phrase?: string;
   readonly environment?: Readonly<Record<string, string>>;
-  /** The folder of another checkout, whose program runs the command. This project's own folder runs it from source. */
-  readonly checkout?: string;
+  /** Runs the command from source, instead of the bundle. */
+  readonly fromSource?: boolean;
+  /** The folder of another bundle, which runs the command. */
+  readonly bundle?: string;
   /** Overrides the default timeout. */
   readonly msMax?: number;
 }
@@ -65,15 +67,9 @@ function secretOptions({ passphrase, phrase }: Run): string[] {
   return [...(passphrase === undefined ? [] : ['--passphrase-fd', '3']), ...(phrase === undefined ? [] : ['--phrase-fd', '4'])];
 }
 
-/** Returns whether a command runs from the bundle of its checkout. The releases before 0.2.0 have no bundle. */
-function usesBundle({ checkout }: Run): boolean {
-  if (checkout === undefined) return true;
-  return relative(project, checkout) !== '' && existsSync(join(checkout, 'build/cli/main.js'));
-}
-
 function start(args: readonly string[], run: Run): ChildProcess {
-  const { passphrase, phrase, environment, checkout = project } = run;
-  const program = join(checkout, usesBundle(run) ? 'build/cli/main.js' : 'core/cli/main.ts');
+  const { passphrase, phrase, environment, fromSource, bundle = join(project, 'build/cli') } = run;
+  const program = fromSource ? join(project, 'core/cli/main.ts') : join(bundle, 'main.js');
   const child = spawn(process.execPath, [program, ...args, ...secretOptions(run)], {
     env: { ...process.env, ...environment, ELECTRON_RUN_AS_NODE: '1' },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
@@ -94,7 +90,7 @@ function start(args: readonly string[], run: Run): ChildProcess {
 
 /** Runs a command in this process. It gets a process of its own if it runs from source, or needs another environment or timeout. */
 export async function vouchsafe(args: readonly string[], run: Run = {}): Promise<Ended> {
-  if (run.environment !== undefined || !usesBundle(run) || run.msMax !== undefined) return vouchsafeProcess(args, run);
+  if (run.environment !== undefined || run.fromSource || run.msMax !== undefined) return vouchsafeProcess(args, run);
   const folder = mkdtempSync(join(tmpdir(), 'secrets-'));
   const descriptors = new Map([
     ['3', openSecret(join(folder, 'passphrase'), run.passphrase)],
@@ -107,12 +103,12 @@ export async function vouchsafe(args: readonly string[], run: Run = {}): Promise
   let errors = '';
   const terminal: Terminal = { stdout: { write: (text) => (output += text) }, stderr: { write: (text) => (errors += text) }, exitCode: 0 };
   try {
-    await bundledCommandLine(run.checkout).runEmbedded(commandArgs, terminal);
+    await bundledCommandLine(run.bundle).runEmbedded(commandArgs, terminal);
   } finally {
     for (const descriptor of descriptors.values()) closeSync(descriptor);
     rmSync(folder, { recursive: true });
   }
-  if (run.checkout === undefined) requireDeclaredFields(args, output);
+  requireDeclaredFields(args, output);
   return { code: Number(terminal.exitCode), output, errors: withoutSlowNotices(errors) };
 }
 
@@ -122,8 +118,8 @@ function openSecret(file: string, secret: string | undefined): number {
 }
 
 /** The bundle has its own copy of each module, so commands share no state with the services and members of a test. */
-function bundledCommandLine(checkout = project): typeof import('../../../core/cli/command-line.ts') {
-  return createRequire(import.meta.url)(join(findBundle(checkout), 'command-line.js'));
+function bundledCommandLine(bundle = findBundle()): typeof import('../../../core/cli/command-line.ts') {
+  return createRequire(import.meta.url)(join(bundle, 'command-line.js'));
 }
 
 /** Runs a command as a child process, and waits for it to exit. */
@@ -140,7 +136,7 @@ export async function vouchsafeProcess(args: readonly string[], run: Run = {}): 
   });
   const [code] = (await once(child, 'close')) as [number | null];
   clearTimeout(hanging);
-  if (run.checkout === undefined && code !== null) requireDeclaredFields(args, output);
+  if (!run.fromSource && code !== null) requireDeclaredFields(args, output);
   return { code, output, errors: withoutSlowNotices(errors) };
 }
 

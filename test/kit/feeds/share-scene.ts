@@ -3,7 +3,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { type InvitedShare, invitationText, readInvitation } from '../../../core/features/listings/rules/invitation.ts';
 import { ChainProvider } from '../../../core/platform/chain/connection/ethers-provider.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
@@ -11,11 +10,10 @@ import { createMemberHome } from '../../../core/program/home/home-opening.ts';
 import { startService } from '../../../core/program/launch/service-home.ts';
 import { openNetworkOperator } from '../../../core/program/operator/operator.ts';
 import { type CliMember, memberAt } from '../commands/cli-member.ts';
-import { type Run, type Service, serve, vouchsafe } from '../commands/command-line.ts';
+import { type Service, serve, vouchsafe } from '../commands/command-line.ts';
 import { createCertifiedNetwork } from '../ledger/certified-network.ts';
 import { nameMember } from '../networks/names.ts';
 import { cheapCost } from '../runner/cheap-passphrase.ts';
-import { toStorageFormat10 } from '../services/older-storage.ts';
 
 export const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 export type ShareScene = Awaited<ReturnType<typeof startShareScene>>;
@@ -80,17 +78,6 @@ export async function startShareScene() {
       await work();
       services[0] = await start(folders.pkg);
     },
-    async whileAuthorityRuns(program: Run, work: () => Promise<void>) {
-      await this.whileAuthorityIsDown(async () => {
-        const authority = await serve(['pkg', '--home', folders.pkg], 1, program);
-        await work().finally(authority.stop);
-      });
-    },
-    async restartStorageNodes(program: Run) {
-      await this.stopStorageNodes();
-      if (program.checkout !== undefined) for (const home of folders.proxies) dropMailboxes(home);
-      for (const home of folders.proxies) services.push(await serve(['storage-node', '--home', home], 1, program));
-    },
     /** Makes a new home from the recovery phrase of `member`. Its history is not restored yet. */
     async withPhraseOf(member: CliMember, name: string) {
       const { phrase } = await member.cli('identity', 'phrase');
@@ -121,14 +108,6 @@ export async function startShareScene() {
       if (failures.length > 0) throw failures[0];
     },
   };
-}
-
-/** Gives a storage node's database the format of 0.3.0, which refuses a newer one. */
-function dropMailboxes(home: string): void {
-  const database = new DatabaseSync(join(home, 'proxy.sqlite'));
-  if (Number(database.prepare('PRAGMA user_version').get()?.user_version) > 10) database.exec(toStorageFormat10);
-  database.exec("DROP TABLE IF EXISTS mailbox; DELETE FROM inventory WHERE kind = 'mailbox'; PRAGMA user_version = 9");
-  database.close();
 }
 
 export const shareIn = (file: string): InvitedShare => readInvitation(readFileSync(file, 'utf8')).share;

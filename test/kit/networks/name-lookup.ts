@@ -6,6 +6,7 @@ import { createServer } from 'node:https';
 import { type AddressInfo, isIP, type LookupFunction } from 'node:net';
 import { onTestFinished, vi } from 'vitest';
 import { issueCertificate, makeAuthority } from '../../../core/platform/http/certificates/certificate-authority.ts';
+import { asService } from '../services/protocol.ts';
 
 /** The names in the returned set lead to 127.0.0.1. All other names are unknown, and no web proxy is used. */
 export function loopbackNames(...first: string[]): Set<string> {
@@ -29,7 +30,7 @@ export function loopbackNames(...first: string[]): Set<string> {
 export async function recordingServer(host: string, answer: RequestListener = (_, response) => response.end()) {
   const issuer = makeAuthority();
   const seen = { connections: 0, paths: [] as unknown[] };
-  const server = createServer(issueCertificate(issuer, host), answer);
+  const server = createServer(issueCertificate(issuer, host), asService(answer));
   server.on('connection', () => seen.connections++).on('request', ({ url }) => seen.paths.push(url));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close().closeAllConnections());

@@ -33,7 +33,8 @@ interface Sent {
 /** Sends one request to the members' port. `code` is that of a refusal. */
 export async function askNode({ url, authority }: NodeCard, method: string, path: string, { value, signer, headers }: Sent = {}) {
   const ports = { clock: systemClock, random: systemRandom };
-  const connection = new ServiceConnection({ url, authority: authority.authority, serviceName: say`node`, ...ports });
+  const isJsonRpc = path.startsWith('/chain');
+  const connection = new ServiceConnection({ url, authority: authority.authority, serviceName: say`node`, isJsonRpc, ...ports });
   const json =
     value === undefined ? {} : { body: utf8(JSON.stringify(value)), headers: { ...headers, 'content-type': 'application/json' } };
   const response = await connection.exchange({ method, path, signer, ...json });

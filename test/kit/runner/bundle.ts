@@ -4,9 +4,9 @@ import { join } from 'node:path';
 
 const project = join(import.meta.dirname, '../../..');
 
-/** Returns the folder of a checkout's latest build, whose name is in the entry file. */
-export function findBundle(checkout = project): string {
-  const builds = join(checkout, 'build/cli');
+/** Returns the folder of the latest build, whose name is in the entry file. */
+export function findBundle(): string {
+  const builds = join(project, 'build/cli');
   const [build = ''] = /\d+/.exec(readFileSync(join(builds, 'main.js'), 'utf8')) ?? [];
   return join(builds, build);
 }

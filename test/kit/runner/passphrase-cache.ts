@@ -4,12 +4,9 @@
  */
 import { createRequire } from 'node:module';
 
-/**
- * Call it before the product is imported, because an import copies the exports of a CommonJS package.
- * It applies to the copy of Argon2id that the file `importer` would load.
- */
-export function cachePassphraseHashes(importer = import.meta.url): void {
-  const argon2: { hashRaw: typeof import('@node-rs/argon2').hashRaw } = createRequire(importer)('@node-rs/argon2');
+/** Call it before the product is imported, because an import copies the exports of a CommonJS package. */
+export function cachePassphraseHashes(): void {
+  const argon2: { hashRaw: typeof import('@node-rs/argon2').hashRaw } = createRequire(import.meta.url)('@node-rs/argon2');
   const { hashRaw } = argon2;
   const hashes = new Map<string, Buffer>();
   argon2.hashRaw = async (passphrase, options) => {

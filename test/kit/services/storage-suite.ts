@@ -4,10 +4,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { toHex } from '../../../core/base/bytes.ts';
-import { pseudonymSigner, signRequest } from '../../../core/platform/http/request-signature.ts';
+import { pseudonymSigner } from '../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts';
 import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { type BucketChoice, moveStorage } from '../../../core/trade/storage-node/storage.ts';
+import { signedHeaders } from './protocol.ts';
 import { codeOf, createWorld, freshPseudonym, MemoryDocuments } from './services-scene.ts';
 
 /** Starts a proxy and creates an owner with a file. The proxy stores files in the bucket `choice`, or on disk if `choice` is null. */
@@ -39,7 +40,7 @@ export async function storageScene(choice: BucketChoice | null, bytes = 1000, co
     },
     async ask(method: string, fields: Record<string, string> = {}): Promise<Response> {
       const request = { method, url: `${service.url}/v1/ciphertexts/${file.sha256.slice(2)}`, headers: fields, body: new Uint8Array() };
-      return fetch(request.url, { method, headers: await signRequest(request, pseudonymSigner(owner), world.clock, systemRandom) });
+      return fetch(request.url, { method, headers: await signedHeaders(request, pseudonymSigner(owner), world.clock, systemRandom) });
     },
     async whileStopped<Result>(work: () => Promise<Result>): Promise<Result> {
       await service.stop();

@@ -7,10 +7,10 @@ import { otherSetUps } from '../../../../core/cli/help/command-help.ts';
 import { examples } from '../../../../core/cli/help/examples.ts';
 import { vouchsafe } from '../../../kit/commands/command-line.ts';
 import { loadedBy } from '../../../kit/commands/loaded-modules.ts';
-import { projectRoot, readProjectFile } from '../../../tidy/project.ts';
+import { readProjectFile } from '../../../tidy/project.ts';
 import { commandReference, runnableCommands } from './command-reference.ts';
 
-const fromSource = { checkout: projectRoot };
+const fromSource = { fromSource: true };
 const { output: firstPage } = await vouchsafe(['--help']);
 const firstCommands = [...firstPage.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
 

@@ -13,6 +13,7 @@ import type { TradeOffer } from '../../../../../core/platform/rules/market/marke
 import { readNetworkFile } from '../../../../../core/platform/rules/network/network-file.ts';
 import { paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
 import { ChangeScene, type Company } from '../../../../kit/services/change-scene.ts';
+import { asService } from '../../../../kit/services/protocol.ts';
 
 const offer = { offerId: 1n, market: repeated('0a', 20), state: 'sold', dueAt: 2_000_000_000n } as TradeOffer;
 const paid = verdictCall(offer, false);
@@ -21,12 +22,14 @@ const domain = { chainId: BigInt(paperNetwork.chain.chainId), contract: repeated
 type Conduct = 'agrees' | 'signs both verdicts' | 'stalls';
 
 async function serve({ card, keys }: Company, conduct: Conduct): Promise<void> {
-  const server = createServer(async (request, response) => {
-    const { call } = (await json(request)) as { call: AuthoritiesCall };
-    if (conduct === 'stalls') response.write('{');
-    else if (conduct === 'agrees' && call.data !== paid.data) response.writeHead(403).end();
-    else response.end(JSON.stringify({ version: 3, signature: signCall(keys.account, domain, call) }));
-  });
+  const server = createServer(
+    asService(async (request, response) => {
+      const { call } = (await json(request)) as { call: AuthoritiesCall };
+      if (conduct === 'stalls') response.write('{');
+      else if (conduct === 'agrees' && call.data !== paid.data) response.writeHead(403).end();
+      else response.end(JSON.stringify({ version: 3, signature: signCall(keys.account, domain, call) }));
+    }),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   card.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

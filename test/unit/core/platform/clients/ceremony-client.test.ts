@@ -8,15 +8,18 @@ import { CeremonyClient } from '../../../../../core/platform/clients/ceremony.ts
 import { ServiceConnection } from '../../../../../core/platform/http/connection/service-connection.ts';
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { asService } from '../../../../kit/services/protocol.ts';
 
 /** Starts a host that refuses the first request with `code`, and accepts all others. */
 async function hostRefusingOnce(code: string) {
   const paths: unknown[] = [];
   const error = { code, what: 'Not now.', consequence: 'Nothing was changed.', remedy: 'Try again.' };
-  const server = createServer((request, response) => {
-    const isFirst = paths.push(request.url) === 1;
-    response.writeHead(isFirst ? 503 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(isFirst ? { error } : null));
-  });
+  const server = createServer(
+    asService((request, response) => {
+      const isFirst = paths.push(request.url) === 1;
+      response.writeHead(isFirst ? 503 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(isFirst ? { error } : null));
+    }),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -5,8 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { protocol } from '../../../../../core/base/release.ts';
 import { ProxyClient } from '../../../../../core/platform/clients/proxy.ts';
 import { send } from '../../../../../core/platform/http/connection/outgoing.ts';
+import { protocolHeaders } from '../../../../../core/platform/rules/messages/protocol.ts';
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 
@@ -31,7 +33,7 @@ async function downloadKey(speedAt: (offset: number) => number): Promise<number[
       yield part;
     }
     // The whole range arrives at once, so the line is silent until then.
-    const response = { statusCode: 206, headers: {}, socket: { bytesRead: 0 } };
+    const response = { statusCode: 206, headers: { [protocolHeaders.response]: String(protocol) }, socket: { bytesRead: 0 } };
     return Object.assign(Readable.from(body()), response) as Awaited<ReturnType<typeof send>>;
   });
   const client = new ProxyClient({ url: 'https://node.example', index: 1, signingKey: '0x', clock: systemClock, random: systemRandom });

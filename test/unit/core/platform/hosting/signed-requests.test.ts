@@ -5,11 +5,12 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { utf8 } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { ServiceConnection } from '../../../../../core/platform/http/connection/service-connection.ts';
-import { pseudonymSigner, type RequestSigner, signRequest } from '../../../../../core/platform/http/request-signature.ts';
+import { pseudonymSigner, type RequestSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { networkOf, RateLimiter } from '../../../../../core/platform/http/server/rate-limiter.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
 import { systemClock } from '../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { signedHeaders } from '../../../../kit/services/protocol.ts';
 import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 interface Sent {
@@ -41,7 +42,7 @@ describe('signed requests', () => {
   /** Builds a signed request for a fragment. */
   async function signed(change: Partial<Sent> = {}, by = signer): Promise<Sent> {
     const request = { method: 'POST', path: '/v1/fragments', headers: { 'content-type': 'application/json' }, body, ...change };
-    const headers = await signRequest(
+    const headers = await signedHeaders(
       { ...request, url: `${url}${request.path}`, body: utf8(request.body) },
       by,
       world.clock,
@@ -176,7 +177,7 @@ describe('signed requests', () => {
     const codes: string[] = [];
     for (let count = 0; count < 3; count++) {
       const request = { method: 'POST', path, headers: { 'content-type': 'application/json' }, body };
-      const headers = await signRequest({ ...request, url: `${limited}${path}`, body: utf8(body) }, signer, world.clock, systemRandom);
+      const headers = await signedHeaders({ ...request, url: `${limited}${path}`, body: utf8(body) }, signer, world.clock, systemRandom);
       const response = await send({ ...request, headers }, limited);
       codes.push(response.code);
       if (response.status === 429) expect(Number(response.headers.get('retry-after'))).toBeGreaterThan(0);

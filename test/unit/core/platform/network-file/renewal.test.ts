@@ -13,6 +13,7 @@ import {
 } from '../../../../../core/platform/rules/network/network-file.ts';
 import { keepsContracts, mayReplace, signSplit } from '../../../../../core/platform/rules/network/network-succession.ts';
 import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
+import { asService } from '../../../../kit/services/protocol.ts';
 
 const text = signNetworkFile(paperNetwork, operatorKey);
 const { signer } = readNetworkFile(text);
@@ -85,9 +86,11 @@ describe('the network file after the PKG was split among authorities', () => {
   });
 });
 
-const server = createServer((_, response) => {
-  response.end(JSON.stringify({ version: 2, file: '{"network":{"format":"vouchsafe-network","version":99}}' }));
-});
+const server = createServer(
+  asService((_, response) => {
+    response.end(JSON.stringify({ version: 2, file: '{"network":{"format":"vouchsafe-network","version":99}}' }));
+  }),
+);
 afterEach(() => server.close());
 
 test('the search for a newer network file skips a service that returns an unsigned file', async () => {

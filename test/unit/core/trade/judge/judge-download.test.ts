@@ -15,6 +15,7 @@ import { systemRandom } from '../../../../../core/platform/system/system-random.
 import { judgePolicy } from '../../../../../core/program/policies/judge.ts';
 import { Judge, type JudgeOptions } from '../../../../../core/trade/judge/judge.ts';
 import { generateIdentityKey } from '../../../../kit/released/first-identity-key.ts';
+import { asService } from '../../../../kit/services/protocol.ts';
 import {
   askOnChain,
   DAY,
@@ -56,7 +57,7 @@ async function judgeSale(liar: Liar, change: Partial<JudgeOptions>) {
   const client = await world.proxyClient(url, dataset.owner);
   await client.putHeader(dataset.record.headerHash, dataset.encoded.header, dataset.encoded.context);
   await client.uploadCiphertext(dataset.file);
-  server = createServer(liar(dataset, recordDataset(world, publicParameters)));
+  server = createServer(asService(liar(dataset, recordDataset(world, publicParameters))));
   await new Promise<void>((resolve) => server?.listen(0, '127.0.0.1', resolve));
   const { signingKey, messageKey } = await client.info();
   const proxy = { signingKey, messageKey, account: dataset.record.owner };

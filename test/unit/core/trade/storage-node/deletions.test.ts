@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { fromHex, utf8 } from '../../../../../core/base/bytes.ts';
 import type { ProxyClient } from '../../../../../core/platform/clients/proxy.ts';
-import { pseudonymSigner, signRequest } from '../../../../../core/platform/http/request-signature.ts';
+import { pseudonymSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
 import { serializeEntryContent, signEntry } from '../../../../../core/platform/rules/market/catalogue.ts';
 import { deletionMark } from '../../../../../core/platform/rules/market/deletion.ts';
@@ -12,6 +12,7 @@ import type { TradeMarket } from '../../../../../core/platform/rules/network/net
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { tradeOfferId } from '../../../../../core/proofs/conditions/identifiers.ts';
 import { ProxyShares } from '../../../../../core/trade/storage-node/shares.ts';
+import { signedHeaders } from '../../../../kit/services/protocol.ts';
 import {
   type AskedRequest,
   askOnChain,
@@ -168,7 +169,7 @@ test('refuses a replayed order, an order without a signature, and a malformed id
   const body = utf8(JSON.stringify({ version: 2, ...order() }));
   const url = `${service.url}/v2/deletions/${dataset.record.datasetId}`;
   const request = { method: 'PUT', url, headers: { 'content-type': 'application/json' }, body };
-  const signed = await signRequest(request, pseudonymSigner(dataset.owner), world.clock, systemRandom);
+  const signed = await signedHeaders(request, pseudonymSigner(dataset.owner), world.clock, systemRandom);
   const send = async (headers: typeof signed) => (await fetch(url, { method: 'PUT', headers, body: Buffer.from(body) })).ok;
   expect([await send(request.headers), await held()]).toEqual([false, [1, 1, 1]]);
   expect([await send(signed), await send(signed), await codeOf(remove(client, '0x12'))]).toEqual([true, false, 'NOT_FOUND']);

@@ -7,10 +7,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import type { PseudonymKeys } from '../../../../../core/crypto/key-derivation.ts';
-import { pseudonymSigner, type RequestSigner, signRequest } from '../../../../../core/platform/http/request-signature.ts';
+import { pseudonymSigner, type RequestSigner } from '../../../../../core/platform/http/request-signature.ts';
 import { entityRoles } from '../../../../../core/platform/rules/chain/chain-reader.ts';
 import { uploadIdOf } from '../../../../../core/platform/rules/messages/proxy-messages.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
+import { signedHeaders } from '../../../../kit/services/protocol.ts';
 import { codeOf, createWorld, freshPseudonym, type World } from '../../../../kit/services/services-scene.ts';
 
 describe('ciphertext transfers', () => {
@@ -42,7 +43,7 @@ describe('ciphertext transfers', () => {
     fields: Record<string, string>,
     body: Uint8Array = new Uint8Array(),
   ) {
-    const headers = await signRequest(
+    const headers = await signedHeaders(
       { method, url: `${url}${path}`, headers: { 'tus-resumable': '1.0.0', ...fields }, body },
       signer,
       world.clock,

@@ -16,6 +16,7 @@ import { verdictOf } from '../../../../../../core/platform/member/work/agenda/sc
 import { retry } from '../../../../../../core/platform/system/polling.ts';
 import { systemClock, systemTimers } from '../../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
+import { asService } from '../../../../../kit/services/protocol.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-busy-'));
 const content = Buffer.from('readings');
@@ -43,12 +44,14 @@ beforeEach(() => {
 /** Starts a service that refuses the first `times` requests with this method, and otherwise takes or sends the file. */
 async function busyService(busyMethod: string, pause: string, times = 1): Promise<ServiceConnection> {
   let refusals = 0;
-  const server = createServer(({ method = '' }, response) => {
-    steps.push(method);
-    if (method === busyMethod && refusals++ < times) response.writeHead(503, { 'retry-after': pause }).end();
-    else if (method === 'GET') response.writeHead(206).end(content);
-    else response.writeHead(204, { 'upload-length': file.bytes, 'upload-offset': method === 'HEAD' ? 0 : file.bytes }).end();
-  });
+  const server = createServer(
+    asService(({ method = '' }, response) => {
+      steps.push(method);
+      if (method === busyMethod && refusals++ < times) response.writeHead(503, { 'retry-after': pause }).end();
+      else if (method === 'GET') response.writeHead(206).end(content);
+      else response.writeHead(204, { 'upload-length': file.bytes, 'upload-offset': method === 'HEAD' ? 0 : file.bytes }).end();
+    }),
+  );
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -11,6 +11,7 @@ import type { CertificatePair } from '../../../../../../core/platform/http/certi
 import { type Destination, send } from '../../../../../../core/platform/http/connection/outgoing.ts';
 import { requireReachable } from '../../../../../../core/platform/http/server/reachability.ts';
 import { freePorts } from '../../../../../../core/platform/system/free-ports.ts';
+import { asService } from '../../../../../kit/services/protocol.ts';
 
 const ours = makeAuthority();
 const authority = { host: '127.0.0.1', certificate: ours.cert };
@@ -57,7 +58,10 @@ async function listenToNews() {
   vi.useFakeTimers({ toFake: ['performance', 'Date'] });
   onTestFinished(() => void vi.useRealTimers());
   const news = { tag: 'tag', head: null, authority: true, storage: [] };
-  const server = createServer(issueCertificate(ours, '127.0.0.1'), (_, response) => response.end(JSON.stringify(news)));
+  const server = createServer(
+    issueCertificate(ours, '127.0.0.1'),
+    asService((_, response) => response.end(JSON.stringify(news))),
+  );
   const resumed: boolean[] = [];
   server.on('secureConnection', (socket: TLSSocket) => resumed.push(socket.isSessionReused()));
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -10,10 +10,11 @@ import { resultsOf } from '../../../../../../core/platform/rules/messages/servic
 import { systemClock } from '../../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
 import { responseTimeout } from '../../../../../../core/platform/system/timeout.ts';
+import { asService } from '../../../../../kit/services/protocol.ts';
 
 /** The connection's own timeout is longer than the test's, so a test fails if it waits for a silent host. */
 async function hostThat(listener: RequestListener, timeoutMs = 3_600_000): Promise<ServiceConnection> {
-  const server = createServer(listener);
+  const server = createServer(asService(listener));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

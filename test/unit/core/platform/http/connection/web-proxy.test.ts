@@ -21,11 +21,13 @@ import { freePorts } from '../../../../../../core/platform/system/free-ports.ts'
 import { systemClock } from '../../../../../../core/platform/system/system-clock.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
 import { withFolder } from '../../../../../kit/ledger/ledger-network.ts';
+import { asService } from '../../../../../kit/services/protocol.ts';
 
 const company = makeAuthority();
 const portOf = (server: Server) => (server.address() as AddressInfo).port;
-const service = createSecureServer(issueCertificate(company, 'service.test'), (_, response) =>
-  response.setHeader('connection', 'close').end('{"jsonrpc":"2.0","id":1,"result":"0x7"}'),
+const service = createSecureServer(
+  issueCertificate(company, 'service.test'),
+  asService((_, response) => response.setHeader('connection', 'close').end('{"jsonrpc":"2.0","id":1,"result":"0x7"}')),
 );
 const refusals: Record<string, number> = { 'forbidden.test:443': 403, 'down.test:443': 502 };
 const proxy = createServer().on('connect', ({ url = '', headers }, socket) => {

@@ -12,7 +12,7 @@ import type { RpcMethod } from '../../../../../../core/ledger/json-rpc.ts';
 import { ChainProvider } from '../../../../../../core/platform/chain/connection/ethers-provider.ts';
 import { issueCertificate, makeAuthority } from '../../../../../../core/platform/http/certificates/certificate-authority.ts';
 import { probeCertificate } from '../../../../../../core/platform/http/certificates/certificate-probe.ts';
-import { pseudonymSigner, signRequest } from '../../../../../../core/platform/http/request-signature.ts';
+import { pseudonymSigner } from '../../../../../../core/platform/http/request-signature.ts';
 import { type FrontOptions, startFront } from '../../../../../../core/platform/http/server/front.ts';
 import { type JsonRpcServer, startJsonRpcServer } from '../../../../../../core/platform/ledger/json-rpc-server.ts';
 import { nodeUrls } from '../../../../../../core/platform/rules/nodes/urls.ts';
@@ -20,6 +20,7 @@ import { freePorts } from '../../../../../../core/platform/system/free-ports.ts'
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
 import { repeated } from '../../../../../kit/networks/network-file.ts';
 import { trustCertificate, writeCertificate } from '../../../../../kit/services/certificate.ts';
+import { signedHeaders } from '../../../../../kit/services/protocol.ts';
 import { createTrade, createWorld, MemoryDocuments, type World } from '../../../../../kit/services/services-scene.ts';
 
 const host = '127.0.0.1';
@@ -113,7 +114,7 @@ describe('a front', () => {
     const { owner, headerHash } = await newTrade(1);
     const path = `/v1/headers/${headerHash}`;
     const unsigned = { method: 'GET', url: `${urls.storage(0)}${path}`, headers: {}, body: new Uint8Array() };
-    const headers = await signRequest(unsigned, pseudonymSigner(owner), world.clock, systemRandom);
+    const headers = await signedHeaders(unsigned, pseudonymSigner(owner), world.clock, systemRandom);
     expect((await ask(`${urls.storage(1)}${path}`, { headers })).body).toContain('REQUEST_SIGNATURE_INVALID');
     expect((await ask(unsigned.url, { headers })).status).toBe(404);
   });

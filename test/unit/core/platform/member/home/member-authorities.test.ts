@@ -17,6 +17,7 @@ import type { TradeOffer } from '../../../../../../core/platform/rules/market/ma
 import { contractDomain, enrolmentTypes, type SignedEnrolment } from '../../../../../../core/platform/rules/membership/enrolment.ts';
 import { systemRandom } from '../../../../../../core/platform/system/system-random.ts';
 import { type Company, type PanelScene, startPanel } from '../../../../../kit/services/panel-scene.ts';
+import { asService } from '../../../../../kit/services/protocol.ts';
 import { askOnChain, DAY, type RecordedDataset, recordDataset, setOffer } from '../../../../../kit/services/sale-scene.ts';
 import {
   codeOf,
@@ -54,7 +55,7 @@ const partFrom = (company: Company, keys: AuthorityKeys, purpose: KeyPurpose = {
 
 /** Returns a network in which the `faulty` companies always send `reply`. If `reply` is null, these companies never respond. */
 async function responding(faulty: readonly Company[], reply: object | null, status = 200, headers = {}) {
-  const server = createServer((_, response) => reply && response.writeHead(status, headers).end(JSON.stringify(reply)));
+  const server = createServer(asService((_, response) => reply && response.writeHead(status, headers).end(JSON.stringify(reply))));
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
