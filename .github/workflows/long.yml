@@ -31,8 +31,6 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # The tests check the released programs out of the history.
-          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:

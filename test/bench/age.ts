@@ -9,7 +9,7 @@
  *   --resume               reuses the figures of each row that an earlier run has finished
  *   --folder build/age     keeps the networks for later runs
  *
- * Release 0.2.0 makes the networks, and this checkout migrates them once. Delete the folder `migrated-here` to measure that again.
+ * The programs read the generated sales at their first start. Delete the folder `started` to measure that again.
  * The rows run on a copy, `work`, which keeps the programs' logs.
  * It exits with 1 if a row fails, or if calls grow. Other missed goals are only printed.
  *
@@ -19,15 +19,14 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { releasedCheckout } from '../kit/released/released-program.ts';
 import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
 import { projectRoot } from '../tidy/project.ts';
+import { startFirst } from './age/first-start.ts';
 import { measureFleet } from './age/fleet.ts';
 import { copyFolder, keep } from './age/folders.ts';
 import { generate } from './age/generate.ts';
 import { measureIndex } from './age/index-costs.ts';
 import { backups, commands, crowd, home, newMember, restore } from './age/member-rows.ts';
-import { migrate } from './age/migration.ts';
 import { company, node, nodeBackup, nodeCrash } from './age/node-rows.ts';
 import { Programs } from './age/programs.ts';
 import { type Note, Results } from './age/results.ts';
@@ -94,17 +93,16 @@ async function measureNetworks(): Promise<void> {
   console.log('Generated: copies of these sales in the ledgers, the storage nodes, and the homes of the owner and one buyer.');
   console.log('age/generate.ts says how they differ from real sales. Times are processor times, unless they are "by the clock".');
   await enableQuickProofs();
-  const maker = await releasedCheckout('61c4464');
   const seed = join(root, '0');
   await keep(seed, async (folder) => {
-    const programs = new Programs(maker, folder);
+    const programs = new Programs(folder);
     await programs.within(15 + 2 * feeds, () => makeSeed(programs, feeds)).finally(() => programs.stop());
   });
   const results = new Results(sizes);
   for (const size of sizes) {
     await keep(join(root, String(size)), (folder) => {
       copyFolder(seed, folder);
-      return generate(maker, folder, size);
+      return generate(folder, size);
     });
     if (!(await measure(size, results))) process.exitCode = 1;
   }
@@ -141,11 +139,11 @@ async function record(file: string, work: (note: Note) => Promise<void>): Promis
 /** Returns whether all rows have ended without an error. */
 async function measure(size: number, results: Results): Promise<boolean> {
   console.error(`${size} generated sales`);
-  const network = join(root, 'migrated-here', String(size));
+  const network = join(root, 'started', String(size));
   const fileOf = (row: string) => join(`${network}-figures`, `${row}.json`);
   await keep(network, (folder) =>
     onCopy(join(root, String(size)), folder, (programs) =>
-      record(fileOf('migration'), (note) => programs.within(minutesFor(size), () => migrate(programs, note, size))),
+      record(fileOf('first-start'), (note) => programs.within(minutesFor(size), () => startFirst(programs, note))),
     ),
   );
   if (!values.resume) for (const [name] of askedRows) rmSync(fileOf(name), { force: true });
@@ -158,7 +156,7 @@ async function measure(size: number, results: Results): Promise<boolean> {
           console.error(`  The row ${name} failed.`, error),
         );
     });
-  for (const file of [...askedRows.map(([name]) => name), 'migration'].map(fileOf).filter(existsSync)) {
+  for (const file of [...askedRows.map(([name]) => name), 'first-start'].map(fileOf).filter(existsSync)) {
     const notes: Parameters<Note>[] = JSON.parse(readFileSync(file, 'utf8'));
     for (const [what, value, unit, goal] of notes) results.note(size, what, value, unit, goal ?? undefined);
   }
@@ -168,7 +166,7 @@ async function measure(size: number, results: Results): Promise<boolean> {
 async function onCopy(network: string, folder: string, work: (programs: Programs) => Promise<void>): Promise<void> {
   copyFolder(network, folder);
   const { madeAtMs, ownerPhrase } = seedIn(folder);
-  const programs = new Programs(projectRoot, folder, madeAtMs);
+  const programs = new Programs(folder, madeAtMs);
   await work(programs).finally(() => programs.stop());
   saveSeed(folder, { madeAtMs: programs.nowMs, ownerPhrase });
 }

@@ -17,8 +17,9 @@ import { Committee } from '../../../core/consensus/committee.ts';
 import { certificate as certificateFormat } from '../../../core/consensus/encoded-parts.ts';
 import { voteBytes } from '../../../core/consensus/vote.ts';
 import { type BlockHeader, blockHash, decodeBlock } from '../../../core/ledger/block.ts';
+import { blockWrites } from '../../../core/ledger/block-writes.ts';
 import { rbftCertificate } from '../../../core/ledger/chain-verifier.ts';
-import { decodeHeadRecord } from '../../../core/ledger/head-record.ts';
+import { decodeHeadRecord, encodeHeadRecord } from '../../../core/ledger/head-record.ts';
 import { blockKey, epochKey, headKey, receiptsKey, type StoreWrite } from '../../../core/ledger/ledger-store.ts';
 import { orderedTrieRoot } from '../../../core/ledger/merkle-patricia-trie.ts';
 import { decodeReceipts, ethereumReceipt, logsBloom, type Receipt, uniteBlooms } from '../../../core/ledger/receipt.ts';
@@ -32,7 +33,9 @@ import { abiOf } from '../../../core/platform/chain/contracts/contract-artifacts
 import { homeDocuments } from '../../../core/platform/home/home-documents.ts';
 import { HomeStore } from '../../../core/platform/home/home-store.ts';
 import { closing } from '../../../core/platform/hosting/open-home.ts';
+import { FlatState, StateOverlay } from '../../../core/platform/ledger/flat-state.ts';
 import { loadLedgerCrypto } from '../../../core/platform/ledger/ledger-crypto.ts';
+import { openLevelLedgerStore } from '../../../core/platform/ledger/level-ledger-store.ts';
 import { copyFolder } from './folders.ts';
 import type { Period, RealOffer, Template } from './periods.ts';
 import { lock } from './programs.ts';
@@ -66,25 +69,12 @@ const { keccak256 } = crypto;
 const word = (value: bigint) => toBigEndian(value, 32);
 const firstSlot = ({ position }: Mapping, key: string) => fromBigEndian(keccak256(concatBytes(word(BigInt(key)), word(position))));
 
-type StoreCode = typeof import('../../../core/platform/ledger/level-ledger-store.ts') &
-  typeof import('../../../core/platform/ledger/flat-state.ts') &
-  typeof import('../../../core/ledger/block-writes.ts') &
-  typeof import('../../../core/ledger/head-record.ts');
-
-/** The checkout that has made a ledger also extends it, which keeps its format. */
-async function storeCodeOf(checkout: string): Promise<StoreCode> {
-  const adapters = existsSync(join(checkout, 'core/platform')) ? 'platform' : 'adapters';
-  const files = [`${adapters}/ledger/level-ledger-store`, `${adapters}/ledger/flat-state`, 'ledger/block-writes', 'ledger/head-record'];
-  return Object.assign({}, ...(await Promise.all(files.map((file) => import(join(checkout, 'core', `${file}.ts`))))));
-}
-
 /** `accounts` has the private key of each member's address. */
-export async function openChain(checkout: string, folder: string, accounts: ReadonlyMap<Hex, Uint8Array>) {
-  const code = await storeCodeOf(checkout);
+export async function openChain(folder: string, accounts: ReadonlyMap<Hex, Uint8Array>) {
   const homes = companies.flatMap((company) => validatorHomes.map((home) => join(folder, company, home)));
   const [ledger, ...otherLedgers] = homes.map((home) => join(home, 'ledger')).filter((path) => existsSync(path));
   assert(ledger !== undefined, 'the seed must have a ledger for each validator');
-  const store = await code.openLevelLedgerStore(ledger);
+  const store = await openLevelLedgerStore(ledger);
   const read = (key: Uint8Array) => store.get(key) as Uint8Array;
   let head = decodeHeadRecord(read(headKey));
   const last = decodeBlock(read(blockKey(head.height))).header;
@@ -92,8 +82,8 @@ export async function openChain(checkout: string, folder: string, accounts: Read
   const certify = await certifier(homes, new Committee(head.genesisHash, epoch.number, membersOf(epoch.validators)));
   const realSteps = stepsUpTo(last, read);
   const traces = new Map<Template, Traces>();
-  const state = new code.FlatState(store, keccak256, fromHex(last.stateRoot));
-  const overlay = new code.StateOverlay(state);
+  const state = new FlatState(store, keccak256, fromHex(last.stateRoot));
+  const overlay = new StateOverlay(state);
 
   /** Returns the account's nonce before the change. */
   async function changeAccount(address: Hex, wei: bigint, transactions: bigint): Promise<number> {
@@ -152,7 +142,7 @@ export async function openChain(checkout: string, folder: string, accounts: Read
     const hash = blockHash(header, keccak256);
     head = { ...head, height: header.height, blockHash: hash };
     const block = { header, transactions: transactions.map(({ raw }) => raw) };
-    return code.blockWrites({ hash, block, transactions, receipts }, certify(header, hash));
+    return blockWrites({ hash, block, transactions, receipts }, certify(header, hash));
   }
 
   return {
@@ -164,7 +154,7 @@ export async function openChain(checkout: string, folder: string, accounts: Read
       for (const period of periods) blocks.push(...(await sell(period)));
       const change = overlay.seal();
       const writes = blocks.flatMap((steps) => appendBlock(steps, change.stateRoot));
-      await store.write([...change.writes, ...writes, { key: headKey, value: code.encodeHeadRecord(head) }]);
+      await store.write([...change.writes, ...writes, { key: headKey, value: encodeHeadRecord(head) }]);
       state.adopt(change);
       overlay.reset(state);
     },
@@ -172,7 +162,7 @@ export async function openChain(checkout: string, folder: string, accounts: Read
     async close(): Promise<void> {
       await store.close();
       // Opening turns LevelDB's log into a table, which the copies can share.
-      await (await code.openLevelLedgerStore(ledger)).close();
+      await (await openLevelLedgerStore(ledger)).close();
       for (const other of otherLedgers) copyFolder(ledger, other);
     },
   };

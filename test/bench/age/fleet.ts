@@ -12,7 +12,6 @@ import { unlockMemberHome } from '../../../core/program/home/home-opening.ts';
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
-import { projectRoot } from '../../tidy/project.ts';
 import { hourFrom } from '../channels/readings.ts';
 import { startCustomer, startNode } from '../channels/scene.ts';
 import { DELIVERED } from '../feeds/fleet.ts';
@@ -46,7 +45,7 @@ export async function measureFleet(folder: string, size: FleetSize): Promise<voi
   await enableQuickProofs();
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  const programs = new Programs(projectRoot, folder);
+  const programs = new Programs(folder);
   const results = new Results([0, 1]);
   const noteAt =
     (years: number): Note =>

@@ -21,9 +21,9 @@ const PERIODS_AT_ONCE = 1000;
 /** After a year, this share of the periods is older than the default retention of 90 days. */
 const DELETED_SHARE = 0.75;
 
-/** `checkout` has made the seed. The sales are rounded up to whole periods. */
-export async function generate(checkout: string, folder: string, sales: number): Promise<void> {
-  // This checkout might migrate a home that it opens, so it opens copies.
+/** The sales are rounded up to whole periods. */
+export async function generate(folder: string, sales: number): Promise<void> {
+  // An open home is locked and may change, so we read the templates from copies.
   const copies = join(folder, 'templates');
   const open = (name: string) => {
     copyFolder(join(folder, name), join(copies, name));
@@ -32,7 +32,7 @@ export async function generate(checkout: string, folder: string, sales: number):
   const members = await Promise.all([open('owner'), ...buyers.map(open)]);
   const [owner] = members;
   const accounts = new Map<Hex, Uint8Array>(members.map(({ keysOf }) => [keysOf(0).account.address, keysOf(0).account.privateKey]));
-  const chain = await openChain(checkout, folder, accounts);
+  const chain = await openChain(folder, accounts);
   const templates = await templatesOf(owner, chain.offers);
   const storage = globSync('*/proxy-*/proxy.sqlite', { cwd: folder }).map((file) => openStorageHome(join(folder, dirname(file))));
   const fillers = [

@@ -1,4 +1,4 @@
-/** Starts the programs of one checkout on the homes in one folder, and meters them. */
+/** Starts the programs on the homes in one folder, and meters them. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
 import { jumpDate, shiftDate } from '../../kit/runner/shifted-clock.ts';
+import { projectRoot } from '../../tidy/project.ts';
 import { usageOf } from '../feeds/usage.ts';
 import { descendants, procFile } from '../trade/meter.ts';
 import { type Cost, holdServices, meter } from './meter.ts';
@@ -23,7 +24,6 @@ const STOP_MS = 60_000;
 export type Program = ReturnType<Programs['start']>;
 
 export class Programs {
-  readonly checkout: string;
   readonly folder: string;
   readonly #environment: NodeJS.ProcessEnv;
   readonly #settingsOfHome = new Map<string, { readonly variables: NodeJS.ProcessEnv; readonly launcher: readonly string[] }>();
@@ -32,8 +32,7 @@ export class Programs {
   readonly #timeout = new AbortController();
 
   /** The programs' clock continues from `nowMs`, so nothing in a kept folder expires. */
-  constructor(checkout: string, folder: string, nowMs = Date.now()) {
-    this.checkout = checkout;
+  constructor(folder: string, nowMs = Date.now()) {
     this.folder = folder;
     this.#shiftMs = nowMs - Date.now();
     writeFileSync(this.at('passphrase'), lock.passphrase, { mode: 0o600 });
@@ -80,7 +79,7 @@ export class Programs {
   start(home: string, args: readonly string[], input = '') {
     const { signal } = this.#timeout;
     signal.throwIfAborted();
-    const main = join(this.checkout, 'build/cli/main.js');
+    const main = join(projectRoot, 'build/cli/main.js');
     const { variables, launcher = [] } = this.#settingsOfHome.get(home) ?? {};
     const [command = '', ...commandArgs] = [...launcher, process.execPath, main, ...args];
     const child = spawn(command, commandArgs, { env: { ...this.#environment, ...variables, VOUCHSAFE_HOME: this.at(home) } });

@@ -1,7 +1,8 @@
 /** Makes the real network from which all sales are copied: two companies, an owner, and three buyers with one delivery of each feed. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { createNode } from '../../../core/network/node/creation.ts';
 import { HOUR_MS, hourOfLines } from '../../kit/feeds/feed-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
@@ -16,8 +17,6 @@ const KEPT_HOURS = 2000;
 /** The owner keeps a quarter of the generated periods. */
 export const HOURS_MAX = 4 * KEPT_HOURS;
 const SERIES = ['temperature', 'pressure', 'flow', 'power'];
-
-type Creation = typeof import('../../../core/network/node/creation.ts');
 
 interface Seed {
   readonly madeAtMs: number;
@@ -46,8 +45,6 @@ export async function makeSeed(programs: Programs, feeds: number): Promise<void>
 }
 
 export async function newNode(programs: Programs, name: string) {
-  const folder = existsSync(join(programs.checkout, 'core/network')) ? 'network' : 'services';
-  const { createNode }: Creation = await import(join(programs.checkout, `core/${folder}/node/creation.ts`));
   const { address } = await createNode({ lock, host: '127.0.0.1', port: 0, validatorPort: 0, home: programs.at(name), name });
   const program = programs.start(name, ['node', 'up']);
   await program.says(address);

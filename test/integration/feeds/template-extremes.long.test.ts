@@ -1,12 +1,9 @@
 /** A maker drafts a template from an example, and a newcomer supplies it at a terminal. The tests build on each other. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { memberAt } from '../../kit/commands/cli-member.ts';
-import { serve } from '../../kit/commands/command-line.ts';
 import { atTerminal } from '../../kit/commands/terminal-dialogue.ts';
 import { lock, type Person, type ShareScene, startShareScene } from '../../kit/feeds/share-scene.ts';
 import { freePortsInARow } from '../../kit/networks/story-network.ts';
-import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { sendLines } from '../../kit/sources/line-protocol.ts';
 import { rowsInTable } from '../../kit/tables/delivered-tables.ts';
@@ -109,22 +106,4 @@ test('a pause and a continued series say beforehand what they drop', async () =>
   expect(pause.screen).toMatch(/drops all readings from .*:00.*Nothing was changed/s);
   const moved = await atTerminal(acme, ['source', 'continue', 'hall', '--series', 'press1.oil', '--from', 'press3.oil'], ['no']);
   expect(moved.screen).toMatch(/stays empty from .*Nothing was changed/s);
-});
-
-test('a customer with 0.4.0 reads the template, declines the extremes, and joins', async () => {
-  const released = { passphrase: lock.passphrase, checkout: await releasedCheckout('502106e') };
-  const bolt = memberAt(scene.at('bolt'), released);
-  await bolt.cli('fleet', 'supply', fileOf('Bolt'), '--code', code);
-  const program = await serve(['run', '--home', bolt.home], 1, released);
-  try {
-    await addSource(bolt);
-    await bolt.cli(...adding('press1'), '--columns', 'press1.oil=Oil', 'press1.fault=Fault', '--unit', 'Oil=°F', ...withoutExtremes);
-    await maker.cli('fleet', 'customers', 'presses');
-    const machines = async () => (await maker.cli('fleet', 'show', 'presses')).machines;
-    await expect
-      .poll(machines, patiently)
-      .toContainEqual(expect.objectContaining({ name: 'Bolt/press1', absentColumns: ['Oil max', 'Oil min'] }));
-  } finally {
-    await program.stop();
-  }
 });

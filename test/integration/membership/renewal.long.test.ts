@@ -1,25 +1,23 @@
-/** Renews memberships that have ended, on the command line, with authorities that run the released program. */
+/** Renews memberships that have ended, on the command line. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type CliMember, draft, jsonCli, memberAt, sell } from '../../kit/commands/cli-member.ts';
-import { begin, type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import { begin, serve, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 import { storyServices } from '../../kit/networks/story-network.ts';
-import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { makeOpeningCheap } from '../../kit/runner/cheap-passphrase.ts';
 import { setClock } from '../../kit/runner/shifted-clock.ts';
 
 const passphrase = 'a passphrase of a test';
-const released: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
 const MONTHS_16_MS = 16 * 31 * 86_400_000;
 
 async function isLive({ cli }: CliMember): Promise<boolean> {
   return Date.parse((await cli('identity', 'show')).expires) > Date.now();
 }
 
-test('two of three authorities of the second preview renew a member, by command and in the background of `run`', async () => {
+test('two of three authorities renew a member, by command and in the background of `run`', async () => {
   const net = await startAuthoritiesNetwork(3);
   onTestFinished(() => net.end());
   const owner = memberAt(net.owner.home, { passphrase });
@@ -30,7 +28,7 @@ test('two of three authorities of the second preview renew a member, by command 
 
   const refused = await vouchsafe(['identity', 'renew', '--home', owner.home], { passphrase });
   expect(refused).toMatchObject({ code: 1, errors: expect.stringMatching(/IDENTITY_NOT_RENEWED.*It ended on/s) });
-  for (const { pkg } of net.companies.slice(1)) onTestFinished((await serve(['pkg', '--home', pkg], 1, released)).stop);
+  for (const { pkg } of net.companies.slice(1)) onTestFinished((await serve(['pkg', '--home', pkg], 1, { passphrase })).stop);
   expect(await isLive(owner)).toBe(false);
   expect(await owner.cli('identity', 'renew')).toMatchObject({ pseudonyms: [{ renewed: true }] });
   expect(await isLive(owner)).toBe(true);
@@ -41,20 +39,20 @@ test('two of three authorities of the second preview renew a member, by command 
   await expect.poll(() => isLive(buyer), { timeout: 120_000 }).toBe(true);
 });
 
-test('after 16 months on a network of the second preview, trading renews both members, and an old dataset is sold', async () => {
+test('after 16 months, trading renews both members, and an old dataset is sold', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'renewal-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const home = join(folder, 'network');
-  await jsonCli(released)('network', 'create', '--home', home, '--first-port', '0');
-  let services = await serve(['network', 'start', '--home', home], storyServices, released);
+  await jsonCli({ passphrase })('network', 'create', '--home', home, '--first-port', '0');
+  let services = await serve(['network', 'start', '--home', home], storyServices, { passphrase });
   onTestFinished(() => services.stop());
   const admit = async (name: string) => {
     const member = memberAt(join(folder, name), { passphrase });
     const { applicationId } = await member.cli('join', '--network', join(home, 'network.json'), '--name', name);
     await makeOpeningCheap(member.home, passphrase);
-    await jsonCli(released)('member', 'approve', applicationId, '--network-home', home);
+    await jsonCli({ passphrase })('pkg', 'approve', applicationId, '--network-home', home);
     const { pseudonyms } = await member.cli('identity', 'enrol', '--count', '2');
-    await jsonCli(released)('network', 'fund', pseudonyms[0].address, '20', '--home', home);
+    await jsonCli({ passphrase })('network', 'fund', pseudonyms[0].address, '20', '--home', home);
     return member;
   };
   const ada = await admit('Ada');
@@ -65,7 +63,7 @@ test('after 16 months on a network of the second preview, trading renews both me
 
   await services.stop();
   setClock(Date.now() + MONTHS_16_MS);
-  services = await serve(['network', 'start', '--home', home], storyServices, released);
+  services = await serve(['network', 'start', '--home', home], storyServices, { passphrase });
   expect(await isLive(ada)).toBe(false);
   expect(await carl.cli('catalogue', 'list')).toEqual([]);
   await sell(ada, carl, dataset);

@@ -1,17 +1,16 @@
-/** A node of 0.2.0 upgrades its ledger under kills and a full disk, repairs damaged files, and goes back. The tests build on each other. */
+/** A node of 0.2.0 upgrades its ledger under kills and a full disk, and repairs damaged files. The tests build on each other. */
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { ClassicLevel } from 'classic-level';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Hex, toBigEndian, toHex } from '../../../core/base/bytes.ts';
-import { type LedgerStore, topicKey } from '../../../core/ledger/ledger-store.ts';
-import { begin, type Run, vouchsafe } from '../../kit/commands/command-line.ts';
+import { topicKey } from '../../../core/ledger/ledger-store.ts';
+import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { unpack } from '../../kit/released/archive.ts';
 import { passphrase } from '../../kit/released/released-homes.ts';
 import { lockPortsOf } from '../../kit/released/released-ports.ts';
-import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { setClock } from '../../kit/runner/shifted-clock.ts';
 import { type SmallDisk, smallDisk } from '../../soak/small-disk.ts';
 
@@ -20,7 +19,6 @@ const patiently = { timeout: 300_000, interval: 2_000 };
 const folder = mkdtempSync(join(tmpdir(), 'released-ledger-'));
 const home = join(folder, 'disk', 'alder');
 const ledger = join(home, 'validators', 'validator-1', 'ledger');
-let checkout: string;
 let disk: SmallDisk;
 let birch: TestNode;
 let alder: ReturnType<typeof begin>;
@@ -31,8 +29,8 @@ const percents = () => [...alder.transcript().matchAll(/"percent":(\d+)/g)].map(
 const statusOf = async (node: string) => JSON.parse((await vouchsafe(['node', 'status', '--home', node, '--json'], { passphrase })).output);
 const findings = async () => (await statusOf(home)).findings.map(({ code }: { code: string }) => code);
 
-function startAlder(run: Run = {}): void {
-  alder = begin(['node', 'up', '--home', home, '--json'], { passphrase, ...run });
+function startAlder(): void {
+  alder = begin(['node', 'up', '--home', home, '--json'], { passphrase });
 }
 
 /** The validators start last until their ledger is open. */
@@ -46,19 +44,18 @@ async function expectWorking(): Promise<void> {
   await expect.poll(() => statusOf(birch.home), patiently).toMatchObject({ companies: [working, working] });
 }
 
-/** Lets the released code add topics that nobody asks for. The upgrade then takes some seconds. */
+/** Adds topics that nobody asks for, in the ledger's first format, which has no checksums. The upgrade then takes some seconds. */
 async function enlargeLedger(): Promise<void> {
-  const released = await import(pathToFileURL(join(checkout, 'core/adapters/ledger/level-ledger-store.ts')).href);
-  const store: LedgerStore = await released.openLevelLedgerStore(ledger);
+  const store = new ClassicLevel<Uint8Array, Uint8Array>(ledger, { keyEncoding: 'view', valueEncoding: 'view' });
   for (let batch = 0n; batch < 20n; batch++) {
     const topic: Hex = toHex(toBigEndian(batch << 128n, 32));
-    await store.write(Array.from({ length: 10_000 }, (_, index) => ({ key: topicKey(9, topic, index), value: new Uint8Array(0) })));
+    const keys = Array.from({ length: 10_000 }, (_, index) => topicKey(9, topic, index));
+    await store.batch(keys.map((key) => ({ type: 'put', key, value: new Uint8Array(0) })));
   }
   await store.close();
 }
 
 beforeAll(async () => {
-  checkout = await releasedCheckout('61c4464');
   unlockPorts = await lockPortsOf(archive);
   setClock(Date.parse((await unpack<{ archivedAt: string }>(archive, folder)).archivedAt));
   disk = (await smallDisk(join(folder, 'disk'))) as SmallDisk;
@@ -105,13 +102,4 @@ test('overwritten tables are repaired, and the status names the damaged ledger',
   await alder.says('ledger-damaged');
   await expectWorking();
   expect(await findings()).toContain('ledger-damaged');
-});
-
-test('validators on 0.2.0 start with the shared ledger, and create the other five ledgers', async () => {
-  await alder.end('SIGTERM');
-  rmSync(`${ledger}-damaged`, { recursive: true });
-  startAlder({ checkout });
-  await alder.says('"service":"validator"', 6);
-  expect(ledgers()).toHaveLength(6);
-  expect(alder.transcript()).not.toContain('ledger-damaged');
 });

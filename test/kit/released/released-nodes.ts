@@ -1,9 +1,8 @@
-/** Founds and runs a network of nodes by commands. Each company and each member may use another release of the program. */
+/** Founds and runs a network of nodes by commands. */
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
 import { type CliMember, jsonCli, memberAt } from '../commands/cli-member.ts';
 import { type Run, vouchsafe } from '../commands/command-line.ts';
-import { freePortsInARow } from '../networks/story-network.ts';
 import { makeOpeningCheap } from '../runner/cheap-passphrase.ts';
 
 export interface Company {
@@ -14,13 +13,6 @@ export interface Company {
 const patiently = { timeout: 600_000, interval: 2000 };
 
 export const cli = ({ home, program }: Company, ...args: string[]) => jsonCli(program)(...args, '--home', home);
-
-/** Creates the company's node without starting it, and returns its address. */
-export async function createCompany(company: Company, name: string): Promise<string> {
-  const port = await freePortsInARow(2);
-  const place = ['--host', '127.0.0.1', '--port', `${port}`, '--validator-port', `${port + 1}`];
-  return (await cli(company, 'node', 'up', '--no-start', '--name', name, ...place)).address;
-}
 
 export async function approve(id: string, ...companies: Company[]): Promise<void> {
   for (const company of companies) {

@@ -1,11 +1,12 @@
 /** Tests the socket of a running home, and the encrypted channel over it. */
-import { randomBytes } from 'node:crypto';
+import { hkdfSync, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { release } from '../../../../../core/base/release.ts';
 import { connectToHome, listenInHome } from '../../../../../core/platform/home/home-socket.ts';
 import { type Channel, openChannel } from '../../../../../core/platform/home/sealed-channel.ts';
 
@@ -71,14 +72,18 @@ test('shows each side that the other has a different key', async () => {
   await expect.poll(() => ends).toEqual(['stranger']);
 });
 
-test('shows each side that the other is of a different release', async () => {
+test.each([
+  [release, 'closed'],
+  ['99.0.0', 'other-version'],
+])('a handshake with the right key and the release %s ends as %s', async (otherRelease, end) => {
   await echo();
-  vi.resetModules();
-  vi.doMock('../../../../../core/base/release.ts', () => ({ release: '99.0.0' }));
-  onTestFinished(() => void vi.doUnmock('../../../../../core/base/release.ts'));
-  const newer = await import('../../../../../core/platform/home/sealed-channel.ts');
-  expect(await newer.openChannel((await connectToHome(folder)) as Socket, 'client', key)).toBe('other-version');
-  await expect.poll(() => ends).toEqual(['other-version']);
+  const socket = (await connectToHome(folder)) as Socket;
+  const [serversHello] = await once(socket, 'data');
+  const hello = Buffer.concat([Buffer.from('vouchrun2'), randomBytes(32)]);
+  const salt = Buffer.concat([hello, serversHello]);
+  const derive = (use: string) => Buffer.from(hkdfSync('sha256', key, salt, `vouchsafe:1:run:client:${use}`, 32));
+  socket.end(Buffer.concat([hello, derive('proof'), derive(`release:${otherRelease}`)]));
+  await expect.poll(() => ends).toEqual([end]);
 });
 
 test.each([

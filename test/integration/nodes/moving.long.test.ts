@@ -1,5 +1,5 @@
 /**
- * Rita, who never updates her program, trades on a network of two nodes. Alder pins its own certificate, and Birch stands behind nginx.
+ * Members trade on a network of two nodes while one of them moves. Alder pins its own certificate, and Birch stands behind nginx.
  * Every step needs both companies. The tests build on each other.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -18,18 +18,13 @@ import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startNginx } from '../../kit/nodes/nginx.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { admitAtNodes } from '../../kit/released/released-nodes.ts';
-import { releasedCheckout } from '../../kit/released/released-program.ts';
-import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
-import { trustCertificate, writeCertificate } from '../../kit/services/certificate.ts';
+import { trustCertificate } from '../../kit/services/certificate.ts';
 
-disableQuickProofs();
 trustCertificate();
 
 const patience = { timeout: 120_000, interval: 1000 };
-const folder = mkdtempSync(join(tmpdir(), 'released-nodes-'));
+const folder = mkdtempSync(join(tmpdir(), 'moving-'));
 const current: Run = { passphrase: nodePassphrase };
-const environment = { SSL_CERT_FILE: writeCertificate(folder).certificate };
-const released: Run = { ...current, environment, checkout: await releasedCheckout('c9ea441') };
 const cli = ({ home }: TestNode, ...args: string[]) => jsonCli(current)(...args, '--home', home);
 let nginx: Awaited<ReturnType<typeof startNginx>>;
 let alder: TestNode;
@@ -49,7 +44,7 @@ beforeAll(async () => {
     { home: alder.home, program: current },
     { home: birch.home, program: current },
   ] as const;
-  rita = await admitAtNodes(companies, 'Rita', released);
+  rita = await admitAtNodes(companies, 'Rita', current);
   nina = await admitAtNodes(companies, 'Nina', current);
 });
 
@@ -96,9 +91,9 @@ test('nginx passes on the largest chunk of an upload, and the reason for refusin
   expect(await response.text()).toContain('REQUEST_UNSIGNED');
 });
 
-test('an owner on 0.1.0 sells, although it can upload to only two of four storage nodes', async () => buy(nina, await offer(rita, nina)));
+test('a trade passes through nginx', async () => buy(nina, await offer(rita, nina)));
 
-test('the founder loses its address and moves, and a member on 0.1.0 buys an earlier offer', async () => {
+test('the founder loses its address and moves, and a member buys an earlier offer', async () => {
   const offerId = await offer(nina, rita);
   const [port, validatorPort] = await freePorts(2);
   // Without a new certificate, the old address would keep working.
@@ -109,7 +104,7 @@ test('the founder loses its address and moves, and a member on 0.1.0 buys an ear
 
 test('the founder replaces its certificate, and the members follow', async () => {
   const former = await ownNodeCard(alder.home);
-  const refused = await vouchsafe(['network', 'certificates', 'renew', '--members-updated', '--home', alder.home], current);
+  const refused = await vouchsafe(['network', 'certificates', 'renew', '--home', alder.home], current);
   expect(refused.errors).toContain('--new-certificate');
   await moveAlder('--new-certificate');
   for (const member of [nina, rita]) await expectFollowed(member, former);

@@ -1,4 +1,4 @@
-/** A fifth group joins and the first one leaves, on real validators. The members and one validator run released programs. */
+/** A fifth group joins and the first one leaves, on real validators. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,23 +16,16 @@ import { systemRandom } from '../../../core/platform/system/system-random.ts';
 import { startService } from '../../../core/program/launch/service-home.ts';
 import { openNetworkOperator } from '../../../core/program/operator/operator.ts';
 import { admit, type CliMember, draft, jsonCli, sell } from '../../kit/commands/cli-member.ts';
-import { type Run, serve, vouchsafe } from '../../kit/commands/command-line.ts';
+import type { Run } from '../../kit/commands/command-line.ts';
 import { createStoryNetwork, freePortsInARow, storyShape } from '../../kit/networks/story-network.ts';
-import { releasedCheckout } from '../../kit/released/released-program.ts';
 import { cheapCost } from '../../kit/runner/cheap-passphrase.ts';
-import { disableQuickProofs } from '../../kit/runner/quick-proofs.ts';
-
-disableQuickProofs();
 
 const passphrase = 'a passphrase of a test';
 const lock = { passphrase, cost: cheapCost };
 const current: Run = { passphrase };
-const checkout = await releasedCheckout('c9ea441');
-const released: Run = { passphrase, checkout };
-const older: Run = { passphrase, checkout: await releasedCheckout('ffa6960') };
 const patient = { timeout: 120_000 };
 
-const folder = mkdtempSync(join(tmpdir(), 'released-groups-'));
+const folder = mkdtempSync(join(tmpdir(), 'groups-'));
 const home = join(folder, 'network');
 const { network } = await createStoryNetwork(folder, passphrase);
 const context = { followed: { network }, provider: providerOf(network), random: systemRandom };
@@ -73,7 +66,7 @@ beforeAll(async () => {
   four = chain.genesis.validators;
   let port = await freePortsInARow(newHomes.length);
   for (const home of newHomes) fifth.push(await createValidator({ home, lock, ...chain, host: '127.0.0.1', port: port++, rpcPort: 0 }));
-  rita = await admit(home, current, 'Rita', released);
+  rita = await admit(home, current, 'Rita', current);
 });
 
 afterAll(async () => {
@@ -100,24 +93,12 @@ test('a single step needs a quorum of the next list, but not all of it', async (
   await start(third);
 });
 
-test('no group can join while an existing validator runs an older release', async () => {
-  const outdated = third[0] as string;
-  await stop([outdated]);
-  running.set(outdated, await serve(['validator', '--home', outdated], 1, released));
-  await expect(change({ kind: 'add-group', validators: fifth })).rejects.toMatchObject({
-    code: 'VALIDATORS_OUTDATED',
-    message: expect.stringContaining(`:${four[2]?.[0]?.port} `),
-  });
-  await stop([outdated]);
-  await start([outdated]);
-});
-
-test('members on older releases can trade while the quorum needs the fifth group', async () => {
+test('members can trade while the quorum needs the fifth group', async () => {
   await expect.poll(() => change({ kind: 'add-group', validators: fifth }), patient).toMatchObject({ validators: [...four, fifth] });
   await stop(first);
-  const otto = await admit(home, current, 'Otto', older);
+  const otto = await admit(home, current, 'Otto', current);
   await sell(rita, otto, await draft(rita));
-  expect(await jsonCli(released)('network', 'validators', 'list', '--home', home)).toHaveLength(15);
+  expect(await jsonCli(current)('network', 'validators', 'list', '--home', home)).toHaveLength(15);
 });
 
 test('only the dead group can be removed, and then another one may fail', async () => {
@@ -129,11 +110,9 @@ test('only the dead group can be removed, and then another one may fail', async 
   await rita.cli('status');
 });
 
-test('`verify` follows both group changes, and an older release refuses only the blocks after the first change', async () => {
+test('`verify` follows both group changes', async () => {
   const source = ['--genesis', join(home, 'genesis.json'), '--node', network.chain.rpcUrls.at(-1) as string];
   const verify = (height: number) => ['verify', '--block', String(height), ...source];
   const newest = await context.provider.getBlockNumber();
   expect(await jsonCli({})(...verify(newest))).toMatchObject({ epoch: 2, final: true });
-  expect(await jsonCli({ checkout })(...verify(1))).toMatchObject({ epoch: 0, final: true });
-  expect((await vouchsafe(verify(newest), { checkout })).errors).toContain('BLOCK_NOT_VERIFIED');
 });

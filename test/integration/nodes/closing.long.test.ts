@@ -1,7 +1,4 @@
-/**
- * Two companies close their network, whose member Rita runs 91ee2ac. A third company then joins, and restores its node.
- * The tests build on each other.
- */
+/** Two companies close their network. A third company then joins, and restores its node. The tests build on each other. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,22 +8,19 @@ import { release } from '../../../core/base/release.ts';
 import { pseudonymKeys, seedOfPhrase } from '../../../core/crypto/key-derivation.ts';
 import { pseudonymSigner } from '../../../core/platform/http/request-signature.ts';
 import { networkIn } from '../../../core/platform/network-file/renewal.ts';
-import { type CliMember, memberAt } from '../../kit/commands/cli-member.ts';
+import type { CliMember } from '../../kit/commands/cli-member.ts';
 import { type Run, vouchsafe } from '../../kit/commands/command-line.ts';
 import { nodePassphrase, startTestNode, type TestNode } from '../../kit/nodes/nodes.ts';
 import { askNode, callChain, observe } from '../../kit/nodes/stranger.ts';
 import { admitAtNodes, agree, approve, type Company, cli, expectWorking, pay } from '../../kit/released/released-nodes.ts';
-import { releasedCheckout } from '../../kit/released/released-program.ts';
 
 const patiently = { timeout: 300_000, interval: 1000 };
 const folder = mkdtempSync(join(tmpdir(), 'closing-'));
 const program: Run = { passphrase: nodePassphrase };
-const released: Run = { ...program, checkout: await releasedCheckout('91ee2ac') };
 const started: TestNode[] = [];
 let alder: TestNode & Company;
 let birch: TestNode & Company;
 let cedar: TestNode & Company;
-let rita: CliMember;
 let nina: CliMember;
 
 async function start(name: string, options = {}): Promise<TestNode & Company> {
@@ -35,7 +29,7 @@ async function start(name: string, options = {}): Promise<TestNode & Company> {
   return { ...node, program };
 }
 
-const close = (...args: string[]) => vouchsafe(['node', 'close-chain', ...args, '--home', alder.home], program);
+const close = () => vouchsafe(['node', 'close-chain', '--home', alder.home], program);
 const statusOfHead = async ({ card }: TestNode, token?: string) => (await callChain(card, 'vouchsafe_head', [], token)).status;
 const observed = async ({ card }: TestNode) => observe(card, (await networkIn(alder.home)).network.chain.genesisHash as Hex);
 
@@ -49,27 +43,20 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a network with several founders starts open, and closing it first lists the member that never fetched a token', async () => {
+test('a network with several founders starts open', async () => {
   alder = await start('Alder');
   birch = await start('Birch');
   await agree(['node', 'found', birch.address], alder, birch);
-  rita = await admitAtNodes([alder, birch], 'Rita', released);
   nina = await admitAtNodes([alder, birch], 'Nina', program);
   expect(await cli(alder, 'node', 'status')).toMatchObject({ chain: 'open' });
   expect(await statusOfHead(alder)).toBe(200);
   expect(await observed(alder)).toContain('blocks');
-
-  const { output, errors } = await close();
-  expect(output).toContain('"Rita"');
-  expect(output).not.toContain('"Nina"');
-  expect(errors).toContain('CLOSING_NEEDS_CONFIRMATION');
 });
 
 test('both nodes close once both companies have approved, and each takes only its own tokens', async () => {
-  expect((await close('--lock-out-older-members')).errors).toContain('AUTHORITIES_WAITING');
+  expect((await close()).errors).toContain('AUTHORITIES_WAITING');
   const proposals: { id: string; words: string }[] = await cli(birch, 'authorities', 'approve');
   const proposal = proposals.find(({ words }) => words.includes('Close the chain'));
-  expect(proposal?.words).toContain('never fetched a token from your node: 1.');
   expect(await statusOfHead(birch)).toBe(200);
   await approve(proposal?.id ?? '', birch);
 
@@ -79,16 +66,6 @@ test('both nodes close once both companies have approved, and each takes only it
   const token = await ninasToken(alder);
   expect([await statusOfHead(alder, token), await statusOfHead(birch, token)]).toEqual([200, 401]);
   await pay(nina, alder, birch, 1);
-});
-
-test('version 0.3.0 asks its user to update, and its home works after the update', async () => {
-  const network = join(alder.home, 'network.json');
-  for (const args of [
-    ['identity', 'show', '--home', rita.home],
-    ['join', '--network', network, '--name', 'Olga', '--home', join(folder, 'Olga')],
-  ])
-    expect(await vouchsafe(args, released)).toMatchObject({ code: 1, errors: expect.stringContaining('Update Vouchsafe to 0.4.0') });
-  expect(await memberAt(rita.home, program).cli('request', 'browse')).toEqual([]);
 });
 
 test('a third company joins the closed network, and its node is closed too', async () => {

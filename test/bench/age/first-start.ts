@@ -1,4 +1,4 @@
-/** The first start of the programs on the data of release 0.2.0. */
+/** The first start of the programs on the generated sales. */
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,14 +14,12 @@ import { companies } from './seed.ts';
 /** A buyer archives its deliveries if this many are waiting. */
 const ARCHIVE_BATCH = 200;
 
-export async function migrate(programs: Programs, note: Note, size: number): Promise<void> {
+export async function startFirst(programs: Programs, note: Note): Promise<void> {
   const nodes = await programs.holdingServices(() => buildIndexes(programs, note));
   await Promise.all(nodes.map(nodeIsReady));
-  await Promise.all(['owner', 'buyer'].map((role) => migrateMember(programs, role, note)));
+  await Promise.all(['owner', 'buyer'].map((role) => startMemberFirst(programs, role, note)));
   const [{ seconds }] = await Promise.all([settleServices(nodes[0]), settleServices(nodes[1])]);
-  note("The first start of a node's other services after 0.2.0", seconds, 's');
-  // A node deletes its spare ledgers after a check, which pauses nine tenths of the time. Only a new node's check is quick enough.
-  if (size === 0) await Promise.all(nodes.map((node) => node.says('ledger-spare-removed', 5)));
+  note("The first start of a node's other services", seconds, 's');
   await programs.stop();
   await checkLedger(programs, note);
 }
@@ -43,7 +41,7 @@ async function buildIndexes(programs: Programs, note: Note): Promise<[Program, P
   const birch = programs.start('Birch', ['node', 'up']);
   await alder.says('"role":"validators"');
   await alder.says('"service":"validator"', 6);
-  note("The first start of a node's validators after 0.2.0", usageOf({ pid: alder.role('validators') }).seconds, 's');
+  note("The first start of a node's validators", usageOf({ pid: alder.role('validators') }).seconds, 's');
   await birch.says('"service":"validator"', 6);
   rmSync(programs.at('owner', INDEX));
   const { seconds, bytes } = await programs.start('owner', ['request', 'browse']).cost();
@@ -54,7 +52,7 @@ async function buildIndexes(programs: Programs, note: Note): Promise<[Program, P
   return [alder, birch];
 }
 
-async function migrateMember(programs: Programs, role: string, note: Note): Promise<void> {
+async function startMemberFirst(programs: Programs, role: string, note: Note): Promise<void> {
   const member = await startMember(programs, role);
   const purchases = () => readdirSync(programs.at(role)).filter((name) => name.startsWith('bought-')).length;
   await member.rests();
@@ -62,7 +60,7 @@ async function migrateMember(programs: Programs, role: string, note: Note): Prom
   await paidSales(programs, role);
   await member.rests();
   const { seconds, megabytes } = member.usage();
-  note(`The ${role}'s first start after 0.2.0`, seconds, 's');
-  note(`The ${role}'s first start after 0.2.0`, megabytes, 'MB of memory');
+  note(`The ${role}'s first start`, seconds, 's');
+  note(`The ${role}'s first start`, megabytes, 'MB of memory');
   await member.stop();
 }
