@@ -1,4 +1,5 @@
 /** Tests changes to the list of chain nodes, and how a member finds the new nodes. */
+
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,6 +11,7 @@ import { renewNetworkFile } from '../../../../../core/platform/network-file/rene
 import { describeChainNodeChange } from '../../../../../core/platform/rules/authorities/call-text.ts';
 import { readNetworkFile, signNetworkFile } from '../../../../../core/platform/rules/network/network-file.ts';
 import { operatorKey, paperNetwork, repeated } from '../../../../kit/networks/network-file.ts';
+import { asService } from '../../../../kit/services/protocol.ts';
 
 const a = 'https://a.example';
 const b = 'https://b.example';
@@ -17,7 +19,7 @@ const c = 'https://c.example';
 const listing = { chain: { ...paperNetwork.chain, rpcUrls: [a, b] }, pkg: { ...paperNetwork.pkg, url: a } };
 
 async function serve(listener: RequestListener): Promise<string> {
-  const server = createServer(listener);
+  const server = createServer(asService(listener));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
