@@ -1,4 +1,4 @@
-/** Members who trade on the command line. Each member may use another release of the program. */
+/** Members who trade on the command line. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'vitest';
