@@ -17,7 +17,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { HOUR_MS } from '../kit/feeds/feed-scene.ts';
 import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
-import { projectRoot } from '../tidy/project.ts';
 import { Programs } from './age/programs.ts';
 import { createMeter, type Meter, netCosts } from './channels/meter.ts';
 import { mosquittoBytes } from './channels/mosquitto.ts';
@@ -134,6 +133,6 @@ async function run(programs: Programs): Promise<void> {
 }
 
 if (smoke) await enableQuickProofs();
-const programs = new Programs(projectRoot, mkdtempSync(join(tmpdir(), 'vouchsafe-channels-')));
+const programs = new Programs(mkdtempSync(join(tmpdir(), 'vouchsafe-channels-')));
 await programs.within(15, () => run(programs)).finally(() => programs.stop());
 rmSync(programs.folder, { recursive: true });

@@ -20,7 +20,6 @@ import { parseArgs, promisify } from 'node:util';
 import { HOUR_MS } from '../kit/feeds/feed-scene.ts';
 import { switchAddress } from '../kit/nodes/network-namespaces.ts';
 import { enableQuickProofs } from '../kit/runner/quick-proofs.ts';
-import { projectRoot } from '../tidy/project.ts';
 import { Programs } from './age/programs.ts';
 import { MINUTE_MS, rowAt } from './channels/readings.ts';
 import { figure, MONTH_HOURS, size } from './channels/report.ts';
@@ -154,6 +153,6 @@ async function run(programs: Programs): Promise<void> {
 }
 
 await enableQuickProofs();
-const programs = new Programs(projectRoot, mkdtempSync(join(tmpdir(), 'vouchsafe-traffic-')));
+const programs = new Programs(mkdtempSync(join(tmpdir(), 'vouchsafe-traffic-')));
 await programs.within(90, () => run(programs)).finally(() => programs.stop());
 rmSync(programs.folder, { recursive: true });

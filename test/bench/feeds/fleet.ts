@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
-import { projectRoot } from '../../tidy/project.ts';
 import { copyFolder, keep } from '../age/folders.ts';
 import { Programs } from '../age/programs.ts';
 import { startMember } from '../age/scene.ts';
@@ -42,7 +41,7 @@ export async function fleet({ closing, folder }: FleetOptions): Promise<void> {
   await enableQuickProofs();
   const root = resolve(folder ?? mkdtempSync(join(tmpdir(), 'vouchsafe-fleet-')));
   const runIn = (place: string, work: (programs: Programs) => Promise<void>) => {
-    const programs = new Programs(projectRoot, place);
+    const programs = new Programs(place);
     return programs.within(180, () => work(programs)).finally(() => programs.stop());
   };
   const subscribed = join(root, 'subscribed');

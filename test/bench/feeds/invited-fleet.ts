@@ -11,7 +11,6 @@ import { entityRoles } from '../../../core/platform/rules/chain/chain-reader.ts'
 import { HOUR_MS } from '../../kit/feeds/feed-scene.ts';
 import { createStoryNetwork, freePortsInARow } from '../../kit/networks/story-network.ts';
 import { enableQuickProofs } from '../../kit/runner/quick-proofs.ts';
-import { projectRoot } from '../../tidy/project.ts';
 import { lock, Programs } from '../age/programs.ts';
 import { compared, DELIVERED, DELIVERIES } from './fleet.ts';
 import { admit, closingRules, columnsOf, type Run, range, type Scene, startNetwork, startRun, writeHour } from './fleet-scene.ts';
@@ -31,7 +30,7 @@ const template: Template = {
 
 export async function invitedFleet(machines: number): Promise<void> {
   await enableQuickProofs();
-  const programs = new Programs(projectRoot, mkdtempSync(join(tmpdir(), 'vouchsafe-invited-')));
+  const programs = new Programs(mkdtempSync(join(tmpdir(), 'vouchsafe-invited-')));
   await programs.within(180, () => measure(programs, machines)).finally(() => programs.stop());
   rmSync(programs.folder, { recursive: true });
 }

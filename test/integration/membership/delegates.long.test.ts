@@ -27,7 +27,6 @@ import { begin, vouchsafe } from '../../kit/commands/command-line.ts';
 import { startAuthoritiesNetwork } from '../../kit/networks/authorities-network.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../../kit/networks/trade-network.ts';
 import { shiftDate } from '../../kit/runner/shifted-clock.ts';
-import { asService } from '../../kit/services/protocol.ts';
 import { readProjectFile } from '../../tidy/project.ts';
 
 const COIN = 10n ** 18n;
@@ -156,9 +155,7 @@ describe('with one authority', () => {
     await expect(asked).rejects.toMatchObject({ code: 'PKG_PSEUDONYM_NOT_YOURS' });
     const { network, panel } = net.owner.pkg.listed();
     const notFound = await (await fetch(`${network.pkg.url}/v3/no-such-route`)).text();
-    const older = createServer(
-      asService((_, response) => void response.writeHead(404, { 'content-type': 'application/json' }).end(notFound)),
-    );
+    const older = createServer((_, response) => void response.writeHead(404, { 'content-type': 'application/json' }).end(notFound));
     await once(older.listen(0, '127.0.0.1'), 'listening');
     const url = `http://127.0.0.1:${(older.address() as AddressInfo).port}`;
     const [client] = panel.members.map((member) => new PanelClient(network, panel).clientOf({ ...member, url }));

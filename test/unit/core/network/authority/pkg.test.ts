@@ -16,7 +16,6 @@ import { entityRoles } from '../../../../../core/platform/rules/chain/chain-read
 import { contractDomain } from '../../../../../core/platform/rules/membership/enrolment.ts';
 import { systemRandom } from '../../../../../core/platform/system/system-random.ts';
 import { firstPkg } from '../../../../kit/services/pkg-network.ts';
-import { asService } from '../../../../kit/services/protocol.ts';
 import {
   codeOf,
   createWorld,
@@ -229,17 +228,13 @@ describe('the PKG', () => {
     expect(await client.applications(world.operator)).toMatchObject([{ name: person.name }]);
 
     const names: string[] = [];
-    const older = createServer(
-      asService(async (request, response) => {
-        const { name } = (await json(request)) as typeof person;
-        names.push(name);
-        const error = { code: 'REQUEST_MALFORMED', what: 'Invalid name.', consequence: 'Refused.', remedy: 'Correct it.' };
-        const isRefused = /\p{Cf}/u.test(name);
-        response
-          .writeHead(isRefused ? 400 : 200, { 'content-type': 'application/json' })
-          .end(JSON.stringify(isRefused ? { error } : status));
-      }),
-    );
+    const older = createServer(async (request, response) => {
+      const { name } = (await json(request)) as typeof person;
+      names.push(name);
+      const error = { code: 'REQUEST_MALFORMED', what: 'Invalid name.', consequence: 'Refused.', remedy: 'Correct it.' };
+      const isRefused = /\p{Cf}/u.test(name);
+      response.writeHead(isRefused ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(isRefused ? { error } : status));
+    });
     onTestFinished(() => void older.close());
     await once(older.listen(0, '127.0.0.1'), 'listening');
     const applicant = freshKeySigner();
