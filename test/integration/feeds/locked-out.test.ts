@@ -23,8 +23,9 @@ test('a gateway that is locked out says who must update, keeps its readings, and
   await fleet.send(1, 21);
   await fleet.send(2, 22);
   const machine = async () => (await memberAt(customer.home, older).cli('fleet', 'supplied', 'list'))[0].machines[0];
-  const delivery = { state: 'late', remedy: expect.stringContaining('Update Vouchsafe on this computer') };
-  await expect.poll(machine, patiently).toMatchObject({ delivery });
+  const machineState = { state: 'late', remedy: expect.stringContaining('Update Vouchsafe on this computer') };
+  await expect.poll(machine, patiently).toMatchObject({ machineState });
+  await expect.poll(() => machine().then(({ delivered, unconfirmed }) => delivered + unconfirmed), patiently).toBe(3);
   const { output } = await vouchsafe(['status', '--home', customer.home], older);
   expect(output).toMatch(/connection: +impaired.*runs a newer version of Vouchsafe.*Update Vouchsafe on this computer/s);
   expect(await fleet.rows()).toEqual([[0, 20]]);
