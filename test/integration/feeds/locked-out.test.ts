@@ -1,7 +1,6 @@
 /** A customer's gateway has an older protocol number than its network. It goes on collecting, and delivers after its update. */
 import { expect, onTestFinished, test } from 'vitest';
 import { protocol } from '../../../core/base/release.ts';
-import { memberAt } from '../../kit/commands/cli-member.ts';
 import { serve, vouchsafe } from '../../kit/commands/command-line.ts';
 import { bundleWithProtocol } from '../../kit/commands/other-protocol.ts';
 import { startChannelFleet } from '../../kit/feeds/channel-fleet.ts';
@@ -22,12 +21,12 @@ test('a gateway that is locked out says who must update, keeps its readings, and
   onTestFinished(gateway.stop);
   await fleet.send(1, 21);
   await fleet.send(2, 22);
-  const machine = async () => (await memberAt(customer.home, older).cli('fleet', 'supplied', 'list'))[0].machines[0];
+  const outputOf = async (...args: string[]) => (await vouchsafe([...args, '--home', customer.home], older)).output;
+  const machine = async () => JSON.parse(await outputOf('fleet', 'supplied', 'list', '--json'))[0].machines[0];
   const machineState = { state: 'late', remedy: expect.stringContaining('Update Vouchsafe on this computer') };
   await expect.poll(machine, patiently).toMatchObject({ machineState });
   await expect.poll(() => machine().then(({ delivered, unconfirmed }) => delivered + unconfirmed), patiently).toBe(3);
-  const { output } = await vouchsafe(['status', '--home', customer.home], older);
-  expect(output).toMatch(/connection: +impaired.*runs a newer version of Vouchsafe.*Update Vouchsafe on this computer/s);
+  expect(await outputOf('status')).toMatch(/connection: +impaired.*runs a newer version of Vouchsafe.*Update Vouchsafe on this computer/s);
   expect(await fleet.rows()).toEqual([[0, 20]]);
 
   await gateway.stop();

@@ -89,6 +89,7 @@ describe('a network', () => {
     development: true,
     trust: { authorities: ['Valley Works'], needed: 1, days: 1, contributors: [] },
     warnings: [],
+    addressesToAllow: [],
     chainId: 1,
     online: true,
     ...connected({}),

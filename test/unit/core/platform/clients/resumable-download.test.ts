@@ -1,6 +1,7 @@
 /** Tests downloads over a simulated line, on a virtual clock. */
 import { hash, randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import type { IncomingHttpHeaders } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -33,7 +34,8 @@ async function downloadKey(speedAt: (offset: number) => number): Promise<number[
       yield part;
     }
     // The whole range arrives at once, so the line is silent until then.
-    const response = { statusCode: 206, headers: { [protocolHeaders.response]: String(protocol) }, socket: { bytesRead: 0 } };
+    const fields: IncomingHttpHeaders = { [protocolHeaders.response]: String(protocol) };
+    const response = { statusCode: 206, headers: fields, socket: { bytesRead: 0 } };
     return Object.assign(Readable.from(body()), response) as Awaited<ReturnType<typeof send>>;
   });
   const client = new ProxyClient({ url: 'https://node.example', index: 1, signingKey: '0x', clock: systemClock, random: systemRandom });
